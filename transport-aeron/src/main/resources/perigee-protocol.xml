@@ -60,6 +60,7 @@
     <field name="memberCount" id="30" type="int32" sinceVersion="10" description="Of the Raft group; 0 without one"/>
     <field name="leaderId" id="31" type="int32" sinceVersion="10" description="Member that leads it; 0 if none is known"/>
     <field name="traceInterval" id="40" type="int32" sinceVersion="11" description="A producer sends Trace before one in this many sends; 0: never"/>
+    <field name="maxIdempotentInFlight" id="50" type="int32" sinceVersion="13" description="Sends of an idempotent producer that may be unanswered; at least 1024"/>
     <data name="brokerName" id="9" type="text"/>
     <data name="explanation" id="10" type="text"/>
   </sbe:message>

@@ -154,7 +154,7 @@ public final class PerigeeClient implements AutoCloseable
      * @param topic      to send to; empty if {@link Publisher#addTopic(String)} names the topics.
      * @param brokerName that has the queues; empty for the first one that is found.
      * @param queueId    that offers without a queue go to.
-     * @return the publisher, owned by the thread that uses it. It has at most 1024 sends in flight.
+     * @return the publisher, owned by the thread that uses it. It has at most 4096 sends in flight.
      * @throws PerigeeException if the topic's name is much too long.
      */
     public Publisher addIdempotentPublisher(final String topic, final String brokerName, final int queueId)

@@ -87,6 +87,25 @@ class IdempotenceTest
     }
 
     @Test
+    void shouldRememberAWholeWindowOverRestarts()
+    {
+        final TestClient client = producer(0);
+        for (int sequence = 0; sequence < 4096; sequence++)
+        {
+            client.producer(PRODUCER_ID, 0, sequence).send(1, 0, "body");
+            assertEquals(sequence, client.offsetOfStored());
+        }
+
+        assertEquals(0, send(~0, "body"));
+        fixture.killAndStart();
+        assertEquals(0, send(~0, "body"));
+        fixture.stop();
+        fixture.start();
+        assertEquals(0, send(~0, "body"));
+        assertEquals(4096, send(~4096, "never arrived before"));
+    }
+
+    @Test
     void shouldStoreRepeatedBatchOnce()
     {
         final TestClient client = producer(0);

@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
@@ -62,6 +63,17 @@ class IdempotentPublisherTest extends ClientFixture
             claimed + "x1 OK 1@3"), acks);
         assertTrue(publisher.offer(body, 0, 3) > claimed);
         assertEquals(6L, producerSequences().get(9));
+    }
+
+    @Test
+    void shouldHaveTheWindowOfOtherPublishersUnlessTheBrokerMayBeDowngraded()
+    {
+        assertEquals(4096, publisher.maxInFlight());
+
+        broker.restartEmpty((ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, 5));
+        reconnect();
+
+        assertEquals(1024, publisher.maxInFlight());
     }
 
     @Test

@@ -176,6 +176,7 @@ public final class FrameGuard
         grown(12, PullDecoder.TEMPLATE_ID, PullDecoder.takesExcerptsEncodingOffset());
         grown(12, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.patientEncodingOffset());
         grown(11, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.tracesEncodingOffset());
+        grown(13, ConnectReplyDecoder.TEMPLATE_ID, ConnectReplyDecoder.maxIdempotentInFlightEncodingOffset());
         grown(11, ConnectReplyDecoder.TEMPLATE_ID, ConnectReplyDecoder.traceIntervalEncodingOffset());
         grown(10, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.standbyEncodingOffset());
         grown(10, ConnectReplyDecoder.TEMPLATE_ID, ConnectReplyDecoder.memberCountEncodingOffset());

@@ -6,8 +6,10 @@ package io.perigee.protocol;
  */
 public final class ProducerSequence
 {
-    /** Sends that a broker remembers for each producer at least, and so the most that may be unanswered. */
+    /** Sends that every broker remembers for each producer, and so the most that may be unanswered without a grant. */
     public static final int MAX_UNANSWERED = 1024;
+    /** The most unanswered sends that a broker grants. */
+    public static final int MAX_GRANTED = 4096;
 
     private ProducerSequence()
     {

@@ -6,12 +6,14 @@ import java.util.Arrays;
 
 /**
  * An idempotent producer: its epoch, and where its last sends are stored. A send is one message or one batch, named by
- * the sequence of its first message. The table of sends grows up to {@link #MAX_SENDS}, then the oldest is forgotten.
+ * the sequence of its first message. The ring of sends grows up to {@link #NARROW_SENDS}, and the table widens it to
+ * {@link #MAX_SENDS} if it has room. A full ring forgets its oldest send.
  */
 public final class Producer
 {
     /** Sends that are remembered at most. */
-    static final int MAX_SENDS = ProducerSequence.MAX_UNANSWERED;
+    static final int MAX_SENDS = ProducerSequence.MAX_GRANTED;
+    static final int NARROW_SENDS = ProducerSequence.MAX_UNANSWERED;
     /** Result of {@link #find(long)}: the send is not stored. */
     public static final int NOT_STORED = -1;
     /** Result of {@link #find(long)}: it is not known any more whether the send is stored. */
@@ -19,6 +21,8 @@ public final class Producer
 
     static final int MIN_SENDS = 4;
 
+    /** Sends for which a ring stays narrow, so that its copies cost little for each send. */
+    private static final int NARROWED_SENDS = NARROW_SENDS / 2;
     private static final int FIELDS = 4;
     private static final int POSITION = 1;
     private static final int QUEUE_OFFSET = 2;
@@ -34,6 +38,7 @@ public final class Producer
     private long[] sends = new long[MIN_SENDS * FIELDS];
     private int first;
     private int count;
+    private int sendsUntilWidening;
     /** Highest sequence that was stored; sends that were cut off the log since count too. */
     private long highestSequence;
     private long forgottenSequence;
@@ -83,6 +88,12 @@ public final class Producer
         if (sequence > highestSequence)
         {
             return NOT_STORED;
+        }
+        // Single messages have consecutive sequences.
+        final long guess = count - 1 - (highestSequence - sequence);
+        if (guess >= 0 && sequence == sequence((int)guess))
+        {
+            return (int)guess;
         }
         for (int i = count - 1; i >= 0; i--)
         {
@@ -135,6 +146,7 @@ public final class Producer
     {
         epoch = newEpoch;
         count = 0;
+        sendsUntilWidening = 0;
         forgottenSequence = newForgottenSequence;
         highestSequence = newForgottenSequence;
     }
@@ -175,18 +187,64 @@ public final class Producer
         }
     }
 
-    int capacity()
+    int narrowCapacity()
+    {
+        return Math.min(NARROW_SENDS, capacity());
+    }
+
+    boolean needsWidening()
+    {
+        return NARROW_SENDS == count && NARROW_SENDS == capacity() && 0 == sendsUntilWidening;
+    }
+
+    /** Position of the last send, or -1. */
+    long lastPosition()
+    {
+        return 0 == count ? -1 : position(count - 1);
+    }
+
+    /** Position of the first send that a narrowed ring still has when it may be widened again, or -1. */
+    long narrowedPosition()
+    {
+        final int index = count - (NARROW_SENDS - NARROWED_SENDS);
+        return index < 0 ? -1 : position(index);
+    }
+
+    /**
+     * Widen or narrow the ring.
+     *
+     * @param spare ring that is used if it has that length; may be null.
+     * @return the former ring.
+     */
+    long[] resize(final int newCapacity, final long[] spare)
+    {
+        while (count > newCapacity)
+        {
+            forgetOldest();
+        }
+        sendsUntilWidening = newCapacity < capacity() ? NARROWED_SENDS : 0;
+
+        final long[] former = sends;
+        final int start = at(0);
+        final int lengthToEnd = Math.min(count * FIELDS, former.length - start);
+        sends = null != spare && newCapacity * FIELDS == spare.length ? spare : new long[newCapacity * FIELDS];
+        System.arraycopy(former, start, sends, 0, lengthToEnd);
+        System.arraycopy(former, 0, sends, lengthToEnd, count * FIELDS - lengthToEnd);
+        first = 0;
+        return former;
+    }
+
+    private int capacity()
     {
         return sends.length / FIELDS;
     }
 
     private void makeRoom()
     {
-        if (MAX_SENDS == capacity())
+        if (count >= NARROW_SENDS)
         {
-            forgottenSequence = Math.max(forgottenSequence, sequence(0));
-            first++;
-            count--;
+            forgetOldest();
+            sendsUntilWidening = Math.max(0, sendsUntilWidening - 1);
             return;
         }
         final int split = at(0);
@@ -194,6 +252,13 @@ public final class Producer
         System.arraycopy(sends, 0, longer, sends.length - split, split);
         sends = longer;
         first = 0;
+    }
+
+    private void forgetOldest()
+    {
+        forgottenSequence = Math.max(forgottenSequence, sequence(0));
+        first++;
+        count--;
     }
 
     private int at(final int index)

@@ -13,12 +13,14 @@ import io.perigee.journal.record.RecordView;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The idempotent producers that have sent last, as far as their sends fit a limit. One owner.
+ * The idempotent producers that have sent last, as far as their sends fit a limit. A full table drops its oldest sends:
+ * it narrows the ring of the slowest producer, or forgets the one that was silent for longest. One owner.
  * <pre>
  *   row PRODUCER   id: epoch; producerId i64, forgottenSequence i64, for each send: sequence i64, position i64,
  *                  queueOffset i64, length of the first record i32, length of all its records i32
@@ -29,15 +31,20 @@ import java.util.stream.Stream;
 public final class ProducerTable implements ReplicatedTable
 {
     /** Room for this many sends, of 32 bytes each, is shared by all producers. */
-    public static final int MAX_SENDS = 1024 * Producer.MAX_SENDS;
+    public static final int MAX_SENDS = 1024 * Producer.NARROW_SENDS;
+    private static final int WIDENING = Producer.MAX_SENDS - Producer.NARROW_SENDS;
     private static final int SENDS_PER_ROW = 128;
     private static final long NONE_FORGOTTEN = -1;
     /** No client may use it. */
     private static final long INCOMPLETE_ID = DelayedMessages.PRODUCER_ID;
 
     private final Long2ObjectHashMap<Producer> producers = new Long2ObjectHashMap<>();
+    private final ArrayList<Producer> widened = new ArrayList<>();
     private final int maxSends;
+    /** Of all rings, if they were narrow. Older versions compute the same from a snapshot. */
     private int capacity;
+    /** A full table narrows one ring for each that it widens, and then allocates none. */
+    private long[] spareRing;
     private Producer oldest;
     private Producer newest;
     /** Whether the next message continues the send of the one before. */
@@ -99,12 +106,17 @@ public final class ProducerTable implements ReplicatedTable
         final long endPosition)
     {
         final Producer producer = begin(producerId, epoch, isIncomplete() ? sequence - 1 : NONE_FORGOTTEN);
-        final int capacityBefore = producer.capacity();
-        producer.add(sequence, position, queueOffset, recordLength, endPosition);
-        capacity += producer.capacity() - capacityBefore;
-        while (capacity > maxSends && oldest != newest)
+        if (producer.needsWidening())
         {
-            remove(oldest);
+            spareRing = producer.resize(Producer.MAX_SENDS, spareRing);
+            widened.add(producer);
+        }
+        final int capacityBefore = producer.narrowCapacity();
+        producer.add(sequence, position, queueOffset, recordLength, endPosition);
+        capacity += producer.narrowCapacity() - capacityBefore;
+        while (capacity + widened.size() * WIDENING > maxSends && oldest != newest)
+        {
+            shrink();
         }
     }
 
@@ -263,7 +275,7 @@ public final class ProducerTable implements ReplicatedTable
         {
             producer = new Producer(producerId, epoch, forgottenSequence);
             producers.put(producerId, producer);
-            capacity += producer.capacity();
+            capacity += producer.narrowCapacity();
             append(producer);
         }
         else if (newest != producer)
@@ -278,11 +290,34 @@ public final class ProducerTable implements ReplicatedTable
         return producer;
     }
 
+    private void shrink()
+    {
+        Producer slowest = null;
+        for (int i = 0; i < widened.size(); i++)
+        {
+            final Producer producer = widened.get(i);
+            slowest = null == slowest || producer.narrowedPosition() < slowest.narrowedPosition() ? producer : slowest;
+        }
+
+        // Without the oldest producer the table must count as incomplete, or a repeat of its would be stored again.
+        final boolean mayForget = capacity - oldest.narrowCapacity() > maxSends / 8 * 5;
+        if (null == slowest || mayForget && oldest.lastPosition() < slowest.narrowedPosition())
+        {
+            remove(oldest);
+        }
+        else
+        {
+            spareRing = slowest.resize(Producer.NARROW_SENDS, spareRing);
+            widened.remove(slowest);
+        }
+    }
+
+    /** Its ring is narrow: the narrowed position of a wide one is not after its last position. */
     private void remove(final Producer producer)
     {
         unlink(producer);
         producers.remove(producer.id());
-        capacity -= producer.capacity();
+        capacity -= producer.narrowCapacity();
     }
 
     private void append(final Producer producer)

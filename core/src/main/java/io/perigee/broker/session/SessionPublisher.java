@@ -8,6 +8,7 @@ import io.perigee.protocol.ErrorReplyEncoder;
 import io.perigee.protocol.KeepAliveEncoder;
 import io.perigee.protocol.LeaderNoticeEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.ProducerSequence;
 import io.perigee.protocol.ProtocolVersion;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -29,6 +30,8 @@ public final class SessionPublisher
     /** To close a link at once could take its last frame back. */
     private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_FRAME_LENGTH = 1024;
+    /** Brokers that support this record version remember {@link ProducerSequence#MAX_GRANTED} sends of a producer. */
+    private static final int GRANT_VERSION = 6;
 
     private final BrokerContext ctx;
     private final long logId;
@@ -73,6 +76,7 @@ public final class SessionPublisher
             .memberCount(ctx.replica().memberCount)
             .leaderId(ctx.replica().leaderId)
             .traceInterval(session.isTraced ? ctx.get(BrokerContext.TRACE_INTERVAL) : 0)
+            .maxIdempotentInFlight(maxIdempotentInFlight())
             .brokerName(ctx.get(NAME))
             .explanation(ErrorCode.OK == status ? "" : status.sentence() + session.refusalDetail +
                 (ErrorCode.TOO_MANY_SESSIONS != status ?
@@ -148,6 +152,19 @@ public final class SessionPublisher
     {
         lingering.forEach((session) -> session.link().close());
         lingering.clear();
+    }
+
+    /**
+     * An older program must not get more repeats than it remembers: a Raft member after an election, or this broker
+     * after a downgrade. A promoted slave has another log, so it gets no repeats.
+     */
+    private int maxIdempotentInFlight()
+    {
+        final int maxVersion = ctx.get(BrokerContext.MAX_RECORD_VERSION);
+        final boolean mayBeOlder = 0 != ctx.get(BrokerContext.MEMBER_ID) ||
+            0 != maxVersion && maxVersion < GRANT_VERSION;
+        return mayBeOlder && ctx.versions().committed() < GRANT_VERSION ?
+            ProducerSequence.MAX_UNANSWERED : ProducerSequence.MAX_GRANTED;
     }
 
     private void linger(final Session session, final long nowNs)

@@ -122,6 +122,59 @@ class ProducerTableTest
     }
 
     @Test
+    void shouldNarrowSlowProducersAndForgetNone()
+    {
+        final int maxSends = 16 * Producer.NARROW_SENDS;
+        final ProducerTable shared = new ProducerTable(maxSends);
+        long fastSequence = 0;
+        for (int sequence = 0; sequence < 2 * Producer.MAX_SENDS; sequence++)
+        {
+            for (int id = 2; id <= 12; id++)
+            {
+                add(shared, id, sequence);
+                add(shared, 1, fastSequence++);
+            }
+
+            int count = shared.get(1).count();
+            assertEquals(Math.min(fastSequence, Producer.MAX_SENDS), count);
+            for (int id = 2; id <= 12; id++)
+            {
+                final Producer slow = shared.get(id);
+                final int oldest = Math.max(0, sequence + 1 - Producer.NARROW_SENDS);
+                assertEquals(2L * oldest, slow.queueOffset(slow.find(oldest)));
+                assertEquals(slow.sequence(0) - 1, slow.forgottenSequence());
+                count += slow.count();
+            }
+            assertTrue(count <= maxSends);
+        }
+    }
+
+    @Test
+    void shouldWidenNewProducersAndNeverTakeAStoredSendForANewOne()
+    {
+        final ProducerTable shared = new ProducerTable(16 * Producer.NARROW_SENDS);
+        for (int id = 1; id <= 4; id++)
+        {
+            add(shared, -1 - id, 0);
+        }
+        for (int id = 1; id <= 30; id++)
+        {
+            for (int sequence = 0; sequence < Producer.MAX_SENDS; sequence++)
+            {
+                add(shared, id, sequence);
+            }
+
+            assertEquals(0, shared.get(id).find(0));
+            assertEquals(id >= 8, shared.isIncomplete());
+            for (final Producer early : new Producer[]{shared.get(-2), shared.get(1)})
+            {
+                assertTrue(null == early ? shared.isIncomplete() : Producer.NOT_STORED != early.find(0));
+            }
+        }
+        assertNull(shared.get(1));
+    }
+
+    @Test
     void shouldStartAgainWithNewEpoch()
     {
         add(table, 1, 0);

@@ -93,7 +93,7 @@ final class PerigeeTarget implements LoadTarget
         final Publisher publisher = settings.has(LoadFlag.MIXED) ?
             client.addIdempotentPublisher(topic, "", QUEUE_ID) : client.addPublisher(topic, QUEUE_ID);
         publisher.awaitConnected(CONNECT_TIMEOUT);
-        // An idempotent publisher has a smaller window of its own.
+        // An idempotent publisher has a limit of its own.
         if (!settings.has(LoadFlag.MIXED) && publisher.maxInFlight() < settings.window())
         {
             throw new RunException("the broker grants a window of " + publisher.maxInFlight() + ", not of " +

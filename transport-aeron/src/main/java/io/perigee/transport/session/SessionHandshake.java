@@ -7,6 +7,7 @@ import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.LeaderNoticeDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.ProducerSequence;
 import io.perigee.protocol.ProtocolVersion;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.Lane;
@@ -42,6 +43,7 @@ public final class SessionHandshake
     private boolean isStandby;
     private long timeoutNs;
     private int maxInFlight;
+    private int maxIdempotentInFlight;
     private int brokerMaxInFlight;
     private int maxMessageLengthBytes;
     private int maxAttributesLengthBytes;
@@ -217,6 +219,12 @@ public final class SessionHandshake
         return maxInFlight;
     }
 
+    /** Sends of an idempotent producer that may be unanswered. */
+    public int maxIdempotentInFlight()
+    {
+        return Math.min(maxInFlight, maxIdempotentInFlight);
+    }
+
     /** The broker's own limit, whatever this client's is; on the delivery lane that of pulls. */
     public int brokerMaxInFlight()
     {
@@ -277,6 +285,7 @@ public final class SessionHandshake
         memberCount = other.memberCount;
         traceInterval = other.traceInterval;
         maxInFlight = other.maxInFlight;
+        maxIdempotentInFlight = other.maxIdempotentInFlight;
         brokerMaxInFlight = other.brokerMaxInFlight;
         maxMessageLengthBytes = other.maxMessageLengthBytes;
         maxAttributesLengthBytes = other.maxAttributesLengthBytes;
@@ -295,6 +304,7 @@ public final class SessionHandshake
         schemaVersion = headerDecoder.version();
         leaderId = Math.max(0, replyDecoder.leaderId());
         traceInterval = Math.max(0, replyDecoder.traceInterval());
+        maxIdempotentInFlight = Math.max(ProducerSequence.MAX_UNANSWERED, replyDecoder.maxIdempotentInFlight());
         brokerMaxInFlight = Math.max(1, replyDecoder.maxInFlight());
         maxInFlight = Math.min(options.maxInFlight(), brokerMaxInFlight);
         maxMessageLengthBytes = replyDecoder.maxMessageLengthBytes();

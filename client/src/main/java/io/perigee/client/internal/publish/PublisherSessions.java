@@ -36,6 +36,7 @@ final class PublisherSessions implements ConnectionHandler
     private final SendAckDecoder sendAckDecoder = new SendAckDecoder();
     private final TopicReplyDecoder topicReplyDecoder = new TopicReplyDecoder();
     private final ErrorReplyDecoder errorReplyDecoder = new ErrorReplyDecoder();
+    private final boolean isIdempotent;
     private long logId;
     private AckLevel ackLevel;
     private boolean isLast;
@@ -50,8 +51,9 @@ final class PublisherSessions implements ConnectionHandler
         session.bulk(true);
         topics = new TopicLookups(connection, context.get(ROUTE_INTERVAL), context.nanoClock().nanoTime());
         sends = new SendProxy(context, session, copies);
-        inFlight = new InFlightSends(null == copies ?
-            context.get(MAX_IN_FLIGHT) : Math.min(context.get(MAX_IN_FLIGHT), ProducerSequence.MAX_UNANSWERED), copies);
+        isIdempotent = null != copies;
+        inFlight = new InFlightSends(isIdempotent ?
+            Math.min(context.get(MAX_IN_FLIGHT), ProducerSequence.MAX_GRANTED) : context.get(MAX_IN_FLIGHT), copies);
     }
 
     int poll(final long nowNs)
@@ -98,7 +100,8 @@ final class PublisherSessions implements ConnectionHandler
     @Override
     public void onSessionOpen()
     {
-        inFlight.onSessionOpen(session.handshake().maxInFlight());
+        inFlight.onSessionOpen(
+            isIdempotent ? session.handshake().maxIdempotentInFlight() : session.handshake().maxInFlight());
         sends.onSessionOpen();
         if (logId != session.handshake().logId())
         {
