@@ -492,6 +492,9 @@ public final class Broker implements AutoCloseable
     {
         final LogFollower follower = new LogFollower(commitLog, ctx.positions(), checkpointed, keyIndex);
         recovery.begin(follower);
+        commitLog.keepInWindow(ctx.nanoClock(),
+            () -> ctx.positions().plainMessages().neededPosition(checkpointer.followedPosition()),
+            () -> ctx.positions().plainMessages().neededPosition(keyIndex.indexedPosition()));
         final CheckpointWriter checkpoints = commitLog.checkpoints();
         final CheckpointTask task = new CheckpointTask(checkpointed, follower,
             new ConsumeQueueCheckpoint(consumeQueues), snapshots, checkpoints, recovery.snapshotPosition());

@@ -32,7 +32,10 @@ public final class CheckpointTask
     private int crc;
     private long term;
     private long storeTimestampMs;
+    private long oldestPosition;
     private long snapshotPosition;
+    /** Of the first record that the tables in the newest snapshot need. */
+    private long snapshotOldestPosition;
     private long removablePosition;
 
     /**
@@ -59,6 +62,7 @@ public final class CheckpointTask
         this.snapshots = snapshots;
         this.checkpoints = checkpoints;
         this.snapshotPosition = snapshotPosition;
+        snapshotOldestPosition = metadata.oldestPosition();
         // The previous start allowed the same, and on a full disk the next checkpoint needs the space that this frees.
         for (final long stored : snapshots.positions())
         {
@@ -70,6 +74,12 @@ public final class CheckpointTask
     boolean needsMetadata()
     {
         return !isContentWritten;
+    }
+
+    /** Whether the next step must wait until the log is durable up to the checkpoint. */
+    boolean awaitsLog()
+    {
+        return isContentWritten && !follower.isDurable(position);
     }
 
     /** Position of the checkpoint that was begun last. */
@@ -98,7 +108,9 @@ public final class CheckpointTask
      */
     public long removablePosition()
     {
-        return Math.min(removablePosition, metadata.oldestPosition());
+        // A crash may take back the record that has ended a message's wait.
+        final boolean isDurable = follower.isDurable(follower.position());
+        return Math.min(removablePosition, isDurable ? metadata.oldestPosition() : snapshotOldestPosition);
     }
 
     /** Begin a checkpoint. */
@@ -108,6 +120,7 @@ public final class CheckpointTask
         crc = follower.crc();
         term = follower.term();
         storeTimestampMs = follower.storeTimestampMs();
+        oldestPosition = metadata.oldestPosition();
         writer = snapshots.begin(position, crc, term, storeTimestampMs);
         isPrepared = false;
         isContentWritten = false;
@@ -144,6 +157,7 @@ public final class CheckpointTask
         removablePosition = Math.max(removablePosition, snapshotPosition);
         final long olderPosition = BrokerRecovery.NO_SNAPSHOT == snapshotPosition ? position : snapshotPosition;
         snapshotPosition = position;
+        snapshotOldestPosition = oldestPosition;
         snapshots.keepOnly(snapshotPosition, olderPosition);
 
         return true;

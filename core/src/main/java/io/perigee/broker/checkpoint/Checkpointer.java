@@ -24,7 +24,7 @@ public final class Checkpointer implements Duty
     private static final long FOLLOW_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     /** Least time between two checkpoints, however fast the log grows, unless retention waits for them. */
     private static final long MIN_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
-    /** Slices of the log that are followed between two forces of a checkpoint. */
+    /** Slices of the log that are followed between two waits for the disk. */
     private static final int SLICES_PER_STEP = 64;
     /** After a slice of last values. The hot thread applies them too, and needs more than half of a shared core. */
     private static final long REST_NS = TimeUnit.MICROSECONDS.toNanos(200);
@@ -115,7 +115,7 @@ public final class Checkpointer implements Duty
         return "checkpoint";
     }
 
-    /** End of the records that were read for the next snapshot. */
+    /** End of the records that were read for the next snapshot. Any agent. */
     public long followedPosition()
     {
         return follower.position();
@@ -131,7 +131,8 @@ public final class Checkpointer implements Duty
         {
             // Until the end of the log.
         }
-        if (follower.position() > checkpointPosition.get() && !follower.isInBatch())
+        if (follower.position() > checkpointPosition.get() && !follower.isInBatch() &&
+            follower.isDurable(follower.position()))
         {
             isRunning.setRelease(1);
             task.begin();
@@ -157,7 +158,12 @@ public final class Checkpointer implements Duty
             }
         }
 
+        final int sliceCount = slicesSinceStep;
         slicesSinceStep = 0;
+        if (task.awaitsLog())
+        {
+            return sliceCount;
+        }
         if (task.step())
         {
             isRunning.setRelease(0);
@@ -170,16 +176,23 @@ public final class Checkpointer implements Duty
 
     private int follow(final long nowNs)
     {
-        if (!isBehind)
+        final boolean isPressed = follower.isPressed();
+        if (!isBehind || isPressed)
         {
-            if (nowNs - nextFollowNs < 0)
+            if (nowNs - nextFollowNs < 0 && !isPressed)
             {
                 return 0;
             }
             nextFollowNs = nowNs + FOLLOW_INTERVAL_NS;
             followLimit = follower.limit();
         }
-        isBehind = follower.follow(followLimit);
+        int sliceCount = isPressed ? SLICES_PER_STEP : 1;
+        do
+        {
+            isBehind = follower.follow(followLimit);
+        }
+        while (isBehind && --sliceCount > 0 && !follower.isRestDue());
+
         if (isDue(nowNs))
         {
             isRunning.setRelease(1);
@@ -187,7 +200,8 @@ public final class Checkpointer implements Duty
             return 1;
         }
 
-        return isBehind ? 1 : 0;
+        // Work wakes an appender that waits for this reader.
+        return isBehind || isPressed && !follower.isPressed() ? 1 : 0;
     }
 
     private boolean isDue(final long nowNs)

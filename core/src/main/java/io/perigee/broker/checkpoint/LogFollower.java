@@ -8,19 +8,25 @@ import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.log.RepairingReader;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
 import io.perigee.pipeline.Position;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
 
 /**
- * Follows the log up to what is committed, dispatched and durable, and applies each record to the metadata of the next
- * snapshot, which is exact at its position and cannot be taken back by a crash. Plain messages are passed over: the
- * offsets of their queues are found when the snapshot is made. Part of housekeeping.
+ * Follows the committed and dispatched log, and applies each record to the metadata of the next snapshot, which is
+ * exact at its position. Plain messages are passed over: the offsets of their queues are found when the snapshot is
+ * made. Part of housekeeping.
+ * <p>
+ * It passes the durable position only if the disk is far behind, because the appender then overwrites records as soon
+ * as they are written. A crash can take such records back, so no file may depend on them yet.
  */
 public final class LogFollower
 {
     private static final int COPIES_PER_CYCLE = 2048;
+    /** Part of the tail window within which records are left until they are durable. The flusher starts at it. */
+    private static final int UNFORCED_DIVISOR = 4;
 
     private final LogReader reader;
     private final RepairingReader records;
@@ -29,7 +35,8 @@ public final class LogFollower
     private final PlainMessages plainMessages;
     private final Metadata metadata;
     private final KeyIndex keyIndex;
-    private long position;
+    private final int unforcedLength;
+    private volatile long position;
     private long term;
     private long storeTimestampMs;
     private int crc;
@@ -59,6 +66,7 @@ public final class LogFollower
         this.plainMessages = positions.plainMessages();
         this.metadata = metadata;
         this.keyIndex = keyIndex;
+        this.unforcedLength = log.segments().segmentLength() / UNFORCED_DIVISOR;
     }
 
     /**
@@ -85,7 +93,19 @@ public final class LogFollower
      */
     long limit()
     {
-        return Math.min(dispatch.get(), durable.get());
+        final long dispatchPosition = dispatch.get();
+        return Math.min(dispatchPosition, Math.max(durable.get(), dispatchPosition - unforcedLength));
+    }
+
+    boolean isDurable(final long endPosition)
+    {
+        return endPosition <= durable.get();
+    }
+
+    /** Whether it must go on without a rest, to stay in the tail window. */
+    boolean isPressed()
+    {
+        return reader.isPressed(position, limit());
     }
 
     /**
@@ -105,7 +125,7 @@ public final class LogFollower
 
         final long copyLimit = metadata.copyCount() + COPIES_PER_CYCLE;
         int count = 0;
-        while ((count < RECORDS_PER_CYCLE && !isRestDue || isInBatch) && records.next(limit) > 0)
+        while ((count < RECORDS_PER_CYCLE && !isRestDue || isInBatch) && next(limit))
         {
             apply();
             count++;
@@ -147,7 +167,7 @@ public final class LogFollower
             return false;
         }
         reader.seek(nextPosition);
-        final boolean isRead = records.next(limit) > 0;
+        final boolean isRead = next(limit);
         if (isRead)
         {
             apply();
@@ -155,6 +175,22 @@ public final class LogFollower
         reader.release();
 
         return isRead;
+    }
+
+    /** Stops before the deletion of a topic that is not durable, since applying it deletes files. */
+    private boolean next(final long limit)
+    {
+        if (records.next(limit) <= 0)
+        {
+            return false;
+        }
+        if (RecordType.TOPIC_DELETE == RecordLayout.type(reader.buffer(), reader.offset()) &&
+            !isDurable(reader.endPosition()))
+        {
+            reader.seek(reader.position());
+            return false;
+        }
+        return true;
     }
 
     private void apply()

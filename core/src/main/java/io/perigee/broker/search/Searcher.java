@@ -152,7 +152,8 @@ public final class Searcher implements Duty
     private int follow(final long nowNs)
     {
         final boolean isWaiting = null != search && !isLookingUp;
-        if (nowNs - nextFollowNs < 0 && !isWaiting || nowNs - fullUntilNs < 0)
+        final boolean isPressed = log.isPressed(index.indexedPosition(), offeredPosition.getAsLong());
+        if (nowNs - nextFollowNs < 0 && !isWaiting && !isPressed || nowNs - fullUntilNs < 0)
         {
             return 0;
         }
@@ -193,7 +194,7 @@ public final class Searcher implements Duty
         {
             final int sliceCount = index.doWork(limit, plainPosition, durable.get());
             workCount += sliceCount;
-            if (0 == sliceCount || index.indexedPosition() >= limit || index.indexedPosition() < startPosition)
+            if (0 == sliceCount || index.indexedPosition() < startPosition)
             {
                 break;
             }

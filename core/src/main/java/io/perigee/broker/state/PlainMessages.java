@@ -22,6 +22,12 @@ public final class PlainMessages
         return startPosition.getAcquire();
     }
 
+    /** The position of a background reader, or the largest number if only plain messages follow it. */
+    public long neededPosition(final long position)
+    {
+        return position < startPosition() ? position : Long.MAX_VALUE;
+    }
+
     /** Start of the last record that was dispatched. */
     public long lastPosition()
     {

@@ -64,17 +64,19 @@ public final class KeyIndex implements AutoCloseable
     private final KeyIndexWriter writer;
     private final CommitLog log;
     private final LogReader reader;
-    /** In the order of the log. One at most is in memory. */
+    /** In the order of the log. Two at most are in memory. */
     private final ArrayList<KeyIndexRun> runs = new ArrayList<>();
     private final MessageKeys.Visitor visitor = this::onKey;
     private MemoryRun memory;
-    /** Memory of the run before, for the next one. */
-    private long[] spareEntries = new long[INITIAL_CAPACITY];
+    /** A sealed run that is written once its records are durable. The next one fills during that wait. */
+    private MemoryRun unwritten;
+    /** Memory of a run before, for the next one; or null. */
+    private long[] spareEntries;
     private List<String> names;
     private int nextName;
     /** Start of the record at hand in its segment. */
     private int recordOffset;
-    private long indexedPosition;
+    private volatile long indexedPosition;
     private long damagePosition = -1;
     private long damagedStretches;
     private long discardedFiles;
@@ -123,11 +125,16 @@ public final class KeyIndex implements AutoCloseable
         }
         removeRepaired();
         int workCount = trim();
-        if (null != memory && memory.isSealed())
+        if (null == unwritten && null != memory && memory.isSealed())
         {
-            workCount += memory.endPosition <= durablePosition ? write() : 0;
+            unwritten = memory;
+            memory = null;
         }
-        else
+        if (null != unwritten && unwritten.endPosition <= durablePosition)
+        {
+            workCount += write();
+        }
+        else if (hasRoom())
         {
             workCount += follow(limitPosition, plainPosition);
         }
@@ -150,10 +157,14 @@ public final class KeyIndex implements AutoCloseable
         {
             add(other);
             memory.endPosition = other.endPosition();
+            if (position == indexedPosition)
+            {
+                indexedPosition = memory.endPosition;
+            }
         }
     }
 
-    /** Position before which every message can be found. */
+    /** Position before which every message can be found. Any agent. */
     public long indexedPosition()
     {
         return indexedPosition;
@@ -298,8 +309,12 @@ public final class KeyIndex implements AutoCloseable
         runs.remove(run);
         if (run == memory)
         {
-            writer.close();
             memory = null;
+        }
+        else if (run == unwritten)
+        {
+            writer.close();
+            unwritten = null;
         }
         else
         {
@@ -309,15 +324,27 @@ public final class KeyIndex implements AutoCloseable
         }
     }
 
+    /** The memory has room for a second run only beside a small one. */
+    private boolean hasRoom()
+    {
+        return null != memory ? !memory.isSealed() : null == unwritten || isSmall(unwritten.entries().length);
+    }
+
+    private boolean isSmall(final long entryCount)
+    {
+        return entryCount <= maxEntries / 2;
+    }
+
     private int write()
     {
-        final SortedRun sorted = writer.write(memory);
+        final SortedRun sorted = writer.write(unwritten);
         if (null != sorted)
         {
-            sorted.gapPosition = memory.gapPosition;
-            runs.set(runs.indexOf(memory), sorted);
-            spareEntries = memory.entries();
-            memory = null;
+            sorted.gapPosition = unwritten.gapPosition;
+            runs.set(runs.indexOf(unwritten), sorted);
+            final boolean isOversized = !isSmall(unwritten.entries().length) && isSmall(2 * unwritten.entryCount);
+            spareEntries = isOversized ? null : unwritten.entries();
+            unwritten = null;
         }
         return 1;
     }
@@ -370,7 +397,9 @@ public final class KeyIndex implements AutoCloseable
         int index = runsUpTo(position);
         if (null == memory)
         {
-            memory = new MemoryRun(position, spareEntries, maxEntries);
+            memory = new MemoryRun(
+                position, null == spareEntries ? new long[INITIAL_CAPACITY] : spareEntries, maxEntries);
+            spareEntries = null;
             runs.add(index, memory);
             index++;
         }

@@ -185,11 +185,10 @@ final class KeyIndexWriter
         return (nextEntry + KeyIndexBlock.ENTRIES - 1) / KeyIndexBlock.ENTRIES;
     }
 
+    /** Header and name are not forced: after a power loss the file is whole, unfinished or missing. */
     private SortedRun finish()
     {
         SortedRun.writeHeader(file, run, segmentLength);
-        file.force(0, KeyIndexBlock.LENGTH);
-        storageIo.forceDirectory(directory);
         final Path path = file.path();
         file.close();
         file = null;

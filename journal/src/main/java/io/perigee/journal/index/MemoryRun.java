@@ -8,6 +8,8 @@ import java.util.Arrays;
  */
 final class MemoryRun extends KeyIndexRun
 {
+    private static final int EXCESS_ENTRIES = 32 * 1024;
+
     private final int maxEntries;
     private long[] entries;
     private boolean isSealed;
@@ -42,7 +44,11 @@ final class MemoryRun extends KeyIndexRun
     void addEntry(final long entry)
     {
         final int count = (int)entryCount;
-        entries = count < entries.length ? entries : Arrays.copyOf(entries, 2 * count);
+        if (count == entries.length)
+        {
+            // The last record may exceed the limit.
+            entries = Arrays.copyOf(entries, Math.min(2 * count, Math.max(count, maxEntries) + EXCESS_ENTRIES));
+        }
         entries[count] = entry;
         entryCount++;
     }

@@ -10,11 +10,13 @@ import io.perigee.journal.storage.StorageIo;
 import io.perigee.journal.storage.StorageLock;
 import io.perigee.journal.storage.StoragePages;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.NanoClock;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 import static io.perigee.journal.JournalContext.BROKER_NAME;
 import static io.perigee.journal.JournalContext.DIRECTORY;
@@ -183,6 +185,16 @@ public final class CommitLog implements AutoCloseable
     public boolean isInWindow(final long position)
     {
         return window.holds(position);
+    }
+
+    /**
+     * Let the appender wait briefly before it overtakes background readers. To be called before any agent starts.
+     *
+     * @param positions of the next record that each reader needs, or the largest number. Called by the appender.
+     */
+    public void keepInWindow(final NanoClock clock, final LongSupplier... positions)
+    {
+        window.readers(new WindowReaders(window, clock, positions));
     }
 
     /** Let readers take the records before a committed and durable position from the segments. One agent. */

@@ -41,6 +41,7 @@ public final class LogReader implements AutoCloseable
 
     /** Views of segments that are kept to verify records through; a power of two. */
     private static final int VIEWS = 16;
+    private static final int PRESSED_DIVISOR = 8;
 
     private static final VarHandle HELD_POSITION;
 
@@ -328,6 +329,12 @@ public final class LogReader implements AutoCloseable
     public boolean isInWindow(final long position)
     {
         return window.holds(position);
+    }
+
+    /** Whether a background reader is in the window, and so far before its limit that it must not rest. */
+    public boolean isPressed(final long position, final long limit)
+    {
+        return limit - position >= segmentLength / PRESSED_DIVISOR && window.holds(position);
     }
 
     /** Whether the current record was copied from the window, and has left it since. */

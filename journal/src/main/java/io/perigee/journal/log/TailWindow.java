@@ -55,6 +55,8 @@ public final class TailWindow implements AutoCloseable
     private final AtomicLong writtenPosition = new AtomicLong();
     /** Up to here the segments are written through the page cache, for readers that are behind. */
     private final AtomicLong cachedPosition = new AtomicLong();
+    /** Null if the appender waits for no reader. */
+    private WindowReaders readers;
 
     /**
      * Create for a file of zeros.
@@ -213,6 +215,11 @@ public final class TailWindow implements AutoCloseable
         buffer.setMemory(0, erasedLength - lengthToEnd, (byte)0);
     }
 
+    void readers(final WindowReaders awaited)
+    {
+        readers = awaited;
+    }
+
     StorageFile file()
     {
         return file;
@@ -240,7 +247,7 @@ public final class TailWindow implements AutoCloseable
      *
      * @param endPosition that is needed.
      * @param limit       that the segments are prepared up to.
-     * @return position up to which the appender may write, or 0 if the flusher has to write first.
+     * @return position up to which the appender may write, or 0 if it must wait for the flusher or a reader.
      */
     long reserve(final long endPosition, final long limit)
     {
@@ -250,6 +257,10 @@ public final class TailWindow implements AutoCloseable
             return 0;
         }
         final long reserved = Math.min(available, endPosition + length / RESERVATIONS);
+        if (null != readers && !readers.mayOverwrite(startPosition, reserved - length))
+        {
+            return 0;
+        }
         reservedPosition.setRelease(reserved);
         // A cut lowers the reservation, but does not bring back what was overwritten.
         header.putLongRelease(
