@@ -120,7 +120,7 @@
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="level" id="30" type="int32" sinceVersion="10" description="What an acknowledgement means: 0 durable, 1 replicated, 2 leader"/>
-    <field name="reserved" id="31" type="int32" sinceVersion="10"/>
+    <field name="maxIdempotentInFlight" id="31" type="int32" sinceVersion="10" description="Replaces that of ConnectReply; 0 before version 13"/>
     <group name="results" id="3" dimensionType="groupSizeEncoding">
       <field name="requestSequence" id="4" type="int64" description="Sequence of the first Send (or SendBatch) of the run"/>
       <field name="position" id="5" type="int64" description="Log position of the first record"/>

@@ -77,6 +77,18 @@ class IdempotentPublisherTest extends ClientFixture
     }
 
     @Test
+    void shouldFollowTheGrantOfEachAnswer()
+    {
+        edit(SendAckEncoder.TEMPLATE_ID, 1, (frame) -> new SendAckEncoder().wrap(frame, 0).maxIdempotentInFlight(0));
+        for (final int window : new int[]{1024, 4096})
+        {
+            publisher.offer(body, 0, 5);
+            assertTrue(publisher.awaitAnswers(TIMEOUT));
+            assertEquals(window, publisher.maxInFlight());
+        }
+    }
+
+    @Test
     void shouldSplitRunsOfRepeatedSends()
     {
         broker.isSilent = true;

@@ -66,7 +66,7 @@ public final class AckStage implements Duty, Clients
     {
         this.stage = stage;
         this.ring = ring;
-        this.responses = new ResponsePublisher(policy.level());
+        this.responses = new ResponsePublisher(policy.level(), publisher::maxIdempotentInFlight);
         this.slowClients = slowClients;
         this.publisher = publisher;
         this.positions = ctx.positions();

@@ -11,6 +11,8 @@ import io.perigee.protocol.SendAckEncoder;
 import io.perigee.transport.Link;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.function.IntSupplier;
+
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /** Encodes answers and notices into the transport's buffer. Part of the ack stage. */
@@ -28,9 +30,11 @@ final class ResponsePublisher
     private final SendAckEncoder sendAckEncoder = new SendAckEncoder();
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[Clients.MAX_FRAME_LENGTH]);
     private final AckLevel level;
+    private final IntSupplier maxIdempotentInFlight;
 
-    ResponsePublisher(final AckLevel level)
+    ResponsePublisher(final AckLevel level, final IntSupplier maxIdempotentInFlight)
     {
+        this.maxIdempotentInFlight = maxIdempotentInFlight;
         this.level = level;
     }
 
@@ -84,7 +88,7 @@ final class ResponsePublisher
             .sessionId(session.id)
             .sequence(session.nextSendSequence)
             .level(level.ordinal())
-            .reserved(0)
+            .maxIdempotentInFlight(maxIdempotentInFlight.getAsInt())
             .resultsCount(rowCount);
         for (int i = 0; i < rowCount; i++)
         {

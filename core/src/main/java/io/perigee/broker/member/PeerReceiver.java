@@ -79,6 +79,7 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
         if (nowNs - nextTickNs >= 0)
         {
             nextTickNs = nowNs + TICK_NS;
+            ctx.replica().membersVersion = raft.commonVersion();
             publisher.closeLingering(nowNs);
             checkSessions();
             for (int i = 0; i < sessions().size(); i++)

@@ -37,6 +37,8 @@ public final class SessionPublisher
     private final long logId;
     private final SessionCloseHistory history;
     private final long keepAliveIntervalNs;
+    private final boolean isMember;
+    private final boolean mayBeDowngraded;
     private final ArrayDeque<Session> lingering = new ArrayDeque<>();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final ConnectReplyEncoder connectReplyEncoder = new ConnectReplyEncoder();
@@ -51,6 +53,9 @@ public final class SessionPublisher
         this.logId = logId;
         this.history = new SessionCloseHistory(ctx.get(MAX_SESSIONS));
         this.keepAliveIntervalNs = ctx.get(KEEP_ALIVE_INTERVAL);
+        this.isMember = 0 != ctx.get(BrokerContext.MEMBER_ID);
+        final int maxVersion = ctx.get(BrokerContext.MAX_RECORD_VERSION);
+        this.mayBeDowngraded = 0 != maxVersion && maxVersion < GRANT_VERSION;
     }
 
     /**
@@ -158,11 +163,9 @@ public final class SessionPublisher
      * An older program must not get more repeats than it remembers: a Raft member after an election, or this broker
      * after a downgrade. A promoted slave has another log, so it gets no repeats.
      */
-    private int maxIdempotentInFlight()
+    public int maxIdempotentInFlight()
     {
-        final int maxVersion = ctx.get(BrokerContext.MAX_RECORD_VERSION);
-        final boolean mayBeOlder = 0 != ctx.get(BrokerContext.MEMBER_ID) ||
-            0 != maxVersion && maxVersion < GRANT_VERSION;
+        final boolean mayBeOlder = mayBeDowngraded || isMember && ctx.replica().membersVersion < GRANT_VERSION;
         return mayBeOlder && ctx.versions().committed() < GRANT_VERSION ?
             ProducerSequence.MAX_UNANSWERED : ProducerSequence.MAX_GRANTED;
     }

@@ -37,6 +37,8 @@ public final class ReplicaState
     /** Members of the Raft group. The sequencer. */
     public volatile String members = "";
     public volatile int memberCount;
+    /** The highest record version that all other members are known to support. */
+    public volatile int membersVersion;
     /** Its leader; 0 if none is known. The sequencer. */
     public volatile int leaderId;
     /** The last term in which this member has served as the leader. The sequencer. */

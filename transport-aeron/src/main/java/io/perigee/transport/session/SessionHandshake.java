@@ -7,7 +7,6 @@ import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.LeaderNoticeDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
-import io.perigee.protocol.ProducerSequence;
 import io.perigee.protocol.ProtocolVersion;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.Lane;
@@ -219,10 +218,10 @@ public final class SessionHandshake
         return maxInFlight;
     }
 
-    /** Sends of an idempotent producer that may be unanswered. */
+    /** Sends of an idempotent producer that may be unanswered at first; negative from an older broker. */
     public int maxIdempotentInFlight()
     {
-        return Math.min(maxInFlight, maxIdempotentInFlight);
+        return maxIdempotentInFlight;
     }
 
     /** The broker's own limit, whatever this client's is; on the delivery lane that of pulls. */
@@ -304,7 +303,7 @@ public final class SessionHandshake
         schemaVersion = headerDecoder.version();
         leaderId = Math.max(0, replyDecoder.leaderId());
         traceInterval = Math.max(0, replyDecoder.traceInterval());
-        maxIdempotentInFlight = Math.max(ProducerSequence.MAX_UNANSWERED, replyDecoder.maxIdempotentInFlight());
+        maxIdempotentInFlight = replyDecoder.maxIdempotentInFlight();
         brokerMaxInFlight = Math.max(1, replyDecoder.maxInFlight());
         maxInFlight = Math.min(options.maxInFlight(), brokerMaxInFlight);
         maxMessageLengthBytes = replyDecoder.maxMessageLengthBytes();

@@ -79,7 +79,7 @@ final class InFlightSends
         return size() < window && !hasUnsent();
     }
 
-    void onSessionOpen(final int grantedWindow)
+    void onGrant(final int grantedWindow)
     {
         window = Math.min(capacity, grantedWindow);
     }

@@ -100,8 +100,7 @@ final class PublisherSessions implements ConnectionHandler
     @Override
     public void onSessionOpen()
     {
-        inFlight.onSessionOpen(
-            isIdempotent ? session.handshake().maxIdempotentInFlight() : session.handshake().maxInFlight());
+        onGrant(session.handshake().maxIdempotentInFlight());
         sends.onSessionOpen();
         if (logId != session.handshake().logId())
         {
@@ -133,6 +132,7 @@ final class PublisherSessions implements ConnectionHandler
             case SendAckDecoder.TEMPLATE_ID ->
             {
                 ackLevel = AckLevel.of(sendAckDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder).level());
+                onGrant(sendAckDecoder.maxIdempotentInFlight());
                 if (!inFlight.onAcks(sendAckDecoder.results()))
                 {
                     session.end(ErrorCode.FRAME_INVALID, "the broker answered a send that was not sent");
@@ -150,6 +150,13 @@ final class PublisherSessions implements ConnectionHandler
         }
 
         return FrameAction.CONTINUE;
+    }
+
+    private void onGrant(final int maxIdempotentInFlight)
+    {
+        final int maxInFlight = session.handshake().maxInFlight();
+        inFlight.onGrant(isIdempotent ?
+            Math.min(maxInFlight, Math.max(ProducerSequence.MAX_UNANSWERED, maxIdempotentInFlight)) : maxInFlight);
     }
 
     private void onError(final ErrorReplyDecoder reply)
