@@ -71,7 +71,6 @@ final class ProductionCode
      * QueueWindow, ReplyAgent, SendOperation, TopicRoute, MessageReturn;</li>
      * <li>the clients of a process share them: ClientThreads, IoThreads, SharedAdmins, SharedAgent,
      * SharedTable, SharedTransport, and the runtimes;</li>
-     * <li>it lets a thread rest: PacedIdleStrategy;</li>
      * <li>its static methods look as RocketMQ's do: MessageClientIDSetter.</li>
      * </ul>
      */
@@ -82,7 +81,6 @@ final class ProductionCode
         "io.perigee.client.internal.testing.SimulatorThread",
         "io.perigee.client.internal.thread.ClientThreads",
         "io.perigee.client.internal.thread.IoThreads",
-        "io.perigee.client.internal.thread.PacedIdleStrategy",
         "io.perigee.client.common.SharedAdmins",
         "io.perigee.client.internal.thread.SharedAgent",
         "io.perigee.client.internal.thread.SharedTable",

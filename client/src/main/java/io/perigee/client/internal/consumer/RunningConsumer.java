@@ -105,7 +105,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
         this.routes = new SubscribedRoutes((listener) -> client.followOrCreateRoutes(group.before(listener)), clock);
         this.consumers =
             new BrokerConsumers(routes, this::consume, client.context().get(ClientContext.CLOSE_TIMEOUT));
-        this.runner = new SharedAgent(this, client.context(), () -> false);
+        this.runner = new SharedAgent(this, client.context(), () -> false).spread();
         this.lastWorkNs = clock.nanoTime();
         this.startDeadlineNs = lastWorkNs + TimeUnit.MILLISECONDS.toNanos(settings.getMqClientApiTimeout());
 

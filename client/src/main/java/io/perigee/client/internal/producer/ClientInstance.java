@@ -7,6 +7,8 @@ import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.thread.PollingTurn;
 import io.perigee.client.internal.thread.SharedAgent;
 import io.perigee.client.producer.DefaultMQProducer;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,6 +29,7 @@ public final class ClientInstance
     private final ToIntFunction<SendOperation> offer;
     /** Whether a thread polls for the answer to its send; one at a time, so that many do not take all cores. */
     private final AtomicBoolean isPolled = new AtomicBoolean();
+    private final Waiter poller = new Waiter(WaitPlan.YIELD);
     /** Null before the first request. Guarded by this. */
     private ReplyAgent replies;
     private volatile boolean isClosed;
@@ -109,7 +112,7 @@ public final class ClientInstance
         offer(send);
         if (!send.isDone() && isPolled.compareAndSet(false, true))
         {
-            runtime.pollBriefly(() ->
+            runtime.poll(poller, WaitPlan.MIN_TICK_NS, () ->
             {
                 runner.tryStep(ProducerAgent::exchange, agent);
                 return send.isDone();

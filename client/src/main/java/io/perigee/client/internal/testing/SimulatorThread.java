@@ -82,7 +82,7 @@ public abstract class SimulatorThread extends Thread implements ClientRuntime
     @Override
     public void startAgent(final NanoClock clock, final SharedAgent agent)
     {
-        ((SimulatedProcess)clock).add(agent::doWork, agent::wantsCycle);
+        ((SimulatedProcess)clock).add(() -> agent.doWork(0, false), agent::wantsCycle);
     }
 
     @Override
@@ -96,12 +96,6 @@ public abstract class SimulatorThread extends Thread implements ClientRuntime
     public Pool newPool(final NanoClock clock, final String threadName, final int maxThreads)
     {
         return new TaskThreads(maxThreads, Thread::new, clock);
-    }
-
-    @Override
-    public void pollBriefly(final BooleanSupplier attempt)
-    {
-        // A simulation stands still while its thread polls.
     }
 
     @Override

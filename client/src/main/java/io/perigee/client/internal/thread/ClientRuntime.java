@@ -1,6 +1,7 @@
 package io.perigee.client.internal.thread;
 
 import io.perigee.client.ClientContext;
+import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.ExecutionException;
@@ -81,8 +82,10 @@ public interface ClientRuntime
     /** For rare tasks that may block. It has no threads without tasks, and needs no close. */
     Pool newPool(NanoClock clock, String threadName, int maxThreads);
 
-    /** Repeat an attempt before a wait, for as long as that is faster than to be woken. May make no attempt. */
-    void pollBriefly(BooleanSupplier attempt);
+    /** Repeat an attempt before a wait, which is faster than to be woken. A runtime may make no attempt. */
+    default void poll(final Waiter waiter, final long limitNs, final BooleanSupplier attempt)
+    {
+    }
 
     /** As {@link Condition#awaitNanos(long)}, for a condition of a reentrant lock. */
     long awaitNanos(Condition condition, long timeoutNs) throws InterruptedException;

@@ -1,325 +1,205 @@
 package io.perigee.client.internal.thread;
 
-import io.perigee.transport.DozingIdleStrategy;
+import io.perigee.transport.idle.Doorbell;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import io.perigee.transport.thread.ThreadPlacement;
 
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The I/O threads of the producers and consumers of a process. One thread runs all agents that have little to do, and a
- * busy agent gets a thread of its own for as long as it is busy. An agent may block, as in an application's strategy or
- * in the last commit at a silent broker: then a watchdog starts another thread for the other agents.
+ * The I/O threads of the producers and consumers of a process: a fixed number of loops, each started when it is first
+ * needed. An agent stays in its loop. The first loop also reads the trunks and sleeps on the doorbell.
  * <p>
- * During a silence the one thread sleeps until the doorbell of the transport rings, if all links can ring it. While
- * many agents are all idle, the process is quiet: the agents rest for longer, and without a doorbell this thread and
- * the media driver doze, which delays the next message by some milliseconds. The threads start with the first agent and
- * end with the last one.
+ * A cycle can block: in the launch of a media driver, or in an executor or log handler of the application. A watchdog
+ * then gives the loop a new thread. While many agents are all idle, the process is quiet, and they rest for longer.
  */
 final class IoThreads
 {
-    /** Cycles with work in a second from which an agent gets its own thread; it keeps it down to half of that. */
-    static final int BUSY_LOAD = 200;
-
-    /** Cycles with work in a second that are more than the upkeep of sessions: more work is worth polling for. */
-    private static final int ACTIVE_LOAD = 20;
-    private static final int MAX_OWN_THREADS = Math.max(4, Math.min(32, Runtime.getRuntime().availableProcessors()));
-    private static final long WATCH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int MIN_QUIET_AGENTS = 16;
-    private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final WaitPlan UPKEEP = WaitPlan.every(WaitPlan.MIN_TICK_NS);
+    private static final WaitPlan QUIET = WaitPlan.every(WaitPlan.REST_NS);
+    private static final WaitPlan UNTIL_WOKEN = WaitPlan.every(WaitPlan.FOREVER);
 
-    /** Null without agents; guarded by the class. */
-    private static IoThreads current;
-    private static volatile boolean isQuiet;
-    private static volatile boolean isStirred;
+    private final List<Loop> loops = new CopyOnWriteArrayList<>();
+    private final List<Thread> threads = new CopyOnWriteArrayList<>();
+    private final int maxLoops;
+    private Waiter watchdog;
+    private int agentCount;
+    private volatile boolean isQuiet;
 
-    private final PacedIdleStrategy idleStrategy = new PacedIdleStrategy(() -> this.isAnyExpecting);
-    private final AtomicInteger ownThreadCount = new AtomicInteger();
-    /** Guarded by the class. */
-    private final List<Thread> started = new ArrayList<>();
-    private volatile SharedAgent[] agents = {};
-    private volatile Rounds rounds;
-    private volatile boolean isAnyExpecting;
-    private volatile boolean isEnded;
-
-    private IoThreads()
+    IoThreads(final int maxLoops)
     {
+        this.maxLoops = maxLoops;
     }
 
-    static synchronized IoThreads add(final SharedAgent agent)
+    synchronized void add(final SharedAgent agent)
     {
-        if (null == current)
+        if (0 == agentCount)
         {
-            current = launch();
+            final Waiter waiter = new Waiter(WaitPlan.LULL);
+            watchdog = waiter;
+            start("perigee-io-watchdog", () ->
+            {
+                while (tryWatch(waiter))
+                {
+                    waiter.idle();
+                    Thread.interrupted();
+                }
+            });
         }
-        final SharedAgent[] more = Arrays.copyOf(current.agents, current.agents.length + 1);
-        more[more.length - 1] = agent;
-        agent.moveTo(current.idleStrategy, false);
-        current.agents = more;
-        stir();
+        final int limit = agent.isSpread() ? maxLoops : 1;
+        Loop loop = loops.stream().limit(limit).min(Comparator.comparingInt((it) -> it.agents.size())).orElse(null);
+        if (null == loop || !loop.agents.isEmpty() && loops.size() < limit)
+        {
+            loop = new Loop();
+            loop.startThread(0);
+            loops.add(loop);
+        }
+        agentCount++;
+        agent.onAdded(this, loop.waiter);
+        loop.agents.add(agent);
+        loop.onActive(System.nanoTime());
         agent.wake();
-        return current;
-    }
-
-    private static IoThreads launch()
-    {
-        final IoThreads threads = new IoThreads();
-        try
-        {
-            threads.startRounds(0);
-            threads.start("perigee-io-watchdog", threads::watch);
-            return threads;
-        }
-        catch (final OutOfMemoryError ex)
-        {
-            threads.isEnded = true;
-            throw ex;
-        }
-    }
-
-    static boolean isQuiet()
-    {
-        return isQuiet;
-    }
-
-    /** An application's thread is about to use the transport: the process is not quiet. */
-    static void stir()
-    {
-        isStirred = true;
-        isQuiet = false;
     }
 
     /** After the last agent, waits for the end of the threads. Not called by one of them. */
     void remove(final SharedAgent agent)
     {
         final List<Thread> ending;
-        synchronized (IoThreads.class)
+        synchronized (this)
         {
-            agents = Arrays.stream(agents).filter((other) -> other != agent).toArray(SharedAgent[]::new);
-            if (agents.length > 0)
+            loops.forEach((loop) -> loop.agents.remove(agent));
+            if (--agentCount > 0)
             {
                 return;
             }
-            isEnded = true;
-            current = null;
-            isQuiet = false;
-            ending = List.copyOf(started);
+            for (final Loop loop : loops)
+            {
+                loop.isStopped = true;
+                loop.waiter.stop();
+            }
+            loops.clear();
+            watchdog.stop();
+            ending = List.copyOf(threads);
         }
-        idleStrategy.wake();
-        ending.forEach(LockSupport::unpark);
         ending.forEach(ClientThreads::join);
     }
 
     private void start(final String name, final Runnable task)
     {
-        synchronized (IoThreads.class)
+        threads.removeIf((thread) -> !thread.isAlive());
+        threads.add(ClientThreads.start(name, task));
+    }
+
+    /** Returns false if this watchdog must end. */
+    private synchronized boolean tryWatch(final Waiter waiter)
+    {
+        loops.forEach(Loop::replaceIfBlocked);
+        isQuiet = agentCount >= MIN_QUIET_AGENTS &&
+            loops.stream().allMatch((loop) -> System.nanoTime() - loop.activeNs.get() >= WaitPlan.QUIET_NS);
+        return waiter == watchdog && agentCount > 0;
+    }
+
+    private final class Loop
+    {
+        private final List<SharedAgent> agents = new CopyOnWriteArrayList<>();
+        private final Waiter waiter = new Waiter(WaitPlan.CLIENT);
+        /** Odd during a round. The thread that ends the round has the loop. */
+        private final AtomicLong step = new AtomicLong();
+        private final AtomicLong activeNs = new AtomicLong();
+        private final int index = loops.size();
+        private long watchedStep;
+        private long nextQuietArmNs = System.nanoTime();
+        private volatile boolean isStopped;
+
+        void startThread(final long blockedStep)
         {
-            started.removeIf((thread) -> !thread.isAlive());
-            if (!isEnded)
+            start(0 == index ? "perigee-io" : "perigee-io-" + index, () ->
             {
-                started.add(ClientThreads.start(name, task));
-            }
+                ThreadPlacement.follow();
+                boolean hasLoop = 0 == blockedStep || step.compareAndSet(blockedStep, blockedStep + 1);
+                while (hasLoop && !isStopped)
+                {
+                    hasLoop = round(System.nanoTime());
+                }
+            });
         }
-    }
 
-    private void startRounds(final int firstIndex)
-    {
-        start("perigee-io", new Rounds(firstIndex));
-    }
-
-    private void watch()
-    {
-        long lastTurn = 0;
-        while (!isEnded)
+        void replaceIfBlocked()
         {
-            LockSupport.parkNanos(WATCH_INTERVAL_NS);
-            Thread.interrupted();
-            final Rounds watched = rounds;
-            final long turn = null == watched ? 0 : watched.turn;
-            final boolean isBlocked = 0 != turn && turn == lastTurn;
-            lastTurn = turn;
+            final long lastStep = watchedStep;
+            watchedStep = step.get();
             try
             {
-                if (isBlocked)
+                if (lastStep == watchedStep && 1 == lastStep % 2)
                 {
-                    startRounds(watched.index + 1);
+                    startThread(lastStep);
                 }
             }
-            catch (final OutOfMemoryError ex)
+            catch (final OutOfMemoryError ignored)
             {
-                // The system has no more threads. The blocked one stays in charge until a later attempt.
-                lastTurn = 0;
-            }
-        }
-    }
-
-    private void tryStartOwnThread(final SharedAgent agent)
-    {
-        if (ownThreadCount.get() < MAX_OWN_THREADS && !agent.isClosing())
-        {
-            final PacedIdleStrategy own = new PacedIdleStrategy(agent::isExpecting);
-            ownThreadCount.incrementAndGet();
-            agent.moveTo(own, true);
-            try
-            {
-                start(agent.roleName(), () -> runAlone(agent, own));
-            }
-            catch (final OutOfMemoryError ex)
-            {
-                // The system has no more threads. The count stays, which bounds the attempts.
-                agent.moveTo(idleStrategy, false);
-            }
-        }
-    }
-
-    private void runAlone(final SharedAgent agent, final PacedIdleStrategy own)
-    {
-        ThreadPlacement.follow();
-        while (!agent.isClosing() && agent.load() >= BUSY_LOAD / 2)
-        {
-            own.idle(agent.doWork());
-        }
-        agent.moveTo(idleStrategy, false);
-        ownThreadCount.decrementAndGet();
-    }
-
-    /** Gives each agent without a thread of its own its turn, until the watchdog replaces it. */
-    private final class Rounds implements Runnable
-    {
-        /** Rounds start after the agent that has blocked the last thread. */
-        private final int firstIndex;
-        /** Identifies the cycle of an agent that is running; 0 between two. */
-        private volatile long turn;
-        /** Of the agent that has the turn. */
-        private int index;
-        private long lastActiveNs = System.nanoTime();
-        private long nextQuietSleepNs = lastActiveNs;
-
-        Rounds(final int firstIndex)
-        {
-            this.firstIndex = firstIndex;
-        }
-
-        @Override
-        public void run()
-        {
-            rounds = this;
-            ThreadPlacement.follow();
-            while (isCurrent())
-            {
-                round();
+                // The system has no more threads. The blocked one keeps the loop until a later attempt.
             }
         }
 
-        private boolean isCurrent()
+        void onActive(final long nowNs)
         {
-            return this == rounds && !isEnded;
+            activeNs.setRelease(nowNs);
+            if (isQuiet)
+            {
+                isQuiet = false;
+            }
         }
 
-        private void round()
+        /** Give each due agent a cycle, and wait. Returns false if another thread has taken the loop. */
+        private boolean round(final long nowNs)
         {
-            final long nowNs = System.nanoTime();
-            turn = nowNs | 1;
-            boolean hasWorked = SharedTransport.pollAll() > 0;
-            turn = 0;
-            boolean isActive = false;
+            final long begun = step.incrementAndGet();
+            int workCount = 0 == index ? SharedTransport.pollAll() : 0;
+            boolean isAnyDue = false;
             boolean isExpecting = false;
-            boolean isPolledInTurn = false;
-            final SharedAgent[] all = agents;
-            for (int i = 0; i < all.length; i++)
+            for (final SharedAgent agent : agents)
             {
-                index = (firstIndex + i) % all.length;
-                final SharedAgent agent = all[index];
-                isPolledInTurn |= agent.isPolledInTurn();
                 if (agent.isDue(nowNs))
                 {
-                    turn = nowNs + 2L * i | 1;
-                    final int workCount = agent.doWork(nowNs);
-                    turn = 0;
-                    if (!isCurrent())
-                    {
-                        return;
-                    }
-                    hasWorked |= workCount > 0;
-                    isActive |= workCount > 0 && agent.load() >= ACTIVE_LOAD;
+                    final int agentWorkCount = agent.doWork(nowNs, isQuiet);
+                    workCount += agentWorkCount;
+                    isAnyDue |= agent.isDue(nowNs);
                     isExpecting |= agent.isExpecting();
-                    if (workCount > 0 && agent.load() >= BUSY_LOAD)
+                    if (isExpecting || agentWorkCount > 0 && agent.isActive())
                     {
-                        tryStartOwnThread(agent);
+                        onActive(nowNs);
                     }
                 }
             }
-            isAnyExpecting = isExpecting;
-            checkQuiet(isActive || isExpecting || isPolledInTurn, nowNs);
-            if (isActive)
-            {
-                idleStrategy.reset();
-            }
-            if (hasWorked || isExpecting || !trySleep(nowNs))
-            {
-                idleStrategy.doorbellWait().reset();
-                if (!hasWorked)
-                {
-                    idle();
-                }
-            }
-            Thread.interrupted();
-        }
-
-        private void checkQuiet(final boolean isActive, final long nowNs)
-        {
-            if (isActive || isStirred || ownThreadCount.get() > 0)
-            {
-                isStirred = false;
-                lastActiveNs = nowNs;
-            }
-            final boolean isQuietNow = agents.length >= MIN_QUIET_AGENTS && nowNs - lastActiveNs >= QUIET_NS;
-            if (isQuietNow != isQuiet)
-            {
-                isQuiet = isQuietNow;
-            }
-        }
-
-        /** Take a step of sleeping on the doorbell, until the agents' rest ends at the latest. */
-        private boolean trySleep(final long nowNs)
-        {
-            if (isQuiet ? nowNs - nextQuietSleepNs < 0 : !idleStrategy.isParking())
+            if (!step.compareAndSet(begun, begun + 1))
             {
                 return false;
             }
-            final boolean hasSlept = trySleepNow(nowNs);
-            // An attempt visits all links, which costs more than a doze. The keep-alives of many agents make it fail.
-            nextQuietSleepNs = isQuiet && !hasSlept ? nowNs + QUIET_NS : nowNs;
-            return hasSlept;
+
+            final boolean isActive = nowNs - activeNs.get() < WaitPlan.MAX_TICK_NS;
+            final WaitPlan resting = index > 0 && !isAnyDue ? UNTIL_WOKEN : isQuiet ? QUIET : UPKEEP;
+            idle(workCount, isExpecting ? WaitPlan.EXPECTING : isActive ? WaitPlan.CLIENT : resting, nowNs);
+            Thread.interrupted();
+            return true;
         }
 
-        private boolean trySleepNow(final long nowNs)
+        private void idle(final int workCount, final WaitPlan plan, final long nowNs)
         {
-            for (final SharedAgent agent : agents)
+            final boolean wasArmed = waiter.isArmed();
+            final boolean isAttempt = 0 == index && 0 == workCount && WaitPlan.EXPECTING != plan &&
+                (QUIET == plan ? nowNs - nextQuietArmNs >= 0 : waiter.idleNs() >= plan.pollNs());
+            final boolean mayArm = isAttempt && agents.stream().allMatch(SharedAgent::maySleep);
+            waiter.idle(workCount, plan, mayArm ? SharedTransport.doorbell() : Doorbell.NONE,
+                SharedAgent.REST_NS - Math.floorMod(nowNs, SharedAgent.REST_NS));
+            if (isAttempt && QUIET == plan && (!mayArm || !wasArmed && !waiter.isArmed()))
             {
-                if (!agent.maySleep())
-                {
-                    return false;
-                }
-            }
-            final long restNs = SharedAgent.REST_NS - Math.floorMod(nowNs, SharedAgent.REST_NS);
-            return idleStrategy.doorbellWait().tryIdle(
-                SharedTransport.doorbell(), TimeUnit.NANOSECONDS.toMillis(restNs) + 1);
-        }
-
-        private void idle()
-        {
-            if (isQuiet)
-            {
-                idleStrategy.park(DozingIdleStrategy.DOZE_NS);
-            }
-            else
-            {
-                idleStrategy.idle();
+                // An attempt visits all links, and the keep-alives of many agents make it fail.
+                nextQuietArmNs = nowNs + WaitPlan.QUIET_NS;
             }
         }
     }

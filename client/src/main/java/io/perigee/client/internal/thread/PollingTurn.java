@@ -1,18 +1,19 @@
 package io.perigee.client.internal.thread;
 
-import java.util.concurrent.TimeUnit;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.idle.WaitPlan;
+
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Lets one of the {@link TaskThreads} run the cycles of an agent, and between them the callbacks or listeners that they
- * bring. The I/O threads leave the agent alone meanwhile, and take it back when the cycles stop coming. They never run
- * code of the application, so that code may block.
+ * bring. The I/O threads leave the agent alone, and take it back when the cycles stop coming. So code of the
+ * application may block, which is reported once.
  */
 public final class PollingTurn
 {
-    /** Time without a cycle after which the next visit of an I/O thread ends the turn. */
-    static final long ABSENCE_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
 
     private record Holder(Thread thread, Runnable whenEnded)
     {
@@ -20,7 +21,11 @@ public final class PollingTurn
 
     private final AtomicReference<Holder> holder = new AtomicReference<>();
     private final AtomicLong polledNs = new AtomicLong();
+    /** Has lost its turn, and has not returned from its call. */
+    private final AtomicReference<Thread> absent = new AtomicReference<>();
     private final SharedAgent agent;
+    private long absentSinceNs;
+    private boolean isReported;
 
     PollingTurn(final SharedAgent agent)
     {
@@ -35,6 +40,13 @@ public final class PollingTurn
         {
             end(current);
         }
+    }
+
+    /** The caller has stopped polling. */
+    void onReturned()
+    {
+        leave();
+        absent.compareAndSet(Thread.currentThread(), null);
     }
 
     /** End the turn, whichever thread has it. */
@@ -83,17 +95,41 @@ public final class PollingTurn
     /** Whether an I/O thread may skip its cycle. Ends the turn of a thread that is absent. */
     boolean isServed(final long nowNs)
     {
+        reportIfBlocked(nowNs);
         final Holder current = holder.get();
         if (null == current)
         {
             return false;
         }
-        if (nowNs - polledNs.get() < ABSENCE_NS)
+        if (nowNs - polledNs.get() < WaitPlan.REST_NS)
         {
             return true;
         }
+        if (absent.compareAndSet(null, current.thread))
+        {
+            absentSinceNs = nowNs;
+            if (current != holder.get())
+            {
+                absent.set(null);
+            }
+        }
         end(current);
         return false;
+    }
+
+    /** The loss of a turn alone is not reported, because a pause of the process causes it too. */
+    private void reportIfBlocked(final long nowNs)
+    {
+        final Thread thread = absent.get();
+        if (null != thread && !isReported && nowNs - absentSinceNs >= WaitPlan.LULL_NS)
+        {
+            isReported = true;
+            final Throwable stack = new Throwable("the stack of " + thread.getName());
+            stack.setStackTrace(thread.getStackTrace());
+            LOGGER.log(System.Logger.Level.WARNING, agent.roleName() + ": a listener or callback blocks the polling " +
+                "thread (" + ErrorCode.LISTENER_SLOW.label() + "), which delays other messages by up to 60 ms. Turn " +
+                "setListenerOnPollingThread or setCallbackOnPollingThread off for calls that block.", stack);
+        }
     }
 
     private void end(final Holder current)

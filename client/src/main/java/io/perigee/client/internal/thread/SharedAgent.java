@@ -1,6 +1,9 @@
 package io.perigee.client.internal.thread;
 
 import io.perigee.client.ClientContext;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
@@ -14,7 +17,7 @@ import java.util.function.ToIntFunction;
  * be in different threads. An idle agent has a cycle every {@link #REST_NS}, when frames arrive for it, and after
  * {@link #wake()}.
  */
-public final class SharedAgent implements Agent
+public final class SharedAgent
 {
     public static final int NOT_STEPPED = -1;
 
@@ -23,10 +26,11 @@ public final class SharedAgent implements Agent
 
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
     /** Time after work in which the agent has every cycle of its thread: replies of NameServers wake no agent. */
-    private static final long ALERT_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long ALERT_NS = WaitPlan.MAX_WAIT_NS;
     private static final long MAX_QUIET_REST_NS = TimeUnit.MILLISECONDS.toNanos(400);
     private static final int RESTS_PER_SESSION_TIMEOUT = 12;
-    private static final long LOAD_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    /** Cycles with work in a second that are more than the upkeep of sessions. */
+    private static final int ACTIVE_LOAD = 20;
 
     private final ReentrantLock cycle = new ReentrantLock();
     private final PollingTurn pollingTurn = new PollingTurn(this);
@@ -36,10 +40,10 @@ public final class SharedAgent implements Agent
     private final long quietRestNs;
     private final NanoClock clock;
     private volatile IoThreads threads;
-    private volatile PacedIdleStrategy idleStrategy;
+    private volatile Waiter waiter;
     private volatile boolean isWoken = true;
     private volatile boolean isClosing;
-    private volatile boolean hasOwnThread;
+    private boolean isSpread;
     private boolean isStarted;
     private Thread closer;
     private long dueNs = System.nanoTime();
@@ -64,7 +68,7 @@ public final class SharedAgent implements Agent
             MAX_QUIET_REST_NS, context.get(ClientContext.SESSION_TIMEOUT) / RESTS_PER_SESSION_TIMEOUT));
     }
 
-    /** Start the cycles, unless the agent runs or is closed. Each call ends a quiet time of the process. */
+    /** Start the cycles, unless the agent runs or is closed. */
     public synchronized void start()
     {
         if (!isStarted && !isClosing)
@@ -72,19 +76,28 @@ public final class SharedAgent implements Agent
             ClientRuntime.current().startAgent(clock, this);
             isStarted = true;
         }
-        if (null != threads)
-        {
-            IoThreads.stir();
-        }
     }
 
-    void joinIoThreads()
+    /** Allow any I/O thread. Agents that publish need the first one, because only the doorbell reports their frames. */
+    public SharedAgent spread()
+    {
+        isSpread = true;
+        return this;
+    }
+
+    boolean isSpread()
+    {
+        return isSpread;
+    }
+
+    void onAdded(final IoThreads ioThreads, final Waiter ofLoop)
     {
         if (null != transport)
         {
             transport.onFrames(this::wake);
         }
-        threads = IoThreads.add(this);
+        threads = ioThreads;
+        waiter = ofLoop;
     }
 
     /** Whether the agent was woken or expects an answer. */
@@ -120,15 +133,15 @@ public final class SharedAgent implements Agent
         }
     }
 
-    /** Give the agent a cycle soon. Called by any thread. */
+    /** Give the agent a cycle soon. Any thread; a call within a cycle allows a short sleep first. */
     public void wake()
     {
         if (!isWoken)
         {
             isWoken = true;
         }
-        final PacedIdleStrategy current = idleStrategy;
-        if (null != current && !pollingTurn.isTaken())
+        final Waiter current = waiter;
+        if (null != current && !pollingTurn.isTaken() && !isInCycle())
         {
             current.wake();
         }
@@ -177,32 +190,24 @@ public final class SharedAgent implements Agent
         }
     }
 
-    @Override
-    public int doWork()
-    {
-        return doWork(System.nanoTime());
-    }
-
-    @Override
-    public String roleName()
+    String roleName()
     {
         return agent.roleName();
     }
 
-    /** Whether the thread of the idle agents must give this one a cycle now. */
     boolean isDue(final long nowNs)
     {
-        return !hasOwnThread && (isWoken || nowNs - dueNs >= 0);
+        return isWoken || nowNs - dueNs >= 0 || pollingTurn.isTaken();
     }
 
     /** Whether all its work comes with a ring of the doorbell, with {@link #wake()}, or at the end of a rest. */
     boolean maySleep()
     {
-        return !isWoken && !hasOwnThread && !pollingTurn.isTaken() && null != transport && !transport.isBehind();
+        return !isWoken && !pollingTurn.isTaken() && null != transport && !transport.needsPolling(true);
     }
 
     /** One cycle, unless another thread has one. */
-    int doWork(final long nowNs)
+    public int doWork(final long nowNs, final boolean isQuiet)
     {
         if (isWoken)
         {
@@ -213,7 +218,7 @@ public final class SharedAgent implements Agent
         {
             isWoken = true;
         }
-        onCycle(workCount, nowNs);
+        onCycle(workCount, nowNs, isQuiet ? quietRestNs : REST_NS);
         Thread.interrupted(); // the application's code in a cycle must not interrupt the other agents
         return Math.max(0, workCount);
     }
@@ -223,32 +228,15 @@ public final class SharedAgent implements Agent
         return tryStep(SharedAgent::cycle, this);
     }
 
-    /** Cycles with work in the current or the last second, whichever had more. */
-    int load()
+    /** Whether work comes often enough to poll for more. */
+    boolean isActive()
     {
-        return Math.max(load, lastLoad);
-    }
-
-    boolean isPolledInTurn()
-    {
-        return pollingTurn.isTaken();
+        return Math.max(load, lastLoad) >= ACTIVE_LOAD;
     }
 
     boolean isExpecting()
     {
         return !pollingTurn.isTaken() && isExpecting.getAsBoolean();
-    }
-
-    boolean isClosing()
-    {
-        return isClosing;
-    }
-
-    /** The agent runs in the thread that idles with this strategy from now on. */
-    void moveTo(final PacedIdleStrategy newIdleStrategy, final boolean isOwnThread)
-    {
-        idleStrategy = newIdleStrategy;
-        hasOwnThread = isOwnThread;
     }
 
     /** Returns null if the system has no more threads, and the caller has to close the agent. */
@@ -282,9 +270,9 @@ public final class SharedAgent implements Agent
         }
     }
 
-    private void onCycle(final int workCount, final long nowNs)
+    private void onCycle(final int workCount, final long nowNs, final long restNs)
     {
-        if (nowNs - loadStartNs >= LOAD_INTERVAL_NS)
+        if (nowNs - loadStartNs >= WaitPlan.QUIET_NS)
         {
             loadStartNs = nowNs;
             lastLoad = load;
@@ -296,9 +284,8 @@ public final class SharedAgent implements Agent
             alertEndNs = nowNs + ALERT_NS;
         }
         final boolean isAlert =
-            nowNs - alertEndNs < 0 || null == transport || transport.needsPolling() || isExpecting();
+            nowNs - alertEndNs < 0 || null == transport || transport.needsPolling(false) || isExpecting();
         // All agents rest until the same time, so that their keep-alives wake the media drivers together.
-        final long restNs = IoThreads.isQuiet() ? quietRestNs : REST_NS;
         dueNs = isAlert ? nowNs : nowNs + restNs - Math.floorMod(nowNs, restNs);
     }
 
@@ -307,8 +294,7 @@ public final class SharedAgent implements Agent
         cycle.lock();
         try
         {
-            runLogged(agent::onClose);
-            runLogged(release);
+            CloseHelper.closeAll(this::onFailure, agent::onClose, release::run);
         }
         finally
         {
@@ -317,18 +303,6 @@ public final class SharedAgent implements Agent
             {
                 threads.remove(this);
             }
-        }
-    }
-
-    private void runLogged(final Runnable task)
-    {
-        try
-        {
-            task.run();
-        }
-        catch (final RuntimeException ex)
-        {
-            onFailure(ex);
         }
     }
 

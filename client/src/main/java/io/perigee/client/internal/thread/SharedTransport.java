@@ -40,8 +40,7 @@ public final class SharedTransport
     {
         context.set(AeronClientContext.REQUEST_TERM_LENGTH, TRUNK_TERM_LENGTH).driver()
             .set(MediaDriverContext.MIN_SHARED_MEMORY, MIN_SHARED_MEMORY_BYTES)
-            .set(MediaDriverContext.COUNTERS_LENGTH, COUNTERS_LENGTH)
-            .isQuiet(IoThreads::isQuiet);
+            .set(MediaDriverContext.COUNTERS_LENGTH, COUNTERS_LENGTH);
         this.transport = new MuxClientTransport(AeronClientTransport.launch(context), context.nanoClock());
     }
 
@@ -157,25 +156,17 @@ public final class SharedTransport
             wakes.add(wake);
         }
 
-        /** Whether the client has frames that it has not read, or links that do not wake it. */
-        boolean needsPolling()
+        /**
+         * Whether the client has frames that it has not read, or links that are connecting or do not wake it.
+         *
+         * @param hasDoorbell which reports the frames of links that are no branches.
+         */
+        boolean needsPolling(final boolean hasDoorbell)
         {
             for (final ClientLink link : links)
             {
-                if (!link.isClosed() && (!MuxClientTransport.isBranch(link) || link.hasUnread() || !link.isConnected()))
-                {
-                    return true;
-                }
-            }
-            return false;
-        }
-
-        /** Whether the client has frames that it has not read, or branches that are connecting. */
-        boolean isBehind()
-        {
-            for (final ClientLink link : links)
-            {
-                if (MuxClientTransport.isBranch(link) && !link.isClosed() && (link.hasUnread() || !link.isConnected()))
+                if (!link.isClosed() &&
+                    (MuxClientTransport.isBranch(link) ? link.hasUnread() || !link.isConnected() : !hasDoorbell))
                 {
                     return true;
                 }

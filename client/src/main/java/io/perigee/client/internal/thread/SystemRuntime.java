@@ -1,6 +1,7 @@
 package io.perigee.client.internal.thread;
 
 import io.perigee.client.ClientContext;
+import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.ExecutionException;
@@ -22,7 +23,7 @@ final class SystemRuntime implements ClientRuntime
 {
     static final SystemRuntime INSTANCE = new SystemRuntime();
 
-    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final int MAX_IO_THREADS = 8;
     private static final long POOL_KEEP_ALIVE_MS = 10;
 
     /** By their settings, which system properties may change. */
@@ -31,6 +32,8 @@ final class SystemRuntime implements ClientRuntime
     final AtomicInteger keptThreadCount = new AtomicInteger();
 
     private final SharedTable<Object> instances = new SharedTable<>();
+    private final IoThreads ioThreads =
+        new IoThreads(Math.max(1, Math.min(MAX_IO_THREADS, Runtime.getRuntime().availableProcessors() / 2)));
 
     @Override
     public void conclude(final ClientContext context)
@@ -102,7 +105,7 @@ final class SystemRuntime implements ClientRuntime
     @Override
     public void startAgent(final NanoClock clock, final SharedAgent agent)
     {
-        agent.joinIoThreads();
+        ioThreads.add(agent);
     }
 
     @Override
@@ -118,14 +121,15 @@ final class SystemRuntime implements ClientRuntime
     }
 
     @Override
-    public void pollBriefly(final BooleanSupplier attempt)
+    public void poll(final Waiter waiter, final long limitNs, final BooleanSupplier attempt)
     {
-        final long startNs = System.nanoTime();
-        do
+        waiter.reset();
+        boolean isDone = false;
+        while (!isDone && waiter.mayPoll() && waiter.idleNs() < limitNs)
         {
-            Thread.yield();
+            waiter.idle();
+            isDone = attempt.getAsBoolean();
         }
-        while (!attempt.getAsBoolean() && System.nanoTime() - startNs < POLL_NS);
     }
 
     @Override

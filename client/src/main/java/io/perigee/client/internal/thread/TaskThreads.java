@@ -1,5 +1,7 @@
 package io.perigee.client.internal.thread;
 
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import io.perigee.transport.thread.ThreadPlacement;
 import org.agrona.concurrent.NanoClock;
 
@@ -9,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * Threads that run tasks of I/O threads, such as callbacks. While tasks come often, one idle thread polls for them:
@@ -21,11 +24,6 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class TaskThreads implements ClientRuntime.Pool
 {
-    private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(250);
-    /** Silence after which a thread gives its {@link PollingTurn} back. */
-    private static final long TURN_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** Time for the tasks of one cycle after which the other threads help. */
-    private static final long TURN_TASKS_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long KEEP_ALIVE_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long SPARE_KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_KEPT_THREADS = 32;
@@ -35,6 +33,8 @@ public final class TaskThreads implements ClientRuntime.Pool
     private final ConcurrentLinkedDeque<Thread> sleeping = new ConcurrentLinkedDeque<>();
     private final AtomicBoolean isSearched = new AtomicBoolean();
     private final AtomicInteger threadCount = new AtomicInteger();
+    private final Waiter searcher = new Waiter(WaitPlan.YIELD);
+    private final BooleanSupplier hasTasks = this::hasTasks;
     private final ThreadFactory factory;
     private final NanoClock clock;
     private volatile PollingTurn turn;
@@ -241,12 +241,15 @@ public final class TaskThreads implements ClientRuntime.Pool
             }
             else if (null == task)
             {
-                final Waking waking = sleep();
-                if (Waking.TO_END == waking)
+                final long endNs = sleep();
+                if (!sleeping.remove(Thread.currentThread()))
+                {
+                    task = search(); // the waker has passed the search on
+                }
+                else if (tasks.isEmpty() && (isClosed || clock.nanoTime() - endNs >= 0))
                 {
                     return null;
                 }
-                task = Waking.TO_SEARCH == waking ? search() : null;
             }
             if (null != task)
             {
@@ -276,17 +279,13 @@ public final class TaskThreads implements ClientRuntime.Pool
         }
         if (tasks.isEmpty() && !isClosed)
         {
-            final long startNs = clock.nanoTime();
             final PollingTurn current = turn;
-            if (null != current && current.tryTake(startNs, this::endSearch))
+            if (null != current && current.tryTake(clock.nanoTime(), this::endSearch))
             {
                 serve(current);
                 return take();
             }
-            while (tasks.isEmpty() && clock.nanoTime() - startNs < POLL_NS)
-            {
-                Thread.yield();
-            }
+            runtime.poll(searcher, WaitPlan.POLL_NS, hasTasks);
         }
         isSearched.set(false);
         return take();
@@ -309,27 +308,20 @@ public final class TaskThreads implements ClientRuntime.Pool
                 lastPoller = Thread.currentThread();
                 ThreadPlacement.follow();
             }
-            long nowNs = clock.nanoTime();
-            long lastWorkNs = nowNs;
-            while (!isClosed && nowNs - lastWorkNs < TURN_SILENCE_NS && current.isHeldByCaller())
+            final Waiter waiter = new Waiter(WaitPlan.YIELD);
+            while (!isClosed && waiter.idleNs() < WaitPlan.MAX_WAIT_NS && current.isHeldByCaller())
             {
-                final int workCount = current.poll(nowNs);
-                final boolean hasTasks = !tasks.isEmpty();
-                if (hasTasks && !runBriefly())
+                final int workCount = current.poll(clock.nanoTime()) + (tasks.isEmpty() ? 0 : 1);
+                if (workCount > 0 && !runBriefly())
                 {
                     return;
                 }
-                if (0 == workCount)
-                {
-                    Thread.yield();
-                }
-                nowNs = clock.nanoTime();
-                lastWorkNs = hasTasks || workCount > 0 ? nowNs : lastWorkNs;
+                waiter.idle(workCount);
             }
         }
         finally
         {
-            current.leave();
+            current.onReturned();
         }
     }
 
@@ -341,7 +333,7 @@ public final class TaskThreads implements ClientRuntime.Pool
         while (null != (task = tasks.poll()))
         {
             runTask(task);
-            if (!tasks.isEmpty() && clock.nanoTime() - startNs >= TURN_TASKS_NS)
+            if (!tasks.isEmpty() && clock.nanoTime() - startNs >= WaitPlan.MIN_TICK_NS)
             {
                 return false;
             }
@@ -349,14 +341,14 @@ public final class TaskThreads implements ClientRuntime.Pool
         return true;
     }
 
-    private Waking sleep()
+    /** Returns the end of the keep-alive. */
+    private long sleep()
     {
-        final Thread thread = Thread.currentThread();
         final long startNs = clock.nanoTime();
         final AtomicInteger keptCount = SystemRuntime.INSTANCE.keptThreadCount;
         final boolean isKept = keptCount.getAndUpdate((n) -> Math.min(n + 1, MAX_KEPT_THREADS)) < MAX_KEPT_THREADS;
         final long keepAliveNs = isKept ? KEEP_ALIVE_NS : SPARE_KEEP_ALIVE_NS;
-        sleeping.addLast(thread);
+        sleeping.addLast(Thread.currentThread());
         // A thread that searches takes the tasks, and wakes this one if it leaves some.
         if (!isClosed && (tasks.isEmpty() || isSearched.get()))
         {
@@ -364,16 +356,6 @@ public final class TaskThreads implements ClientRuntime.Pool
             Thread.interrupted();
         }
         keptCount.addAndGet(isKept ? -1 : 0);
-        if (!sleeping.remove(thread))
-        {
-            return Waking.TO_SEARCH;
-        }
-        return !tasks.isEmpty() || !isClosed && clock.nanoTime() - startNs < keepAliveNs ?
-            Waking.BY_ITSELF : Waking.TO_END;
-    }
-
-    private enum Waking
-    {
-        TO_SEARCH, BY_ITSELF, TO_END
+        return startNs + keepAliveNs;
     }
 }

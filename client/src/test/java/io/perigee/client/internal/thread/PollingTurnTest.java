@@ -14,7 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 
@@ -61,6 +64,28 @@ class PollingTurnTest implements Agent
 
         assertNotSame(blocked, next.join());
         assertNotSame(blocked, runInTurn(() -> {}));
+    }
+
+    @Test
+    void shouldReportABlockedPollingThreadOnce()
+    {
+        final Logger logger = Logger.getLogger("io.perigee.client");
+        final Queue<LogRecord> reports = new ConcurrentLinkedQueue<>();
+        logger.setFilter((record) -> !record.getMessage().contains("PG-1043") || !reports.add(record));
+        try
+        {
+            runInTurn(gate::join);
+            await(() -> !reports.isEmpty());
+            runInTurn(gate::join);
+            final long startNs = System.nanoTime();
+            await(() -> System.nanoTime() - startNs > 6 * SharedAgent.REST_NS);
+
+            assertEquals(1, reports.size());
+        }
+        finally
+        {
+            logger.setFilter(null);
+        }
     }
 
     @Test

@@ -64,14 +64,49 @@ class SharedAgentTest
     }
 
     @Test
-    void shouldGiveAnAgentItsOwnThreadWhileItIsBusy()
+    void shouldSpreadAgentsOverAFixedSetOfThreads()
     {
-        final AtomicInteger work = new AtomicInteger(1);
-        final Probe busy = start(work::get);
-        await(() -> null != busy.thread && "probe".equals(busy.thread.getName()));
+        final IoThreads threads = new IoThreads(3);
+        for (int i = 0; i < 7; i++)
+        {
+            final Probe probe = new Probe(() -> 1);
+            probes.add(probe);
+            threads.add(i < 3 ? probe.runner : probe.runner.spread());
+        }
+        probes.forEach((probe) -> await(() -> probe.cycles.get() > 1000));
 
-        work.set(0);
-        await(() -> "perigee-io".equals(busy.thread.getName()));
+        assertEquals(List.of("", "", "", "-1", "-2", "-1", "-2"),
+            probes.stream().map((probe) -> probe.thread.getName().substring("perigee-io".length())).toList());
+        probes.forEach(Probe::close);
+        probes.forEach((probe) -> assertFalse(probe.thread.isAlive()));
+    }
+
+    @Test
+    void shouldNotSpinForAnAgentThatWakesItself()
+    {
+        final Probe probe = start(() ->
+        {
+            probes.get(0).runner.wake();
+            return 0;
+        });
+        final long startNs = System.nanoTime();
+        await(() -> System.nanoTime() - startNs > SharedAgent.REST_NS);
+        final long countedNs = System.nanoTime();
+        final int cycles = probe.cycles.get();
+        await(() -> probe.cycles.get() > cycles + 100);
+
+        assertTrue(System.nanoTime() - countedNs > SharedAgent.REST_NS);
+    }
+
+    @Test
+    void shouldRefuseAStepWithinAStepAndAfterTheEnd()
+    {
+        final SharedAgent runner = new Probe(() -> 0).runner;
+
+        assertEquals(7, runner.tryStep(Integer::intValue, 7));
+        assertEquals(SharedAgent.NOT_STEPPED, runner.tryStep((it) -> runner.tryStep(Integer::intValue, it), 7));
+        runner.close(() -> {});
+        assertEquals(SharedAgent.NOT_STEPPED, runner.tryStep(Integer::intValue, 7));
     }
 
     @Test
