@@ -30,7 +30,8 @@ final class ProductionCode
         "io.perigee.client.hook", "io.perigee.client.impl..", "io.perigee.client.internal.hook",
         "io.perigee.client.internal.consumer..", "io.perigee.client.internal.message..",
         "io.perigee.client.internal.producer..")
-        .or(topLevelNames("io.perigee.client.", Set.of("ClientConfig", "MQAdmin", "QueryResult", "Validators")))
+        .or(topLevelNames("io.perigee.client.", Set.of(
+            "ClientConfig", "MQAdmin", "QueryResult", "Validators", "internal.thread.SharedAdmins")))
         .as("RocketMQ-shaped classes");
 
     /** The machinery of the low-latency client, which only {@code PerigeeClient} creates. */
@@ -81,7 +82,7 @@ final class ProductionCode
         "io.perigee.client.internal.testing.SimulatorThread",
         "io.perigee.client.internal.thread.ClientThreads",
         "io.perigee.client.internal.thread.IoThreads",
-        "io.perigee.client.common.SharedAdmins",
+        "io.perigee.client.internal.thread.SharedAdmins",
         "io.perigee.client.internal.thread.SharedAgent",
         "io.perigee.client.internal.thread.SharedTable",
         "io.perigee.client.internal.thread.SharedTransport",

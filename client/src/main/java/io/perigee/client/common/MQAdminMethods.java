@@ -16,6 +16,7 @@ import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.hook.MessageTrace;
 import io.perigee.client.internal.message.MessageReader;
 import io.perigee.client.internal.testing.ClientObserver;
+import io.perigee.client.internal.thread.SharedAdmins;
 import io.perigee.client.internal.thread.SharedTransport;
 import io.perigee.common.message.MessageDecoder;
 import io.perigee.common.message.MessageExt;

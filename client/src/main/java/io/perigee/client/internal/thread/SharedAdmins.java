@@ -1,10 +1,8 @@
-package io.perigee.client.common;
+package io.perigee.client.internal.thread;
 
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.thread.ClientRuntime;
-import io.perigee.client.internal.thread.SharedAgent;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
@@ -24,7 +22,7 @@ import java.util.function.Function;
  * caller that has waited for long opens a further one. The agent keeps unused sessions alive for a minute. A session
  * that has ended or is silent is dropped, so that the next request connects at once.
  */
-final class SharedAdmins implements Agent
+public final class SharedAdmins implements Agent
 {
     private static final long UNUSED_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -47,7 +45,7 @@ final class SharedAdmins implements Agent
     }
 
     /** Those of a client, which close with it. */
-    static SharedAdmins of(final PerigeeClient client)
+    public static SharedAdmins of(final PerigeeClient client)
     {
         return client.part(SharedAdmins.class, SharedAdmins::new);
     }
@@ -58,7 +56,7 @@ final class SharedAdmins implements Agent
      * @param brokerName empty for any.
      * @throws PerigeeException if the request fails, the thread is interrupted, or the client is closed.
      */
-    <T> T ask(final String brokerName, final long timeoutNs, final Function<Admin, T> question)
+    public <T> T ask(final String brokerName, final long timeoutNs, final Function<Admin, T> question)
     {
         final long deadlineNs = clock.nanoTime() + timeoutNs;
         runner.start();
