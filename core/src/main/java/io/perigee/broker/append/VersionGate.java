@@ -9,7 +9,7 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Holds back the records of a new version until a committed record has raised the log to it. That record is appended
  * when the version is first needed and every replica supports it, so older programs can open a log that needs nothing
- * new. A new log starts with all record types that its founders support. Part of the sequencer.
+ * new. A new log starts with all record types that its founders support and a request can need. Part of the sequencer.
  */
 public final class VersionGate
 {
@@ -64,7 +64,7 @@ public final class VersionGate
         group = members;
     }
 
-    /** The version of a new log, if all founders support it. A version without new types holds no request back. */
+    /** The version of a new log, if all founders support it. A later version holds no request back. */
     public int foundingVersion()
     {
         return versions.format().lowestWithTypesOf(maxVersion);

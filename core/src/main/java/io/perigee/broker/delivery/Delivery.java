@@ -216,7 +216,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
 
             case WindowRequestDecoder.TEMPLATE_ID:
                 windowDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-                direct.onWindowRequest(session, windowDecoder.epoch());
+                direct.onWindowRequest(session, windowDecoder.epoch(), windowDecoder.actingVersion());
                 break;
 
             case DirectReportDecoder.TEMPLATE_ID:

@@ -24,6 +24,8 @@ final class DeliverySession extends Session
     boolean isWindowReplyDue;
     /** Whether the client has mapped the tail window. */
     boolean hasWindow;
+    /** Whether it can read packed batch records there. */
+    boolean readsPacked;
     /** Bytes of a SQL filter without room that are still to arrive. */
     int refusedFilterBytes;
     /** For the next pull, if that has the same id. */

@@ -138,7 +138,7 @@ public final class Dispatcher implements Duty
         final UnsafeBuffer buffer = reader.buffer();
         final int offset = reader.offset();
         final int type = RecordLayout.type(buffer, offset);
-        if (RecordType.BATCH == type)
+        if (RecordType.isBatch(type))
         {
             return enterBatch(buffer, offset);
         }
@@ -176,7 +176,7 @@ public final class Dispatcher implements Duty
         {
             final int entry = record + distance;
             ConsumeQueue queue = first;
-            if (BatchLayout.isFull(buffer, entry))
+            if (!BatchLayout.isShort(buffer, entry))
             {
                 final int topicId = BatchLayout.topicId(buffer, record, entry);
                 if (lastValues.keeps(topicId) && !lastValues.offer(buffer, record, position))

@@ -25,6 +25,8 @@ import java.nio.charset.StandardCharsets;
 final class WindowPublisher
 {
     private static final long NO_POSITION = -1;
+    /** An older client would return its pulls at each packed batch record. */
+    private static final int PACKED_SCHEMA_VERSION = 13;
     private static final byte[] NO_PATH = {};
 
     private final CommitLog log;
@@ -65,8 +67,9 @@ final class WindowPublisher
     }
 
     /** A client asks for the window, or names the epoch of the one that it has mapped. */
-    void onWindowRequest(final DeliverySession session, final long mappedEpoch)
+    void onWindowRequest(final DeliverySession session, final long mappedEpoch, final int schemaVersion)
     {
+        session.readsPacked = schemaVersion >= PACKED_SCHEMA_VERSION;
         session.isWindowReplyDue = 0 == mappedEpoch;
         session.hasWindow = 0 != mappedEpoch && epoch == mappedEpoch && null == session.identity;
         sendWindowReply(session);
@@ -107,7 +110,8 @@ final class WindowPublisher
     boolean tryHandOver(final PullSession pull, final long nowNs)
     {
         final DeliverySession session = pull.session();
-        if (!session.hasWindow || pull.isCatchingUp || 0 == pull.sentBytes || 0 != pull.partOffset)
+        if (!session.hasWindow || pull.isCatchingUp || 0 == pull.sentBytes || 0 != pull.partOffset ||
+            !session.readsPacked && versions.isPacked())
         {
             return false;
         }

@@ -39,6 +39,12 @@ public final class RecordVersions implements ReplicatedTable
         return committed;
     }
 
+    /** Whether batch records and blocks of consume queues may be packed. */
+    public boolean isPacked()
+    {
+        return committed >= RecordFormat.PACKED_VERSION;
+    }
+
     /** The version that a replica needs for the whole log. It rises before the record that raises it can be read. */
     public int required()
     {

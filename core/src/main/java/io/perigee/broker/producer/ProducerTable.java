@@ -143,7 +143,7 @@ public final class ProducerTable implements ReplicatedTable
         if (0 != producerId && DelayedMessages.PRODUCER_ID != producerId && TransactionTable.PRODUCER_ID != producerId)
         {
             final long endPosition = position + record.length();
-            if (RecordType.BATCH == type)
+            if (RecordType.isBatch(type))
             {
                 applyBatchRecord(record, position);
             }

@@ -11,6 +11,7 @@ import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.BatchLayout;
+import io.perigee.journal.record.BatchPacker;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.pipeline.PayloadSlab;
@@ -37,6 +38,7 @@ final class RunAppender
     private final PayloadSlab slab;
     private final UnsafeBuffer entries;
     private final RunResults results = new RunResults();
+    private final BatchPacker packer = new BatchPacker();
     private final BrokerEvent single = new BrokerEvent();
     /** The queue of each message of the run at hand, unless the run has a stride. */
     private final TopicQueue[] queues = new TopicQueue[BatchLayout.MAX_LENGTH / BatchLayout.SHORT_HEADER_LENGTH];
@@ -66,7 +68,8 @@ final class RunAppender
             lastValues.fitsRun(run, entries, slab.offset(run.slabPosition)) &&
             0 == writer.gate().admit(RecordType.BATCH) &&
             0 == writer.room(RecordLayout.maxRecordLength(run.payloadLength), 1);
-        final int record = isBatch ? writer.claim(RecordLayout.EXTENSION_LENGTH + run.payloadLength) : 0;
+        final int length = isBatch && 0 == run.stride ? pack(run) : run.payloadLength;
+        final int record = isBatch ? writer.claim(RecordLayout.EXTENSION_LENGTH + length) : 0;
         run.status = OK;
         if (!isBatch || RecordWriter.STORAGE_FULL == record)
         {
@@ -77,7 +80,7 @@ final class RunAppender
             return NOT_READY;
         }
 
-        appendBatch(run, first, record);
+        appendBatch(run, first, record, length);
         messages.finish(run);
         return DONE;
     }
@@ -104,10 +107,21 @@ final class RunAppender
         return true;
     }
 
-    private void appendBatch(final BrokerEvent run, final TopicQueue first, final int record)
+    /** Length of the entries in the log: less than in the slab if they are packed. No run waits for the gate. */
+    private int pack(final BrokerEvent run)
     {
+        final int length =
+            packer.plan(entries, slab.offset(run.slabPosition), run.payloadLength, run.topicId, run.queueId);
+
+        return length < run.payloadLength && 0 == writer.gate().admit(RecordType.PACKED_BATCH) ?
+            length : run.payloadLength;
+    }
+
+    private void appendBatch(final BrokerEvent run, final TopicQueue first, final int record, final int length)
+    {
+        final boolean isPacked = length < run.payloadLength;
         final long storeTimestampMs = writer.storeTimestampMs();
-        log.header().type(RecordType.BATCH)
+        log.header().type(isPacked ? RecordType.PACKED_BATCH : RecordType.BATCH)
             .termAndTopic(writer.term(), run.topicId)
             .queueOffset(first.nextAppendOffset)
             .storeTimestampAndQueue(storeTimestampMs, run.queueId)
@@ -115,7 +129,17 @@ final class RunAppender
             .bornDelayAndLengths(storeTimestampMs - run.bornTimestampMs, 0, 0)
             .extension(run.producerId, run.producerSequence, run.producerEpoch, 0, run.bornTimestampMs);
         run.position = log.position() + BatchLayout.FIRST_ENTRY_OFFSET;
-        run.endPosition = run.position + run.payloadLength;
+        run.endPosition = run.position + length;
+
+        final int start = record + BatchLayout.FIRST_ENTRY_OFFSET;
+        if (isPacked)
+        {
+            packer.write(log.buffer(), start);
+        }
+        else
+        {
+            log.buffer().putBytes(start, entries, slab.offset(run.slabPosition), length);
+        }
 
         if (run.stride > 0)
         {
@@ -128,11 +152,9 @@ final class RunAppender
         }
         else
         {
-            assignOffsets(run);
+            assignOffsets(run, log.buffer(), start);
         }
 
-        log.buffer().putBytes(
-            record + BatchLayout.FIRST_ENTRY_OFFSET, entries, slab.offset(run.slabPosition), run.payloadLength);
         writer.publish();
         if (0 == run.stride)
         {
@@ -140,19 +162,18 @@ final class RunAppender
         }
     }
 
-    private void assignOffsets(final BrokerEvent run)
+    private void assignOffsets(final BrokerEvent run, final UnsafeBuffer buffer, final int start)
     {
-        final int start = slab.offset(run.slabPosition);
         int entry = start;
         for (int i = 0; i < run.messageCount; i++)
         {
             final TopicQueue queue = queues[i];
             final long queueOffset = queue.nextAppendOffset++;
             final long position = run.position + entry - start;
-            final int length = BatchLayout.entryLength(entries, entry);
-            if (BatchLayout.isFull(entries, entry))
+            final int length = BatchLayout.entryLength(buffer, entry);
+            if (BatchLayout.hasQueue(buffer, entry))
             {
-                BatchLayout.putQueue(entries, entry, queue.queueId(), queueOffset);
+                BatchLayout.putQueue(buffer, entry, queue.queueId(), queueOffset);
             }
             if (0 != run.producerId)
             {

@@ -303,7 +303,7 @@ public final class TopicTable implements ReplicatedTable
         switch (record.type())
         {
             case RecordType.MESSAGE -> advance(byId(record.topicId()), record.queueId(), record.queueOffset());
-            case RecordType.BATCH -> applyBatchRecord(record);
+            case RecordType.BATCH, RecordType.PACKED_BATCH -> applyBatchRecord(record);
             case RecordType.TOPIC -> created.remove(
                 add(record.topicId(), TopicRecords.name(record), TopicRecords.queueCount(record)).name());
             case RecordType.TOPIC_ALTER -> change(record.topicId(),

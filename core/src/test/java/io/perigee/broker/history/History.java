@@ -183,8 +183,7 @@ public final class History
                 sent.outcome(id) + ", but is read from queue " + queue + " offset " + record.queueOffset());
         }
 
-        final String fault = MessageContent.fault(
-            record, id, sent.keysLength(id), sent.areClassic() ? record.propertiesLength() : 0, sent.bodyLength(id));
+        final String fault = sent.fault(record, id);
         if (null != fault)
         {
             throw violation("message " + id + " is not what was sent: " + fault);

@@ -43,6 +43,17 @@ public final class MessageContent
         return (int)(mix(id) >>> 32);
     }
 
+    /** The message whose tag and user flag a message with a unique id has, as its neighbours do. */
+    static long modelOf(final long id)
+    {
+        return id / 16;
+    }
+
+    static String uniqueId(final long id)
+    {
+        return "0A0000011F2E" + id + "F";
+    }
+
     public static void writeKeys(
         final MutableDirectBuffer buffer, final int offset, final long id, final int keysLength)
     {
@@ -71,11 +82,13 @@ public final class MessageContent
     /**
      * Compare a record with the message of its id.
      *
+     * @param modelId decides tag and user flag.
      * @return null if they are equal, otherwise the difference.
      */
     public static String fault(
         final RecordView record,
         final long id,
+        final long modelId,
         final int keysLength,
         final int propertiesLength,
         final int bodyLength)
@@ -87,7 +100,7 @@ public final class MessageContent
                 keysLength + '+' + bodyLength;
         }
 
-        if (record.tagHash() != tagHash(id) || record.userFlag() != userFlag(id))
+        if (record.tagHash() != tagHash(modelId) || record.userFlag() != userFlag(modelId))
         {
             return "tag hash " + record.tagHash() + " flag " + record.userFlag();
         }

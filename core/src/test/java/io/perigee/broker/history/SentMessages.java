@@ -1,10 +1,14 @@
 package io.perigee.broker.history;
 
 import io.perigee.client.OutgoingMessage;
+import io.perigee.journal.record.PropertiesCodec;
+import io.perigee.journal.record.RecordView;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * The sent messages and their outcomes. A message can be sent several times under the same id.
@@ -18,6 +22,8 @@ public final class SentMessages
 
     private final MutableDirectBuffer keys = new ExpandableArrayBuffer();
     private final MutableDirectBuffer body = new ExpandableArrayBuffer();
+    private final MutableDirectBuffer properties = new ExpandableArrayBuffer();
+    private final BitSet withUniqueId = new BitSet();
     private int[] queues = new int[INITIAL_CAPACITY];
     private int[] bodyLengths = new int[INITIAL_CAPACITY];
     private int[] keysLengths = new int[INITIAL_CAPACITY];
@@ -69,10 +75,27 @@ public final class SentMessages
         MessageContent.writeKeys(keys, 0, id, keysLength(id));
         MessageContent.writeBody(body, 0, id, bodyLength(id));
         return message.clear()
-            .tagHash(MessageContent.tagHash(id))
-            .userFlag(MessageContent.userFlag(id))
+            .tagHash(MessageContent.tagHash(modelId(id)))
+            .userFlag(MessageContent.userFlag(modelId(id)))
             .keys(keys, 0, keysLength(id))
+            .properties(properties, 0, writeProperties(id))
             .body(body, 0, bodyLength(id));
+    }
+
+    /** Before its first send: let a message resemble its neighbours, so that a broker can pack them. */
+    public void giveUniqueId(final long id)
+    {
+        withUniqueId.set((int)id);
+    }
+
+    /** The difference between a record and the message of an id; null if there is none. */
+    String fault(final RecordView record, final long id)
+    {
+        final int length = areClassic ? record.propertiesLength() : writeProperties(id);
+        final String fault = MessageContent.fault(record, id, modelId(id), keysLength(id), length, bodyLength(id));
+
+        return null != fault || !withUniqueId.get((int)id) || new UnsafeBuffer(properties, 0, length).equals(
+            new UnsafeBuffer(record.buffer(), record.propertiesOffset(), length)) ? fault : "properties differ";
     }
 
     SentMessages copy()
@@ -88,6 +111,7 @@ public final class SentMessages
         copy.queueOffsets = queueOffsets.clone();
         copy.positions = positions.clone();
         copy.outcomes = outcomes.clone();
+        copy.withUniqueId.or(withUniqueId);
         copy.count = count;
         return copy;
     }
@@ -205,6 +229,18 @@ public final class SentMessages
     public void onOutcome(final long id, final Outcome outcome)
     {
         outcomes[(int)id] = outcome;
+    }
+
+    private long modelId(final long id)
+    {
+        return withUniqueId.get((int)id) ? MessageContent.modelOf(id) : id;
+    }
+
+    /** Returns their length. */
+    private int writeProperties(final long id)
+    {
+        return withUniqueId.get((int)id) ?
+            PropertiesCodec.append(properties, 0, 0, "UNIQ_KEY", MessageContent.uniqueId(id)) : 0;
     }
 
     private void grow()

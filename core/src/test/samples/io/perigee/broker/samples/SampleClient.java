@@ -39,6 +39,8 @@ public final class SampleClient
     private final PerigeeClient client;
     private final Admin admin;
     private final DefaultMQProducer producer = new DefaultMQProducer("samples");
+    /** Whether messages that are sent together have one user flag, so that they can be packed. */
+    private boolean sharesFlags;
 
     private SampleClient(final String nameServer) throws Exception
     {
@@ -73,6 +75,9 @@ public final class SampleClient
                 case "retry" -> sample.retry();
                 case "delay" -> sample.delay();
                 case "runs" -> sample.runs();
+                case "share-flags" -> sample.sharesFlags = true;
+                case "long-run" -> sample.sendTogether(
+                    IntStream.range(1_000, 1_400).mapToObj((i) -> order("orders", i, i % 9)).toList(), 1);
                 case "retry-run" -> sample.retryRun();
                 case "list" -> Listing.of(sample.client, () -> LockSupport.parkNanos(1_000_000))
                     .forEach(System.out::println);
@@ -193,6 +198,7 @@ public final class SampleClient
         };
         for (int i = 0; i < messages.size(); i++)
         {
+            messages.get(i).setFlag(sharesFlags ? 7 : messages.get(i).getFlag());
             producer.send(messages.get(i), queue(messages.get(i).getTopic(), i % queueCount), callback);
         }
         stored.await();

@@ -29,6 +29,8 @@ public final class LoadClient implements AutoCloseable
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int SMALL = 200;
     private static final int MEDIUM = 2_000;
+    /** The second half of so many messages has unique ids, so batch records of both types are written. */
+    private static final int ID_PERIOD = 64;
 
     private final LoadSetup setup;
     private final RandomGenerator random;
@@ -82,6 +84,10 @@ public final class LoadClient implements AutoCloseable
         if (0 == draft)
         {
             draft = history.sent().add(random.nextInt(LoadSetup.QUEUE_COUNT), 0, bodyLength());
+            if (draft % ID_PERIOD >= ID_PERIOD / 2)
+            {
+                history.sent().giveUniqueId(draft);
+            }
         }
         final int producer = setup.producer(draft);
         final Publisher publisher = publishers.get(producer);

@@ -66,6 +66,7 @@ public final class KeyIndex implements AutoCloseable
     private final LogReader reader;
     /** In the order of the log. Two at most are in memory. */
     private final ArrayList<KeyIndexRun> runs = new ArrayList<>();
+    private final MessageKeys keys = new MessageKeys();
     private final MessageKeys.Visitor visitor = this::onKey;
     private MemoryRun memory;
     /** A sealed run that is written once its records are durable. The next one fills during that wait. */
@@ -501,7 +502,7 @@ public final class KeyIndex implements AutoCloseable
         }
         memory.addRecord(position, RecordLayout.crc(buffer, offset), RecordLayout.storeTimestampMs(buffer, offset));
         recordOffset = (int)(position - segmentStart(memory));
-        MessageKeys.visit(buffer, offset, visitor);
+        keys.visit(buffer, offset, visitor);
     }
 
     private void onKey(

@@ -5,12 +5,14 @@ import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
  * What a message can be found by: each of its keys, which blanks separate, and the unique id that its producer's client
- * has given it. Stateless.
+ * has given it. An instance has one owner.
  */
 public final class MessageKeys
 {
@@ -25,6 +27,10 @@ public final class MessageKeys
     private static final long EACH_BYTE = 0x0101_0101_0101_0101L;
     private static final byte[] UNIQUE_ID = "UNIQ_KEY".getBytes(StandardCharsets.UTF_8);
     private static final int NONE = -1;
+
+    /** Of a delta entry. Off the heap, like records. */
+    private final UnsafeBuffer attributes =
+        new UnsafeBuffer(ByteBuffer.allocateDirect(BatchLayout.MAX_DELTA_ATTRIBUTES_LENGTH));
 
     /** Sees the texts of a message. */
     @FunctionalInterface
@@ -42,7 +48,7 @@ public final class MessageKeys
         void onKey(int kind, int topicId, int distance, DirectBuffer buffer, int offset, int length);
     }
 
-    private MessageKeys()
+    MessageKeys()
     {
     }
 
@@ -88,9 +94,9 @@ public final class MessageKeys
     }
 
     /** Show every text that is indexed, of a message or of all messages of a valid batch record. */
-    static void visit(final DirectBuffer record, final int offset, final Visitor visitor)
+    void visit(final DirectBuffer record, final int offset, final Visitor visitor)
     {
-        if (RecordType.BATCH != RecordLayout.type(record, offset))
+        if (!RecordType.isBatch(RecordLayout.type(record, offset)))
         {
             visit(record, RecordLayout.topicId(record, offset), 0, keysOffset(record, offset),
                 RecordLayout.keysLength(record, offset), RecordLayout.propertiesLength(record, offset), visitor);
@@ -102,10 +108,15 @@ public final class MessageKeys
         while (entry < end)
         {
             final int length = BatchLayout.entryLength(record, entry);
-            if (BatchLayout.isFull(record, entry))
+            final boolean isDelta = BatchLayout.isDelta(record, entry);
+            if (isDelta)
             {
-                visit(record, BatchLayout.topicId(record, offset, entry), entry - offset,
-                    BatchLayout.payloadOffset(record, entry), BatchLayout.keysLength(record, entry),
+                BatchLayout.copyAttributes(record, offset, entry, attributes);
+            }
+            if (!BatchLayout.isShort(record, entry))
+            {
+                visit(isDelta ? attributes : record, BatchLayout.topicId(record, offset, entry), entry - offset,
+                    isDelta ? 0 : BatchLayout.payloadOffset(record, entry), BatchLayout.keysLength(record, entry),
                     BatchLayout.propertiesLength(record, entry), visitor);
             }
             entry += length;

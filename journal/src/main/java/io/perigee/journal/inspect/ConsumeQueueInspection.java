@@ -123,7 +123,7 @@ final class ConsumeQueueInspection
             {
                 final boolean isShort = blocks.shortPosition() > 0;
                 defects.add(new JournalDefect(name, isShort ? blocks.shortPosition() : position,
-                    isShort ? ConsumeQueueBlockReader.SHORT_LENGTH : ConsumeQueueBlockReader.LENGTH,
+                    isShort ? blocks.shortLength() : ConsumeQueueBlockReader.LENGTH,
                     "the block does not match its checksum" + REMEDY));
             }
             return;

@@ -80,7 +80,7 @@ public final class InspectedRecord
     public List<InspectedRecord> messages()
     {
         final List<InspectedRecord> messages = new ArrayList<>();
-        if (isValid() && RecordType.BATCH == RecordLayout.type(record, 0))
+        if (isValid() && RecordType.isBatch(RecordLayout.type(record, 0)))
         {
             final MessageCursor message = new MessageCursor().wrap(record, 0, position);
             while (message.next())

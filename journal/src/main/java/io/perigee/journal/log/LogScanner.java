@@ -192,7 +192,7 @@ public final class LogScanner
     /** The messages of that record, until the next one is read. Only a batch record has more than its header. */
     public MessageCursor messages()
     {
-        return RecordType.BATCH == RecordLayout.type(header, 0) ?
+        return RecordType.isBatch(RecordLayout.type(header, 0)) ?
             messages.wrap(buffer, batchIndex, headerPosition) : messages.wrap(header, 0, headerPosition);
     }
 
@@ -244,7 +244,7 @@ public final class LogScanner
         {
             return defect;
         }
-        return RecordType.BATCH == RecordLayout.type(header, 0) ? verifyBatch(offset) : verifyContent(offset);
+        return RecordType.isBatch(RecordLayout.type(header, 0)) ? verifyBatch(offset) : verifyContent(offset);
     }
 
     private RecordDefect verifyBatch(final int offset)

@@ -56,7 +56,7 @@ public final class MessageReader
             {
                 return length;
             }
-            if (RecordType.BATCH != RecordLayout.type(reader.buffer(), reader.offset()))
+            if (!RecordType.isBatch(RecordLayout.type(reader.buffer(), reader.offset())))
             {
                 message.wrap(reader.buffer(), reader.offset(), recordPosition).next();
                 return 0 == distance ? length : LogReader.DAMAGED;

@@ -6,9 +6,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.nio.ByteBuffer;
 
 /**
- * Reads a block of a {@link ConsumeQueueFile} in either form, and verifies it with its check. From the highest bit
- * down, a check has the place of the block's {@linkplain ConsumeQueueRuns short form} (24 bits, 0 without one), the
- * number of its entries (8 bits), and their checksum. One owner.
+ * Reads a block of a {@link ConsumeQueueFile} in any form, and verifies it with its check. From the highest bit
+ * down, a check has the place of the block's short form (24 bits, 0 without one), the number of its entries (8 bits),
+ * and their checksum. One owner.
  */
 final class ConsumeQueueBlockLoader
 {
@@ -16,9 +16,9 @@ final class ConsumeQueueBlockLoader
     private static final int PLACE_SHIFT = Integer.SIZE + Byte.SIZE;
 
     private final ConsumeQueueChecksum checksum = new ConsumeQueueChecksum();
-    private final ByteBuffer runBytes = ByteBuffer.allocateDirect(ConsumeQueueRuns.LENGTH);
-    private final UnsafeBuffer runs = new UnsafeBuffer(runBytes);
-    private final UnsafeBuffer entries = new UnsafeBuffer(runBytes);
+    private final ByteBuffer shortBytes = ByteBuffer.allocateDirect(ConsumeQueuePacking.LENGTH);
+    private final UnsafeBuffer shortForm = new UnsafeBuffer(shortBytes);
+    private final UnsafeBuffer entries = new UnsafeBuffer(shortBytes);
 
     static int entries(final long check)
     {
@@ -26,16 +26,22 @@ final class ConsumeQueueBlockLoader
     }
 
     /** Position of the short form in the file; 0 if the block has its entries in full. */
-    static long runsPosition(final long check)
+    static long shortPosition(final long check)
     {
         return (check >>> PLACE_SHIFT) * ConsumeQueueRuns.LENGTH;
     }
 
+    /** Length of the short form that was read last. */
+    int shortLength()
+    {
+        return ConsumeQueuePacking.isPacked(shortForm) ? ConsumeQueuePacking.LENGTH : ConsumeQueueRuns.LENGTH;
+    }
+
     /** The check of the remaining bytes, which are the first entries of a block. */
-    long check(final int seed, final long block, final ByteBuffer content, final long runsPosition)
+    long check(final int seed, final long block, final ByteBuffer content, final long shortPosition)
     {
         final long count = content.remaining() / ConsumeQueueEntry.LENGTH;
-        return runsPosition / ConsumeQueueRuns.LENGTH << PLACE_SHIFT | count << Integer.SIZE |
+        return shortPosition / ConsumeQueueRuns.LENGTH << PLACE_SHIFT | count << Integer.SIZE |
             Integer.toUnsignedLong(checksum.of(seed, block, content));
     }
 
@@ -58,7 +64,7 @@ final class ConsumeQueueBlockLoader
             return false;
         }
         target.clear().limit(entries(check) * ConsumeQueueEntry.LENGTH);
-        final boolean isRead = 0 == runsPosition(check) ? read(file, position, target) : expand(file, check, target);
+        final boolean isRead = 0 == shortPosition(check) ? read(file, position, target) : expand(file, check, target);
 
         return isRead && (int)check == checksum.of(seed, block, target.position(0));
     }
@@ -66,8 +72,17 @@ final class ConsumeQueueBlockLoader
     private boolean expand(final StorageFile file, final long check, final ByteBuffer target)
     {
         entries.wrap(target);
-        return read(file, runsPosition(check), runBytes.clear()) &&
-            ConsumeQueueRuns.decode(runs, entries, entries(check));
+        file.read(shortPosition(check), shortBytes.clear());
+        if (shortBytes.position() < shortLength())
+        {
+            return false;
+        }
+        if (ConsumeQueuePacking.isPacked(shortForm))
+        {
+            ConsumeQueuePacking.decode(shortForm, entries, entries(check));
+            return true;
+        }
+        return ConsumeQueueRuns.decode(shortForm, entries, entries(check));
     }
 
     private static boolean read(final StorageFile file, final long position, final ByteBuffer target)

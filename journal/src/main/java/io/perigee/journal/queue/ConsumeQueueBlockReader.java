@@ -16,8 +16,6 @@ public final class ConsumeQueueBlockReader
     public static final int ENTRIES = ConsumeQueuePage.ENTRIES;
     /** Length of a block in bytes. */
     public static final int LENGTH = ConsumeQueuePage.LENGTH;
-    /** Length of the short form of a block in bytes. */
-    public static final int SHORT_LENGTH = ConsumeQueueRuns.LENGTH;
 
     private final ByteBuffer check = ByteBuffer.allocate(ConsumeQueueFile.CHECK_LENGTH).order(LITTLE_ENDIAN);
     private final ByteBuffer bytes = ByteBuffer.allocateDirect(LENGTH);
@@ -29,7 +27,7 @@ public final class ConsumeQueueBlockReader
     private long firstBlock;
     private int seed;
     private int entries;
-    private long runsPosition;
+    private long shortPosition;
 
     /**
      * Turn to a file.
@@ -63,7 +61,7 @@ public final class ConsumeQueueBlockReader
         final int count = check.hasRemaining() ? 0 : check.getInt(0);
         final long bits = (long)count << Integer.SIZE | Integer.toUnsignedLong(check.getInt(Integer.BYTES));
         entries = ConsumeQueueBlockLoader.entries(bits);
-        runsPosition = ConsumeQueueBlockLoader.runsPosition(bits);
+        shortPosition = ConsumeQueueBlockLoader.shortPosition(bits);
 
         return 0 == count || loader.load(file, seed, firstBlock + index, index * LENGTH, bits, bytes);
     }
@@ -71,7 +69,13 @@ public final class ConsumeQueueBlockReader
     /** Where the file has the short form of the block; 0 if it has the entries in full. */
     public long shortPosition()
     {
-        return runsPosition;
+        return shortPosition;
+    }
+
+    /** Length of that short form in bytes. */
+    public int shortLength()
+    {
+        return loader.shortLength();
     }
 
     /** Entries that the check of the block counts; any number if the check is damaged. */

@@ -27,10 +27,10 @@ public final class ConsumeQueueEntry
 
     /** Length in an entry whose record is missing in the log. */
     static final int LOST = -1;
+    static final int LENGTH_OFFSET = 8;
+    static final int TAG_HASH_OFFSET = 12;
 
     private static final int POSITION_OFFSET = 0;
-    private static final int LENGTH_OFFSET = 8;
-    private static final int TAG_HASH_OFFSET = 12;
 
     private final ByteBuffer bytes = ByteBuffer.allocateDirect(ConsumeQueuePage.LENGTH);
     private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);

@@ -24,8 +24,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *  +--------------------+--------------------+    +-------+-------+-------+-------+
  *   block 0              block 1                   0       4       8       12
  * </pre>
- * A block that has a {@linkplain ConsumeQueueRuns short form} leaves its space unwritten. The short forms follow the
- * last block, and the upper three bytes of the number of entries give their places.
+ * A block that has a short form, {@link ConsumeQueueRuns} or {@link ConsumeQueuePacking}, leaves its space unwritten.
+ * The short forms follow the last block, and the upper three bytes of the number of entries give their places.
  * <p>
  * Written by housekeeping, read by any agent. A block without a check in memory is not known to be good: it must be
  * rebuilt before it can be read.
@@ -148,7 +148,7 @@ public final class ConsumeQueueFile
             page.complete();
         }
         // A block in its short form has no entries in its own space.
-        final int first = page.isWhole() && ConsumeQueueBlockLoader.runsPosition(checkOf(block)) > 0 ? 0 : from;
+        final int first = page.isWhole() && ConsumeQueueBlockLoader.shortPosition(checkOf(block)) > 0 ? 0 : from;
         file.write(position(block) + (long)first * ConsumeQueueEntry.LENGTH, page.content(first, to));
         check(block, page.isWhole() ? check(block, page.content(0, to), 0) : NO_CHECK);
         return page.isWhole();
@@ -162,9 +162,10 @@ public final class ConsumeQueueFile
     int appendBlocks(final ConsumeQueue queue, final long fromBlock, final int maxCount)
     {
         final ByteBuffer bytes = storage.blocks();
-        final boolean areShort = storage.encodeRuns(page(queue, fromBlock), 0);
+        final int length = storage.encodeShort(page(queue, fromBlock), 0);
+        final boolean areShort = length < ConsumeQueuePage.LENGTH;
         int count = 1;
-        while (count < maxCount && areShort == storage.encodeRuns(page(queue, fromBlock + count), count))
+        while (count < maxCount && length == storage.encodeShort(page(queue, fromBlock + count), count * length))
         {
             count++;
         }
@@ -172,12 +173,12 @@ public final class ConsumeQueueFile
         {
             bytes.put(page(queue, fromBlock + i).content(0, ConsumeQueuePage.ENTRIES));
         }
-        file.write(areShort ? runsPosition(fromBlock) : position(fromBlock),
-            areShort ? bytes.limit(count * ConsumeQueueRuns.LENGTH) : bytes.flip());
+        file.write(areShort ? shortPosition(fromBlock, length) : position(fromBlock),
+            areShort ? bytes.limit(count * length) : bytes.flip());
         for (long block = fromBlock; block < fromBlock + count; block++)
         {
             final ByteBuffer content = page(queue, block).content(0, ConsumeQueuePage.ENTRIES);
-            check(block, check(block, content, areShort ? runsPosition(block) : 0));
+            check(block, check(block, content, areShort ? shortPosition(block, length) : 0));
         }
 
         return count;
@@ -268,12 +269,12 @@ public final class ConsumeQueueFile
         final ByteBuffer content = storage.block();
         return entries > needed && storage.loader().load(file, seed, block, position(block), check, content) ?
             check(block, content.position(0).limit((int)needed * ConsumeQueueEntry.LENGTH),
-                ConsumeQueueBlockLoader.runsPosition(check)) : NO_CHECK;
+                ConsumeQueueBlockLoader.shortPosition(check)) : NO_CHECK;
     }
 
-    private long check(final long block, final ByteBuffer content, final long runsPosition)
+    private long check(final long block, final ByteBuffer content, final long shortPosition)
     {
-        return storage.loader().check(seed, block, content, runsPosition);
+        return storage.loader().check(seed, block, content, shortPosition);
     }
 
     private void check(final long block, final long check)
@@ -301,11 +302,13 @@ public final class ConsumeQueueFile
         return (block - firstBlock) * ConsumeQueuePage.LENGTH;
     }
 
-    /** The short forms follow the space of the last block. */
-    private long runsPosition(final long block)
+    /** The runs follow the space of the last block, and the packed forms follow the runs. */
+    private long shortPosition(final long block, final int length)
     {
-        final long end = (long)storage.fileEntries() * ConsumeQueueEntry.LENGTH;
-        return StoragePages.alignUp(end) + (block - firstBlock) * ConsumeQueueRuns.LENGTH;
+        final long blockCount = storage.fileEntries() / ConsumeQueuePage.ENTRIES;
+        final long runs = StoragePages.alignUp(blockCount * ConsumeQueuePage.LENGTH);
+        final long start = ConsumeQueueRuns.LENGTH == length ? runs : runs + blockCount * ConsumeQueueRuns.LENGTH;
+        return start + (block - firstBlock) * length;
     }
 
     private long checkOf(final long block)

@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * What the files of all consume queues share: a bound on those that are open, and which must be forced. Owned by
@@ -41,8 +42,9 @@ final class ConsumeQueueStorage
     private final Set<Path> knownDirectories = new HashSet<>();
     private final ConsumeQueueBlockLoader loader = new ConsumeQueueBlockLoader();
     private final ByteBuffer block = ByteBuffer.allocateDirect(ConsumeQueuePage.LENGTH);
-    private final UnsafeBuffer runs = new UnsafeBuffer(block);
+    private final UnsafeBuffer shortForms = new UnsafeBuffer(block);
     private final AtomicLong damagedBlocks = new AtomicLong();
+    private BooleanSupplier mayPack = () -> false;
     private ByteBuffer blocks;
     private int filesToForce = -1;
 
@@ -93,11 +95,30 @@ final class ConsumeQueueStorage
         return blocks.clear();
     }
 
-    /** Put the short form of a full page at an index into the {@link #blocks()}; false if it has none. */
-    boolean encodeRuns(final ConsumeQueuePage page, final int index)
+    void packWhen(final BooleanSupplier condition)
     {
-        runs.wrap(blocks);
-        return ConsumeQueueRuns.encode(page.buffer(), runs, index * ConsumeQueueRuns.LENGTH);
+        mayPack = condition;
+    }
+
+    boolean mayPack()
+    {
+        return mayPack.getAsBoolean();
+    }
+
+    /**
+     * Put the shortest form of a full page at an offset into the {@link #blocks()}.
+     *
+     * @return its length; that of a page if it has no short form, and then the bytes at the offset are undefined.
+     */
+    int encodeShort(final ConsumeQueuePage page, final int offset)
+    {
+        shortForms.wrap(blocks);
+        if (ConsumeQueueRuns.encode(page.buffer(), shortForms, offset))
+        {
+            return ConsumeQueueRuns.LENGTH;
+        }
+        return mayPack() && ConsumeQueuePacking.encode(page.buffer(), shortForms, offset) ?
+            ConsumeQueuePacking.LENGTH : ConsumeQueuePage.LENGTH;
     }
 
     /** Open a file, which may close the one that was not used for the longest time. */

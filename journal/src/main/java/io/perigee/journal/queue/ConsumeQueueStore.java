@@ -15,6 +15,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 
 import static io.perigee.journal.JournalContext.DIRECTORY;
 import static io.perigee.journal.JournalContext.QUEUE_FILE_ENTRIES;
@@ -85,6 +86,12 @@ public final class ConsumeQueueStore implements AutoCloseable
             context.conclude();
         }
         return new ConsumeQueueStore(context);
+    }
+
+    /** Before any agent runs: write packed blocks while a condition holds. Perigee 0.3 takes them for damaged. */
+    public void packWhen(final BooleanSupplier condition)
+    {
+        storage.packWhen(condition);
     }
 
     /** Most files that a store keeps open in a process with this limit. */

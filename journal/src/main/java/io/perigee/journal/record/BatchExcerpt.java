@@ -20,11 +20,12 @@ public final class BatchExcerpt
     private int length;
     private int expandedLength;
 
-    /** Turn the copy of a header into that of an excerpt, which has this length in all. */
+    /** Turn the copy of a header into that of an excerpt, which has this length in all and is never packed. */
     public static void putHeader(
         final MutableDirectBuffer buffer, final int offset, final int length, final long recordPosition)
     {
         buffer.putInt(offset + RecordLayout.LENGTH_OFFSET, length, LITTLE_ENDIAN);
+        buffer.putByte(offset + RecordLayout.TYPE_OFFSET, (byte)RecordType.BATCH);
         buffer.putLong(offset + RecordLayout.DELIVERED_POSITION_OFFSET, recordPosition, LITTLE_ENDIAN);
     }
 
@@ -54,12 +55,12 @@ public final class BatchExcerpt
         while (entry <= end - SHORT_HEADER_LENGTH && entries < maxCount && expanded < credit)
         {
             final long head = Words.getLong(base, header + entry);
-            if (BatchLayout.isFull(head) || BatchLayout.entryLength(head) > end - entry)
+            if (!BatchLayout.isShort(head) || BatchLayout.entryLength(head) > end - entry)
             {
                 break;
             }
             entry += BatchLayout.entryLength(head);
-            expanded += BatchLayout.expandedLength(base, header, head);
+            expanded += BatchLayout.expandedLength(base, header, head, BatchLayout.payloadLength(head));
             entries++;
         }
         count = entries;
@@ -67,7 +68,7 @@ public final class BatchExcerpt
         expandedLength = expanded;
     }
 
-    /** Number of messages; 0 if the entry is a full one, or does not fit. */
+    /** Number of messages; 0 if the entry is not short, or does not fit. */
     public int count()
     {
         return count;

@@ -12,9 +12,9 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * extension. It describes the first message, but has neither keys nor properties. The body is a sequence of entries,
  * each 8-byte aligned:
  * <pre>
- *    0  distance          u16  from the start of the record, plus 1; plus 2 more in a full entry
+ *    0  distance          u16  from the start of the record, plus 1; plus 2 with a queue; plus 4 in a delta entry
  *    2  index             u16  of the entry, from 0; added to the producer sequence if there is a producer id
- *    4  payloadLength     u16  of keys, properties and body
+ *    4  payloadLength     u16  of keys, properties and body, as far as the entry stores them
  *    6  bornOffsetMs      i16  added to the born time of the header
  *    8  body, then zeros
  * </pre>
@@ -29,6 +29,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *   28  keysLength        u16
  *   30  propertiesLength  u16
  * </pre>
+ * Only a {@linkplain RecordType#PACKED_BATCH packed} record has a third form, the {@link DeltaEntry}.
+ * <p>
  * The position of a message is that of its entry. An entry starts with an odd number and a record with an even one, so
  * a position is enough to find the record. Readers {@linkplain #expand expand} an entry to the record that the message
  * would have had alone.
@@ -41,15 +43,23 @@ public final class BatchLayout
     public static final int MAX_LENGTH = 16 * 1024;
     public static final int SHORT_HEADER_LENGTH = 8;
     public static final int FULL_HEADER_LENGTH = 32;
+    /** Longest keys and properties of a delta entry. */
+    public static final int MAX_DELTA_ATTRIBUTES_LENGTH = 4 * DeltaEntry.MAX_PART_LENGTH;
+
+    static final int QUEUE_FLAG = 2;
+    static final int DELTA_FLAG = 4;
+    static final int QUEUE_OFFSET = 8;
+    static final int TAG_OFFSET = 16;
 
     private static final int ENTRY_FLAG = 1;
-    private static final int FULL_FLAG = 2;
+    private static final int FORM_MASK = QUEUE_FLAG | DELTA_FLAG;
+    /** A byte for each form. */
+    private static final int HEADER_LENGTHS = SHORT_HEADER_LENGTH | FULL_HEADER_LENGTH << 8 |
+        SHORT_HEADER_LENGTH + DeltaEntry.LENGTH << 16 | SHORT_HEADER_LENGTH + Long.BYTES + DeltaEntry.LENGTH << 24;
     private static final int DISTANCE_MASK = RecordLayout.U16_MAX & -RecordLayout.ALIGNMENT;
     private static final int INDEX_SHIFT = 16;
     private static final int LENGTH_SHIFT = 32;
     private static final int HIGH_SHIFT = 48;
-    private static final int QUEUE_OFFSET = 8;
-    private static final int TAG_OFFSET = 16;
     private static final int TOPIC_OFFSET = 24;
     private static final int TYPE_SHIFT = Byte.SIZE * (RecordLayout.TYPE_OFFSET - RecordLayout.MAGIC_OFFSET);
     private static final int FLAGS_SHIFT = Byte.SIZE * (RecordLayout.FLAGS_OFFSET - RecordLayout.MAGIC_OFFSET);
@@ -86,13 +96,12 @@ public final class BatchLayout
         final int length = entryLength(isFull, payloadLength);
         final long address = Words.address(buffer, entry, length);
         Words.putLong(base, address + length - Long.BYTES, 0L);
-        Words.putLong(base, address, distance | ENTRY_FLAG | (isFull ? FULL_FLAG : 0) | (long)index << INDEX_SHIFT |
-            (long)payloadLength << LENGTH_SHIFT | (long)bornOffsetMs << HIGH_SHIFT);
+        Words.putLong(base, address, head(distance, isFull ? QUEUE_FLAG : 0, index, payloadLength, bornOffsetMs));
 
         return entry + (isFull ? FULL_HEADER_LENGTH : SHORT_HEADER_LENGTH);
     }
 
-    /** Write the queue of a full entry. */
+    /** Write the queue of an entry that {@linkplain #hasQueue has one}. */
     public static void putQueue(
         final MutableDirectBuffer buffer, final int entry, final int queueId, final long queueOffset)
     {
@@ -121,7 +130,23 @@ public final class BatchLayout
 
     public static boolean isFull(final DirectBuffer buffer, final int entry)
     {
-        return 0 != (getLong(buffer, entry) & FULL_FLAG);
+        return isFull(getLong(buffer, entry));
+    }
+
+    public static boolean isShort(final DirectBuffer buffer, final int entry)
+    {
+        return isShort(getLong(buffer, entry));
+    }
+
+    public static boolean isDelta(final DirectBuffer buffer, final int entry)
+    {
+        return isDelta(getLong(buffer, entry));
+    }
+
+    /** Whether an entry stores its queue and queue offset. Otherwise they follow from the header. */
+    public static boolean hasQueue(final DirectBuffer buffer, final int entry)
+    {
+        return hasQueue(getLong(buffer, entry));
     }
 
     /** Bytes from the start of the record to the entry. */
@@ -136,16 +161,17 @@ public final class BatchLayout
         return entryLength(getLong(buffer, entry));
     }
 
-    /** Length of keys, properties and body together. */
+    /** Length of keys, properties and body together, as they are delivered. */
     public static int payloadLength(final DirectBuffer buffer, final int entry)
     {
-        return payloadLength(getLong(buffer, entry));
+        final long head = getLong(buffer, entry);
+        return payloadLength(head) + (isDelta(head) ? DeltaEntry.sharedLength(delta(buffer, entry, head)) : 0);
     }
 
-    /** Start of the keys, which properties and body follow. */
+    /** Start of the keys. Properties and body follow them, except in a delta entry. */
     public static int payloadOffset(final DirectBuffer buffer, final int entry)
     {
-        return entry + (isFull(buffer, entry) ? FULL_HEADER_LENGTH : SHORT_HEADER_LENGTH);
+        return entry + headerLength(getLong(buffer, entry));
     }
 
     public static int index(final DirectBuffer buffer, final int entry)
@@ -156,52 +182,72 @@ public final class BatchLayout
     /** Born time less that of the header. */
     public static int bornOffsetMs(final DirectBuffer buffer, final int entry)
     {
-        return (int)(getLong(buffer, entry) >> HIGH_SHIFT);
+        return bornOffsetMs(getLong(buffer, entry));
     }
 
     public static int keysLength(final DirectBuffer buffer, final int entry)
     {
-        return isFull(buffer, entry) ? (char)(getLong(buffer, entry + TOPIC_OFFSET) >>> LENGTH_SHIFT) : 0;
+        final long head = getLong(buffer, entry);
+        return isDelta(head) ? DeltaEntry.keysLength(delta(buffer, entry, head)) :
+            isFull(head) ? keysLength(getLong(buffer, entry + TOPIC_OFFSET)) : 0;
     }
 
     public static int propertiesLength(final DirectBuffer buffer, final int entry)
     {
-        return isFull(buffer, entry) ? (int)(getLong(buffer, entry + TOPIC_OFFSET) >>> HIGH_SHIFT) : 0;
+        final long head = getLong(buffer, entry);
+        return isDelta(head) ? DeltaEntry.propertiesLength(delta(buffer, entry, head)) :
+            isFull(head) ? propertiesLength(getLong(buffer, entry + TOPIC_OFFSET)) : 0;
     }
 
     public static int topicId(final DirectBuffer buffer, final int record, final int entry)
     {
-        return isFull(buffer, entry) ?
-            (int)getLong(buffer, entry + TOPIC_OFFSET) : RecordLayout.topicId(buffer, record);
+        return isShort(buffer, entry) ?
+            RecordLayout.topicId(buffer, record) : (int)getLong(buffer, model(buffer, record, entry) + TOPIC_OFFSET);
     }
 
     public static int queueId(final DirectBuffer buffer, final int record, final int entry)
     {
-        return isFull(buffer, entry) ?
-            (int)(getLong(buffer, entry + QUEUE_OFFSET) >>> HIGH_SHIFT) : RecordLayout.queueId(buffer, record);
+        return hasQueue(buffer, entry) ?
+            queueId(getLong(buffer, entry + QUEUE_OFFSET)) : RecordLayout.queueId(buffer, record);
     }
 
     public static long queueOffset(final DirectBuffer buffer, final int record, final int entry)
     {
-        return isFull(buffer, entry) ? getLong(buffer, entry + QUEUE_OFFSET) & U48_MASK :
+        return hasQueue(buffer, entry) ? getLong(buffer, entry + QUEUE_OFFSET) & U48_MASK :
             RecordLayout.queueOffset(buffer, record) + index(buffer, entry);
     }
 
     public static int tagHash(final DirectBuffer buffer, final int record, final int entry)
     {
-        return (int)tagAndFlag(buffer, record, entry, isFull(buffer, entry));
+        return (int)tagAndFlag(buffer, record, entry);
     }
 
     public static int userFlag(final DirectBuffer buffer, final int record, final int entry)
     {
-        return (int)(tagAndFlag(buffer, record, entry, isFull(buffer, entry)) >>> Integer.SIZE);
+        return (int)(tagAndFlag(buffer, record, entry) >>> Integer.SIZE);
+    }
+
+    /** Write the keys and properties of a delta entry to the start of a buffer; nothing if the entry is not valid. */
+    public static void copyAttributes(
+        final DirectBuffer buffer, final int record, final int entry, final MutableDirectBuffer target)
+    {
+        final byte[] base = buffer.byteArray();
+        final long head = getLong(buffer, entry);
+        final int distance = entry - record;
+        final long address = Words.address(buffer, record, distance + entryLength(head)) + distance;
+        final long delta = delta(buffer, entry, head);
+        if (isDelta(head) && DeltaEntry.isValid(base, address, distance, head, delta))
+        {
+            DeltaEntry.copyAttributes(
+                base, address, head, delta, target.byteArray(), Words.address(target, 0, MAX_DELTA_ATTRIBUTES_LENGTH));
+        }
     }
 
     /** Length of the record that {@link #expand} makes of an entry. */
     public static int expandedLength(final DirectBuffer buffer, final int record, final int entry)
     {
-        return expandedLength(
-            buffer.byteArray(), Words.address(buffer, record, FIRST_ENTRY_OFFSET), getLong(buffer, entry));
+        return expandedLength(buffer.byteArray(), Words.address(buffer, record, FIRST_ENTRY_OFFSET),
+            getLong(buffer, entry), payloadLength(buffer, entry));
     }
 
     /**
@@ -224,20 +270,22 @@ public final class BatchLayout
         final int length)
     {
         final byte[] from = source.byteArray();
-        final long header = Words.address(source, record, entry - record + SHORT_HEADER_LENGTH);
-        final long head = Words.getLong(from, header + entry - record);
-        final boolean isFull = 0 != (head & FULL_FLAG);
-        final int payloadLength = payloadLength(head);
-        if (entry - record < FIRST_ENTRY_OFFSET || entryLength(isFull, payloadLength) > source.capacity() - entry)
+        final int distance = entry - record;
+        final long header = Words.address(source, record, distance + SHORT_HEADER_LENGTH);
+        final long head = Words.getLong(from, header + distance);
+        if (distance < FIRST_ENTRY_OFFSET || entryLength(head) > source.capacity() - entry)
         {
             return false;
         }
+        final long delta = isDelta(head) ? DeltaEntry.read(from, header + distance, head) : 0;
+        final int payloadLength = payloadLength(head) + DeltaEntry.sharedLength(delta);
         final long producerId = Words.getLong(from, header + RecordLayout.PRODUCER_ID_OFFSET);
         final long bornMs = Words.getLong(from, header + RecordLayout.BORN_TIMESTAMP_OFFSET) + (head >> HIGH_SHIFT);
         final long bornDelayMs =
             (Words.getLong(from, header + RecordLayout.STORE_TIMESTAMP_OFFSET) & U48_MASK) - bornMs;
         final int extensionLength = extensionLength(producerId, bornDelayMs);
-        if (length != RecordLayout.recordLength(extensionLength + payloadLength))
+        if (length != RecordLayout.recordLength(extensionLength + payloadLength) ||
+            isDelta(head) && !DeltaEntry.isValid(from, header + distance, distance, head, delta))
         {
             return false;
         }
@@ -246,11 +294,12 @@ public final class BatchLayout
         final long copy = Words.address(target, offset, length);
         final long flags = -payloadLength & RecordLayout.UNUSED_LENGTH_MASK |
             (extensionLength > 0 ? RecordLayout.EXTENSION_FLAG : 0);
+        Words.putLong(to, copy + length - Long.BYTES, 0L);
         Words.putLong(to, copy, length | Words.getLong(from, header) & HIGH_HALF);
         Words.putLong(to, copy + RecordLayout.DELIVERED_POSITION_OFFSET, position);
         Words.putLong(to, copy + RecordLayout.MAGIC_OFFSET, RecordLayout.MAGIC | RecordType.MESSAGE << TYPE_SHIFT |
             flags << FLAGS_SHIFT | Words.getLong(from, header + RecordLayout.MAGIC_OFFSET) & HIGH_HALF);
-        expandFields(from, header, header + entry - record, head, (int)bornDelayMs, to, copy);
+        expandFields(from, header, header + distance, head, delta, (int)bornDelayMs, to, copy);
         if (extensionLength > 0)
         {
             Words.putLong(to, copy + RecordLayout.PRODUCER_ID_OFFSET, producerId);
@@ -262,16 +311,20 @@ public final class BatchLayout
             Words.putLong(to, copy + RecordLayout.BORN_TIMESTAMP_OFFSET, bornMs);
         }
 
+        final int payload = RecordLayout.HEADER_LENGTH + extensionLength;
+        if (isDelta(head))
+        {
+            return DeltaEntry.copyPayload(from, header + distance, head, delta, to, copy + payload);
+        }
         // With the zeros after the payload.
-        final int headerLength = RecordLayout.HEADER_LENGTH + extensionLength;
-        target.putBytes(offset + headerLength,
-            source, entry + (isFull ? FULL_HEADER_LENGTH : SHORT_HEADER_LENGTH), length - headerLength);
+        target.putBytes(offset + payload, source, entry + headerLength(head), length - payload);
 
         return true;
     }
 
     /**
-     * How many entries from this one on differ in nothing but their place and payload: 1 for a full entry.
+     * How many entries from this one on follow each other in the header's queue, and have the same tag, stored length
+     * and delivered length: 1 for an entry with a queue.
      *
      * @param end of the record.
      */
@@ -280,10 +333,11 @@ public final class BatchLayout
         final byte[] base = buffer.byteArray();
         final long address = Words.address(buffer, entry, Math.max(end - entry, SHORT_HEADER_LENGTH));
         final long head = Words.getLong(base, address);
-        final int stride = entryLength(false, payloadLength(head));
+        final int stride = entryLength(head);
         int count = 1;
-        while (0 == (head & FULL_FLAG) && (count + 1) * stride <= end - entry &&
-            0 == ((head ^ Words.getLong(base, address + (long)count * stride)) & (HIGH_HALF | FULL_FLAG)))
+        while (!hasQueue(head) && (count + 1) * stride <= end - entry &&
+            0 == ((head ^ Words.getLong(base, address + (long)count * stride)) & (HIGH_HALF | FORM_MASK)) &&
+            (!isDelta(head) || DeltaEntry.areAlike(base, address, head, count * stride)))
         {
             count++;
         }
@@ -311,16 +365,19 @@ public final class BatchLayout
             return false;
         }
 
+        final byte[] base = buffer.byteArray();
+        final long header = Words.address(buffer, record, length);
+        final int forms = RecordType.PACKED_BATCH == RecordLayout.type(buffer, record) ? FORM_MASK : QUEUE_FLAG;
         int distance = FIRST_ENTRY_OFFSET;
         for (int index = 0; distance < length; index++)
         {
-            final int entry = record + distance;
-            final long head = getLong(buffer, entry);
-            final boolean isFull = 0 != (head & FULL_FLAG);
-            final int entryLength = entryLength(isFull, payloadLength(head));
-            if (((char)head & ~FULL_FLAG) != (distance | ENTRY_FLAG) || index(head) != index ||
+            final long entry = header + distance;
+            final long head = Words.getLong(base, entry);
+            final int entryLength = entryLength(head);
+            if (((char)head & ~forms) != (distance | ENTRY_FLAG) || index(head) != index ||
                 entryLength > length - distance ||
-                isFull && attributesLength(getLong(buffer, entry + TOPIC_OFFSET)) > payloadLength(head))
+                isFull(head) && attributesLength(topicAndLengths(base, entry)) > payloadLength(head) ||
+                isDelta(head) && !DeltaEntry.isValid(base, entry, distance, head, DeltaEntry.read(base, entry, head)))
             {
                 return false;
             }
@@ -335,6 +392,7 @@ public final class BatchLayout
         final long header,
         final long entry,
         final long head,
+        final long delta,
         final int bornDelayMs,
         final byte[] to,
         final long copy)
@@ -342,22 +400,22 @@ public final class BatchLayout
         long termAndTopic = Words.getLong(from, header + RecordLayout.TERM_OFFSET);
         long timeAndQueue = Words.getLong(from, header + RecordLayout.STORE_TIMESTAMP_OFFSET);
         long bornAndLengths = bornDelayMs & RecordLayout.U32_MASK;
-        final long queueOffset;
-        final long tagAndFlag;
-        if (0 != (head & FULL_FLAG))
+        long queueOffset = Words.getLong(from, header + RecordLayout.QUEUE_OFFSET_OFFSET) + index(head);
+        long tagAndFlag = Words.getLong(from, header + RecordLayout.TAG_HASH_OFFSET);
+        if (hasQueue(head))
         {
             final long queue = Words.getLong(from, entry + QUEUE_OFFSET);
-            final long topicAndLengths = Words.getLong(from, entry + TOPIC_OFFSET);
-            termAndTopic = pair((int)termAndTopic, (int)topicAndLengths);
             timeAndQueue = timeAndQueue & U48_MASK | queue & ~U48_MASK;
-            bornAndLengths |= topicAndLengths & HIGH_HALF;
             queueOffset = queue & U48_MASK;
-            tagAndFlag = Words.getLong(from, entry + TAG_OFFSET);
         }
-        else
+        if (!isShort(head))
         {
-            queueOffset = Words.getLong(from, header + RecordLayout.QUEUE_OFFSET_OFFSET) + index(head);
-            tagAndFlag = Words.getLong(from, header + RecordLayout.TAG_HASH_OFFSET);
+            final long model = entry - DeltaEntry.modelGap(delta);
+            final long topicAndLengths = topicAndLengths(from, model);
+            termAndTopic = pair((int)termAndTopic, (int)topicAndLengths);
+            bornAndLengths |= isFull(head) ? topicAndLengths & HIGH_HALF :
+                pair(0, DeltaEntry.keysLength(delta) | DeltaEntry.propertiesLength(delta) << Short.SIZE);
+            tagAndFlag = Words.getLong(from, model + TAG_OFFSET);
         }
         Words.putLong(to, copy + RecordLayout.TERM_OFFSET, termAndTopic);
         Words.putLong(to, copy + RecordLayout.QUEUE_OFFSET_OFFSET, queueOffset);
@@ -372,15 +430,64 @@ public final class BatchLayout
         return 0 != producerId || (int)bornDelayMs != bornDelayMs ? RecordLayout.EXTENSION_LENGTH : 0;
     }
 
-    private static long tagAndFlag(final DirectBuffer buffer, final int record, final int entry, final boolean isFull)
+    private static long tagAndFlag(final DirectBuffer buffer, final int record, final int entry)
     {
-        return getLong(buffer, isFull ? entry + TAG_OFFSET : record + RecordLayout.TAG_HASH_OFFSET);
+        return getLong(buffer,
+            isShort(buffer, entry) ? record + RecordLayout.TAG_HASH_OFFSET : model(buffer, record, entry) + TAG_OFFSET);
     }
 
-    /** The head of an entry is its first eight bytes. */
+    /** The model of a delta entry, or a full entry itself. Within the record even if that is damaged. */
+    private static int model(final DirectBuffer buffer, final int record, final int entry)
+    {
+        final long head = getLong(buffer, entry);
+        return isDelta(head) ? Math.max(record, entry - DeltaEntry.modelGap(delta(buffer, entry, head))) : entry;
+    }
+
+    private static long delta(final DirectBuffer buffer, final int entry, final long head)
+    {
+        return getLong(buffer, entry + DeltaEntry.offset(head));
+    }
+
+    /** The head of an entry is its first eight bytes. Its form is a sum of flags. */
+    static long head(final int distance, final int form, final int index, final int length, final int bornOffsetMs)
+    {
+        return distance | ENTRY_FLAG | form | (long)index << INDEX_SHIFT | (long)length << LENGTH_SHIFT |
+            (long)bornOffsetMs << HIGH_SHIFT;
+    }
+
+    static boolean isShort(final long head)
+    {
+        return 0 == (head & FORM_MASK);
+    }
+
     static boolean isFull(final long head)
     {
-        return 0 != (head & FULL_FLAG);
+        return QUEUE_FLAG == (head & FORM_MASK);
+    }
+
+    static boolean isFullAt(final long head, final int distance)
+    {
+        return (distance | ENTRY_FLAG | QUEUE_FLAG) == (char)head;
+    }
+
+    static boolean isDelta(final long head)
+    {
+        return 0 != (head & DELTA_FLAG);
+    }
+
+    static boolean hasQueue(final long head)
+    {
+        return 0 != (head & QUEUE_FLAG);
+    }
+
+    static int headerLength(final long head)
+    {
+        return (byte)(HEADER_LENGTHS >>> ((int)head & FORM_MASK) * (Byte.SIZE / QUEUE_FLAG));
+    }
+
+    static int bornOffsetMs(final long head)
+    {
+        return (int)(head >> HIGH_SHIFT);
     }
 
     static int distance(final long head)
@@ -390,7 +497,7 @@ public final class BatchLayout
 
     static int entryLength(final long head)
     {
-        return entryLength(isFull(head), payloadLength(head));
+        return BitUtil.align(headerLength(head) + payloadLength(head), RecordLayout.ALIGNMENT);
     }
 
     /** The head of the next entry, if it differs in nothing but its place and payload. */
@@ -400,10 +507,10 @@ public final class BatchLayout
     }
 
     /** @param header address of the record, as of {@link Words#address}. */
-    static int expandedLength(final byte[] base, final long header, final long head)
+    static int expandedLength(final byte[] base, final long header, final long head, final int payloadLength)
     {
         final long bornMs = Words.getLong(base, header + RecordLayout.BORN_TIMESTAMP_OFFSET) + (head >> HIGH_SHIFT);
-        return RecordLayout.recordLength(payloadLength(head) + extensionLength(
+        return RecordLayout.recordLength(payloadLength + extensionLength(
             Words.getLong(base, header + RecordLayout.PRODUCER_ID_OFFSET),
             (Words.getLong(base, header + RecordLayout.STORE_TIMESTAMP_OFFSET) & U48_MASK) - bornMs));
     }
@@ -413,14 +520,35 @@ public final class BatchLayout
         return (char)(head >>> INDEX_SHIFT);
     }
 
-    private static int payloadLength(final long head)
+    static int payloadLength(final long head)
     {
         return (char)(head >>> LENGTH_SHIFT);
     }
 
-    private static int attributesLength(final long topicAndLengths)
+    static int queueId(final long offsetAndQueue)
     {
-        return (char)(topicAndLengths >>> LENGTH_SHIFT) + (int)(topicAndLengths >>> HIGH_SHIFT);
+        return (int)(offsetAndQueue >>> HIGH_SHIFT);
+    }
+
+    /** The last word of the header of the full entry at an address. */
+    static long topicAndLengths(final byte[] base, final long entry)
+    {
+        return Words.getLong(base, entry + TOPIC_OFFSET);
+    }
+
+    static int keysLength(final long topicAndLengths)
+    {
+        return (char)(topicAndLengths >>> LENGTH_SHIFT);
+    }
+
+    static int propertiesLength(final long topicAndLengths)
+    {
+        return (int)(topicAndLengths >>> HIGH_SHIFT);
+    }
+
+    static int attributesLength(final long topicAndLengths)
+    {
+        return keysLength(topicAndLengths) + propertiesLength(topicAndLengths);
     }
 
     /** Unlike the reads of a buffer, repeated reads of one word are merged by the compiler. */

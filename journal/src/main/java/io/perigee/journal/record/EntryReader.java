@@ -73,7 +73,8 @@ public final class EntryReader
         offset = entryOffset;
         head = Words.getLong(base, address + entryOffset);
         entryLength = BatchLayout.entryLength(head);
-        return entryLength <= recordLength - entryOffset;
+        return entryLength <= recordLength - entryOffset && (!BatchLayout.isDelta(head) ||
+            DeltaEntry.isValid(base, address + offset, offset, head, DeltaEntry.read(base, address + offset, head)));
     }
 
     /** Offset of the entry from the start of the record. */
@@ -88,9 +89,9 @@ public final class EntryReader
         return offset + entryLength;
     }
 
-    public boolean isFull()
+    public boolean isShort()
     {
-        return BatchLayout.isFull(head);
+        return BatchLayout.isShort(head);
     }
 
     public int topicId()
@@ -105,7 +106,7 @@ public final class EntryReader
 
     public long queueOffset()
     {
-        return isFull() ?
+        return BatchLayout.hasQueue(head) ?
             BatchLayout.queueOffset(buffer, record, record + offset) : firstQueueOffset + BatchLayout.index(head);
     }
 
@@ -123,7 +124,7 @@ public final class EntryReader
     /** Length of the message as a record of its own. */
     public int expandedLength()
     {
-        return BatchLayout.expandedLength(base, address, head);
+        return BatchLayout.expandedLength(base, address, head, BatchLayout.payloadLength(buffer, record + offset));
     }
 
     /** The message as a record of its own, until the next call. */
@@ -144,7 +145,7 @@ public final class EntryReader
         final int step = entryLength;
         final int next = offset + step;
         final long nextHead = BatchLayout.nextAlike(head, step);
-        if (step > recordLength - next || isFull() || nextHead != Words.getLong(base, address + next) ||
+        if (step > recordLength - next || !isShort() || nextHead != Words.getLong(base, address + next) ||
             !view.isUnchanging())
         {
             return false;

@@ -16,6 +16,10 @@ public final class MessageCursor
     private final RecordView view = new RecordView();
     /** Created for the first entry that is expanded. */
     private UnsafeBuffer expanded;
+    /** Keys and properties of a delta entry; created for the first one. */
+    private UnsafeBuffer attributes;
+    /** Of the entry whose attributes were copied; 0 for none. */
+    private int attributesDistance;
     private DirectBuffer buffer;
     private int record;
     private int type;
@@ -31,6 +35,7 @@ public final class MessageCursor
         type = RecordLayout.type(recordBuffer, offset);
         recordPosition = position;
         distance = 0;
+        attributesDistance = 0;
         isAtMessage = false;
 
         return this;
@@ -40,7 +45,7 @@ public final class MessageCursor
     public boolean next()
     {
         final int next = isAtMessage ? distance + storedLength() :
-            RecordType.BATCH == type ? BatchLayout.FIRST_ENTRY_OFFSET : 0;
+            RecordType.isBatch(type) ? BatchLayout.FIRST_ENTRY_OFFSET : 0;
         if (!RecordType.isOfQueues(type) || next >= RecordLayout.length(buffer, record))
         {
             return false;
@@ -132,17 +137,31 @@ public final class MessageCursor
         return RecordLayout.storeTimestampMs(buffer, record);
     }
 
-    /** Holds the record. */
+    /** Holds the keys and properties of the message, until the cursor moves. */
     public DirectBuffer buffer()
     {
-        return buffer;
+        if (!isDelta())
+        {
+            return buffer;
+        }
+        if (null == attributes)
+        {
+            attributes = new UnsafeBuffer(new byte[BatchLayout.MAX_DELTA_ATTRIBUTES_LENGTH]);
+        }
+        if (distance != attributesDistance)
+        {
+            BatchLayout.copyAttributes(buffer, record, record + distance, attributes);
+            attributesDistance = distance;
+        }
+
+        return attributes;
     }
 
     /** Start of the keys in the {@link #buffer()}. The properties follow them. */
     public int keysOffset()
     {
-        return 0 == distance ?
-            record + RecordLayout.headerLength(buffer, record) : BatchLayout.payloadOffset(buffer, record + distance);
+        return 0 == distance ? record + RecordLayout.headerLength(buffer, record) :
+            isDelta() ? 0 : BatchLayout.payloadOffset(buffer, record + distance);
     }
 
     public int keysLength()
@@ -198,5 +217,10 @@ public final class MessageCursor
         copyTo(expanded);
 
         return view.wrap(expanded, 0);
+    }
+
+    private boolean isDelta()
+    {
+        return 0 != distance && BatchLayout.isDelta(buffer, record + distance);
     }
 }

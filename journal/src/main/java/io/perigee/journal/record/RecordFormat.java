@@ -3,6 +3,7 @@ package io.perigee.journal.record;
 import org.agrona.DirectBuffer;
 
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
  * The record types that a build supports, each with the version of the records that has introduced it. A log starts in
@@ -20,6 +21,8 @@ public final class RecordFormat
     public static final int LONG_RETRIES_VERSION = 2;
     /** From this version on snapshots have no rows of deleted topics and groups. */
     public static final int SPARSE_IDS_VERSION = 6;
+    /** From this version on batch records and blocks of consume queues may be packed. */
+    public static final int PACKED_VERSION = 6;
 
     /** The records of Perigee 0.2. */
     public static final RecordFormat FIRST = new RecordFormat().next(
@@ -30,7 +33,7 @@ public final class RecordFormat
     public static final RecordFormat CURRENT = FIRST.next(RecordType.VERSION).next(RecordType.BATCH)
         .next(RecordType.TIMER, RecordType.TIMER_COPY, RecordType.TIMER_MARK,
         RecordType.HALF, RecordType.TRANSACTION_END, RecordType.LAST_VALUES)
-        .next(RecordType.POLICY, RecordType.TIMER_USAGE).next();
+        .next(RecordType.POLICY, RecordType.TIMER_USAGE).next(RecordType.PACKED_BATCH);
 
     private static final int TYPE_LIMIT = 256;
     private static final int UNKNOWN = Integer.MAX_VALUE;
@@ -72,10 +75,11 @@ public final class RecordFormat
         return version;
     }
 
-    /** The lowest version that has all types of a version. */
+    /** The lowest version that has all types of a version that a request can need. Packing only saves space. */
     public int lowestWithTypesOf(final int maxVersion)
     {
-        return Arrays.stream(versions).filter((ofType) -> ofType <= maxVersion).max().orElse(FIRST_VERSION);
+        return IntStream.range(0, TYPE_LIMIT).filter((type) -> RecordType.PACKED_BATCH != type).map(this::versionOf)
+            .filter((ofType) -> ofType <= maxVersion).max().orElse(FIRST_VERSION);
     }
 
     /** The version that has introduced a type; higher than any version if the type is unknown. */

@@ -53,6 +53,8 @@ public final class RecordType
     public static final int POLICY = 24;
     /** How many timers users have, for their quotas. */
     public static final int TIMER_USAGE = 25;
+    /** A batch record whose entries share fields and properties: {@link BatchPacker}. */
+    public static final int PACKED_BATCH = 26;
 
     private RecordType()
     {
@@ -67,7 +69,13 @@ public final class RecordType
     /** Whether a record holds messages of queues: {@link MessageCursor} walks through them. */
     public static boolean isOfQueues(final int type)
     {
-        return MESSAGE == type || BATCH == type;
+        return MESSAGE == type || isBatch(type);
+    }
+
+    /** Whether a record has the entries of {@link BatchLayout}. */
+    public static boolean isBatch(final int type)
+    {
+        return BATCH == type || PACKED_BATCH == type;
     }
 
     /** Whether a record has keys, properties and a body, as a message has. */

@@ -49,7 +49,7 @@ public final class RecordVerifier
      */
     public static RecordDefect verifyEntries(final DirectBuffer buffer, final int offset, final int length)
     {
-        return RecordType.BATCH != RecordLayout.type(buffer, offset) ||
+        return !RecordType.isBatch(RecordLayout.type(buffer, offset)) ||
             BatchLayout.hasValidEntries(buffer, offset, length) ? RecordDefect.NONE : RecordDefect.ENTRIES;
     }
 
@@ -77,7 +77,7 @@ public final class RecordVerifier
         }
         if (0 == RecordLayout.type(buffer, offset) ||
             0 != (RecordLayout.flags(buffer, offset) & ~RecordLayout.KNOWN_FLAGS) ||
-            RecordType.BATCH == RecordLayout.type(buffer, offset) && !BatchLayout.hasValidHeader(buffer, offset))
+            RecordType.isBatch(RecordLayout.type(buffer, offset)) && !BatchLayout.hasValidHeader(buffer, offset))
         {
             return RecordDefect.HEADER;
         }

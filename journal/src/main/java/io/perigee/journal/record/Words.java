@@ -53,6 +53,26 @@ public final class Words
         UnsafeApi.copyMemory(fromBase, from, toBase, to, length);
     }
 
+    /** Faster than {@link #copy} for a few words. The ranges must not overlap. */
+    static void copyFew(final byte[] fromBase, final long from, final byte[] toBase, final long to, final int length)
+    {
+        if (length < Long.BYTES)
+        {
+            for (int i = 0; i < length; i++)
+            {
+                UnsafeApi.putByte(toBase, to + i, UnsafeApi.getByte(fromBase, from + i));
+            }
+            return;
+        }
+
+        final long last = length - Long.BYTES;
+        for (long i = 0; i < last; i += Long.BYTES)
+        {
+            putLong(toBase, to + i, getLong(fromBase, from + i));
+        }
+        putLong(toBase, to + last, getLong(fromBase, from + last));
+    }
+
     /** Two neighbouring fields of four bytes as one word. */
     public static long pair(final int first, final int second)
     {

@@ -69,7 +69,7 @@ class MessageKeysTest
             record.putShort(RecordLayout.KEYS_LENGTH_OFFSET, (short)keys.length(), ByteOrder.LITTLE_ENDIAN);
             record.putBytes(RecordLayout.HEADER_LENGTH, keys.getBytes(StandardCharsets.ISO_8859_1));
             final List<String> seen = new ArrayList<>();
-            MessageKeys.visit(record, 0, (kind, topicId, distance, buffer, offset, length) ->
+            new MessageKeys().visit(record, 0, (kind, topicId, distance, buffer, offset, length) ->
                 seen.add(new String(buffer.byteArray(), offset, length, StandardCharsets.ISO_8859_1)));
 
             assertEquals(Stream.of(keys.split(" ")).filter((key) -> !key.isEmpty()).toList(), seen);

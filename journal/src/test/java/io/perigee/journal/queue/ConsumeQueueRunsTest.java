@@ -34,6 +34,7 @@ class ConsumeQueueRunsTest
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
     /** Batch records have 70 messages. */
     private IntUnaryOperator distances = (offset) -> 96 + offset % 70 * STEP;
+    private boolean mayPack;
 
     @BeforeEach
     void setUp()
@@ -110,8 +111,24 @@ class ConsumeQueueRunsTest
     }
 
     @Test
-    void shouldServeOnlyRightEntriesAfterPowerLosses()
+    void shouldPackBlocksWithoutRunsAndContinueThemAsOfCheckpoint()
     {
+        mayPack = true;
+        distances = (offset) -> offset / 400 % 2 == 0 ? 96 + offset % 70 * STEP : 0;
+        write(0, 4_000);
+        // The first block of a queue is written in full.
+        assertTrue(storageIo.writtenBytes() < 5 * 4_000, storageIo.writtenBytes() + " bytes were written");
+
+        write(3_601, 3_700);
+
+        assertEntries(3_700);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldServeOnlyRightEntriesAfterPowerLosses(final boolean isPacked)
+    {
+        mayPack = isPacked;
         distances = (offset) -> offset / 600 % 4 < 3 ? 96 + offset % 70 * STEP : 0;
         final SplittableRandom random = new SplittableRandom(1);
         int checkpoint = 0;
@@ -173,8 +190,10 @@ class ConsumeQueueRunsTest
 
     private ConsumeQueueStore open()
     {
-        return ConsumeQueueStore.open(LogFixture.context(storageIo, 4096)
+        final ConsumeQueueStore store = ConsumeQueueStore.open(LogFixture.context(storageIo, 4096)
             .set(QUEUE_PAGE_POOL, 64 * 4096L).set(QUEUE_FILE_ENTRIES, FILE_ENTRIES));
+        store.packWhen(() -> mayPack);
+        return store;
     }
 
     private void write(final int from, final int to)

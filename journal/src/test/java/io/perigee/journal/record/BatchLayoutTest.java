@@ -82,7 +82,8 @@ class BatchLayoutTest
             random.nextBytes(source.byteArray());
             final int entry = random.nextInt(BatchLayout.FIRST_ENTRY_OFFSET, source.capacity()) & -Long.BYTES;
             source.putShort(entry + Integer.BYTES, (short)random.nextInt(300));
-            final int length = BatchLayout.expandedLength(source, 0, entry);
+            final int length =
+                BatchLayout.expandedLength(new UnsafeBuffer(Arrays.copyOf(source.byteArray(), 1024)), 0, entry);
             final UnsafeBuffer target = new UnsafeBuffer(new byte[length]);
 
             assertFalse(BatchLayout.hasValidEntries(source, 0, source.capacity()));

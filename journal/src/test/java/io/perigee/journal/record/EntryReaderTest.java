@@ -76,7 +76,7 @@ class EntryReaderTest
             assertTrue(excerpt.length() <= record.capacity(), "round " + i);
 
             assertTrue(reader.wrap(record, 0, record.capacity(), POSITION));
-            for (int next = FIRST_ENTRY_OFFSET; reader.moveTo(next) && !reader.isFull(); next = reader.endOffset())
+            for (int next = FIRST_ENTRY_OFFSET; reader.moveTo(next) && reader.isShort(); next = reader.endOffset())
             {
                 final RecordView view = reader.expand();
                 do

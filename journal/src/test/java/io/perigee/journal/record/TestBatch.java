@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** Writes messages as a batch record, or each as a record of its own. */
-public record TestBatch(long producerId, long sequence, long storeTimestampMs, List<TestMessage> messages)
+public record TestBatch(
+    long producerId, long sequence, long storeTimestampMs, List<TestMessage> messages, boolean isPacked)
 {
     public static final long TERM = 1;
     public static final int TOPIC_ID = 7;
@@ -19,8 +20,13 @@ public record TestBatch(long producerId, long sequence, long storeTimestampMs, L
     private static final int EPOCH = 5;
     private static final int MAX_BODY_LENGTH = 50;
 
+    public TestBatch(final long producerId, final long sequence, final long storeMs, final List<TestMessage> messages)
+    {
+        this(producerId, sequence, storeMs, messages, false);
+    }
+
     /**
-     * Short and full entries, with and without a producer id.
+     * Entries of all forms, with and without a producer id.
      *
      * @param nextOffsets of the queues of {@link #TOPIC_ID}; they are raised.
      */
@@ -29,6 +35,7 @@ public record TestBatch(long producerId, long sequence, long storeTimestampMs, L
         final long storeTimestampMs = random.nextLong(1L << 40, 1L << 41);
         // Also around the delay from which a record needs the extension.
         final long bornMs = storeTimestampMs - (0 == random.nextInt(4) ? Integer.MAX_VALUE : random.nextInt(1000));
+        final boolean isPacked = random.nextBoolean();
         final int variety = random.nextInt(1, 8);
         final List<TestMessage> messages = new ArrayList<>();
         for (int i = random.nextInt(2, maxCount + 1); i > 0; i--)
@@ -36,14 +43,14 @@ public record TestBatch(long producerId, long sequence, long storeTimestampMs, L
             final boolean isOdd = 0 == random.nextInt(variety);
             final int queueId = isOdd ? random.nextInt(QUEUES) : 0;
             messages.add(new TestMessage(TOPIC_ID, queueId, nextOffsets[queueId]++,
-                isOdd ? random.nextInt() : -1, isOdd ? random.nextInt() : -2,
+                isOdd && random.nextBoolean() ? random.nextInt() : -1, isOdd && !isPacked ? random.nextInt() : -2,
                 bornMs + (messages.isEmpty() ? 0 : random.nextInt(Short.MIN_VALUE, Short.MAX_VALUE + 1)),
                 isOdd && random.nextBoolean() ? "key" + random.nextInt(40) : "",
-                isOdd && random.nextBoolean() ? "010061010062" : "", randomHex(random)));
+                isOdd && random.nextBoolean() ? "01006101006" + random.nextInt(3) : "", randomHex(random)));
         }
         final boolean isIdempotent = random.nextBoolean();
         return new TestBatch(isIdempotent ? random.nextLong(1, Long.MAX_VALUE) : 0,
-            isIdempotent ? random.nextLong(1L << 50) : 0, storeTimestampMs, messages);
+            isIdempotent ? random.nextLong(1L << 50) : 0, storeTimestampMs, messages, isPacked);
     }
 
     /** Append it, and return the position of each message. */
@@ -70,10 +77,11 @@ public record TestBatch(long producerId, long sequence, long storeTimestampMs, L
 
     public int distance(final int index)
     {
+        final UnsafeBuffer entries = entries();
         int distance = BatchLayout.FIRST_ENTRY_OFFSET;
         for (int i = 0; i < index; i++)
         {
-            distance += BatchLayout.entryLength(isFull(i), messages.get(i).payload().length);
+            distance += BatchLayout.entryLength(entries, distance - BatchLayout.FIRST_ENTRY_OFFSET);
         }
         return distance;
     }
@@ -111,15 +119,38 @@ public record TestBatch(long producerId, long sequence, long storeTimestampMs, L
     /** Write all but length and CRC. */
     public void write(final RecordHeaderEncoder header, final UnsafeBuffer buffer, final int record)
     {
+        describe(header.type(isPacked ? RecordType.PACKED_BATCH : RecordType.BATCH), messages.get(0))
+            .bornDelayAndLengths(0, 0, 0)
+            .extension(producerId, sequence, epoch(), 0, messages.get(0).bornTimestampMs());
+        final UnsafeBuffer entries = entries();
+        buffer.putBytes(record + BatchLayout.FIRST_ENTRY_OFFSET, entries, 0, entries.capacity());
+    }
+
+    private UnsafeBuffer entries()
+    {
+        final UnsafeBuffer entries = unpackedEntries();
+        if (!isPacked)
+        {
+            return entries;
+        }
+        final BatchPacker packer = new BatchPacker();
+        final UnsafeBuffer packed = new UnsafeBuffer(new byte[
+            packer.plan(entries, 0, entries.capacity(), messages.get(0).topicId(), messages.get(0).queueId())]);
+        packed.setMemory(0, packed.capacity(), (byte)-1);
+        packer.write(packed, 0);
+        return packed;
+    }
+
+    private UnsafeBuffer unpackedEntries()
+    {
         final long bornMs = messages.get(0).bornTimestampMs();
-        describe(header.type(RecordType.BATCH), messages.get(0)).bornDelayAndLengths(0, 0, 0)
-            .extension(producerId, sequence, epoch(), 0, bornMs);
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[BatchLayout.MAX_LENGTH]);
         int distance = BatchLayout.FIRST_ENTRY_OFFSET;
         for (int i = 0; i < messages.size(); i++)
         {
             final TestMessage message = messages.get(i);
             final byte[] payload = message.payload();
-            final int entry = record + distance;
+            final int entry = distance - BatchLayout.FIRST_ENTRY_OFFSET;
             buffer.putBytes(BatchLayout.putEntry(buffer, entry, distance, i, isFull(i), payload.length,
                 (int)(message.bornTimestampMs() - bornMs)), payload);
             if (isFull(i))
@@ -130,6 +161,7 @@ public record TestBatch(long producerId, long sequence, long storeTimestampMs, L
             }
             distance += BatchLayout.entryLength(isFull(i), payload.length);
         }
+        return new UnsafeBuffer(buffer, 0, distance - BatchLayout.FIRST_ENTRY_OFFSET);
     }
 
     private boolean isFull(final int index)

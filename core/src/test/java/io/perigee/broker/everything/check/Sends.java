@@ -2,6 +2,7 @@ package io.perigee.broker.everything.check;
 
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,6 +26,8 @@ public final class Sends
 
     /** Whether a leader acknowledges before the commit. */
     public boolean isAckEarly;
+    /** Whether neighbouring messages share their tag and user flag, so that brokers pack their runs. */
+    public boolean areAlike;
 
     private final Checker checker;
     /** The acknowledged offsets of messages that are not committed yet. */
@@ -40,7 +43,7 @@ public final class Sends
     /** @param sender names one life of a client, whose messages to one queue keep their order. */
     public Sent create(final String sender, final String topic, final int length)
     {
-        messages.add(new Sent(messages.size() + 1, sender, topic, length, checker.nowMs()));
+        messages.add(new Sent(messages.size() + 1, sender, topic, length, checker.nowMs(), areAlike));
         return messages.get(messages.size() - 1);
     }
 
@@ -56,8 +59,9 @@ public final class Sends
         return identify(record.userFlag(), body);
     }
 
-    public Sent identify(final int id, final byte[] body)
+    public Sent identify(final int flag, final byte[] body)
     {
+        final int id = Sent.SHARED_FLAG == flag && body.length >= Long.BYTES ? new UnsafeBuffer(body).getInt(0) : flag;
         checker.require(id > 0 && id <= messages.size() && Arrays.equals(body, messages.get(id - 1).body()),
             Verdict.INVENTED, () -> "message " + id + " was not sent with these " + body.length + " bytes");
         return messages.get(id - 1);

@@ -8,9 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** A message, with the intent of its sender and its records. The user flag is its id, which decides body and tag. */
+/** A message, with the intent of its sender and its records. Its id decides body, tag and user flag. */
 public final class Sent
 {
+    /** The user flag of messages that are alike. That of any other one is its id. */
+    static final int SHARED_FLAG = -7;
+
     private static final String GIVEN_UP_TOPIC = "TRANS_CHECK_MAX_TIME_TOPIC";
 
     public final int id;
@@ -40,8 +43,13 @@ public final class Sent
     /** The log has a confirmed recall before this position; 0 without one. */
     long recallPosition;
 
-    Sent(final int id, final String sender, final String topic, final int length, final long sentMs)
+    private final boolean isAlike;
+
+    Sent(
+        final int id, final String sender, final String topic, final int length, final long sentMs,
+        final boolean isAlike)
     {
+        this.isAlike = isAlike;
         this.id = id;
         this.sender = sender;
         this.topic = topic;
@@ -52,7 +60,12 @@ public final class Sent
 
     public String tag()
     {
-        return "tag-" + id % 3;
+        return "tag-" + (isAlike ? id / 8 : id) % 3;
+    }
+
+    public int flag()
+    {
+        return isAlike && length > 0 ? SHARED_FLAG : id;
     }
 
     public byte[] body()

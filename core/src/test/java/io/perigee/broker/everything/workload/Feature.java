@@ -49,7 +49,12 @@ public enum Feature
     LITE_PULL((world) -> members(world, () -> new LitePulling(world, false))),
     MANUAL_COMMIT((world) -> members(world, () -> new LitePulling(world, true))),
     PULL((world) -> List.of(new Pulling(world))),
-    SEARCH((world) -> List.of(new Searching(world)));
+    SEARCH((world) -> List.of(new Searching(world))),
+    PACKING((world) ->
+    {
+        world.checker.sends.areAlike = true;
+        return List.of(new Publishing(world, World.ORDERS, false), new Subscribing(world, Selection.SQL, false));
+    });
 
     private final Function<World, List<Workload>> factory;
 

@@ -24,7 +24,7 @@ final class Messages
     static OutgoingMessage outgoing(final Sent sent)
     {
         final OutgoingMessage message = new OutgoingMessage().queueId(null == sent.place ? 0 : sent.place.queueId())
-            .userFlag(sent.id).tagHash(sent.tag().hashCode()).body(new UnsafeBuffer(sent.body()), 0, sent.length)
+            .userFlag(sent.flag()).tagHash(sent.tag().hashCode()).body(new UnsafeBuffer(sent.body()), 0, sent.length)
             .keys(new UnsafeBuffer(sent.key.getBytes(US_ASCII)), 0, sent.key.length())
             .property(SHARD, Integer.toString(shard(sent)));
         if (waitsLong(sent))
@@ -45,7 +45,7 @@ final class Messages
     static Message classic(final Sent sent)
     {
         final Message message = new Message(sent.topic, sent.tag(), sent.key, sent.body());
-        message.setFlag(sent.id);
+        message.setFlag(sent.flag());
         message.putUserProperty(SHARD, Integer.toString(shard(sent)));
         if (sent.delayMs > 0)
         {

@@ -26,6 +26,6 @@ final class Retrying extends ConcurrentPushing
     @Override
     boolean fails(final MessageExt message, final boolean wasSlow)
     {
-        return wasSlow || !world.isHealed && 0 == message.getFlag() % (0 == message.getReconsumeTimes() ? 7 : 14);
+        return wasSlow || !world.isHealed && 0 == identify(message).id % (0 == message.getReconsumeTimes() ? 7 : 14);
     }
 }

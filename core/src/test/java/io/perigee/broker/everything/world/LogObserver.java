@@ -138,7 +138,7 @@ public final class LogObserver
             case RecordType.MESSAGE -> onMessage(record, record.queueOffset(), position);
             case RecordType.TIMER, RecordType.TIMER_COPY, RecordType.HALF, RecordType.DELAYED ->
                 onMessage(record, Stored.WAITING, position);
-            case RecordType.BATCH -> onBatch(position);
+            case RecordType.BATCH, RecordType.PACKED_BATCH -> onBatch(position);
             default -> checker.note(() -> log.broker + " commits type " + record.type() + " @" + position);
         }
     }

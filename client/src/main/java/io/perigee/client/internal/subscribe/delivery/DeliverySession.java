@@ -370,7 +370,7 @@ public final class DeliverySession implements SessionFrameHandler
         for (; next < length && queue.pull().id() == pullId; next = entry.endOffset())
         {
             final FrameAction refusal =
-                entry.moveTo(next) && !entry.isFull() ? onEntries(queue, entry) : refuseRecord();
+                entry.moveTo(next) && entry.isShort() ? onEntries(queue, entry) : refuseRecord();
             if (FrameAction.CONTINUE != refusal)
             {
                 resumeEntry = entry.offset();

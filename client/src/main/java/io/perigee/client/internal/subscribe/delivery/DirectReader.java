@@ -198,7 +198,7 @@ public final class DirectReader
         return switch (RecordLayout.type(reader.buffer(), record))
         {
             case RecordType.MESSAGE -> onMessage(reader, record, length);
-            case RecordType.BATCH -> onBatch(reader, record, length);
+            case RecordType.BATCH, RecordType.PACKED_BATCH -> onBatch(reader, record, length);
             case RecordType.PADDING, RecordType.OFFSETS, RecordType.DELAYED, RecordType.TOPIC, RecordType.GROUP -> true;
             case RecordType.TIMER, RecordType.TIMER_COPY, RecordType.TIMER_MARK -> true;
             case RecordType.HALF, RecordType.TRANSACTION_END -> true;
