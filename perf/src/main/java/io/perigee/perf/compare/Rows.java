@@ -131,6 +131,9 @@ public final class Rows
         final LoadSettings forced = sync().with(LoadFlag.MIXED, true);
         add("mixed-sync", "mixed load, sync", FULL_LOAD, THROUGHPUT,
             perigee(forced), baseline(forced), new Bound(1.4, 2));
+        final LoadSettings lasting = mixed.copy().retentionBytes(4L << 30).durationNs(TimeUnit.SECONDS.toNanos(60));
+        add("mixed-lasting", "mixed load for 60 s, retention of 4 GiB", FULL_LOAD, THROUGHPUT,
+            perigee(lasting), baseline(lasting), new Bound(1.2, 1.7));
     }
 
     private void addLatencies()
