@@ -28,6 +28,8 @@ final class ScratchLoad implements AutoCloseable
 {
     private static final int SPARSE_MESSAGES = 128;
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(100);
+    /** Code that runs once for a batch record is compiled only after thousands of them. */
+    private static final int SHORT_BURST = 6;
     private static final int BURST = 64;
     private static final int LENGTH = 100;
     private static final UnsafeBuffer KEY = new UnsafeBuffer(new byte[] {'k', 'e', 'y'});
@@ -66,7 +68,7 @@ final class ScratchLoad implements AutoCloseable
         {
             for (int i = 0; i < SPARSE_MESSAGES; i++)
             {
-                send(0 == i % 2 ? plain : idempotent, 1);
+                send(0 == i % 2 ? plain : idempotent, i % 4 < 2 ? 1 : SHORT_BURST);
                 LockSupport.parkNanos(PAUSE_NS);
                 poll();
             }
@@ -96,7 +98,7 @@ final class ScratchLoad implements AutoCloseable
     private long offer(final Publisher publisher, final int number)
     {
         return plain == publisher ? publisher.offer(body, 0, LENGTH) : publisher.offer(message.clear()
-            .queueId(number % ScratchServers.QUEUES).tagHash(number).keys(KEY, 0, KEY.capacity())
+            .queueId(number % ScratchServers.QUEUES).tagHash(number / 2).keys(KEY, 0, KEY.capacity())
             .property("number", "any").body(body, 0, LENGTH + number % LENGTH));
     }
 
