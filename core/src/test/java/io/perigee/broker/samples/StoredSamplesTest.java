@@ -13,9 +13,13 @@ import io.perigee.client.Subscription;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.inspect.InspectionListener;
 import io.perigee.journal.inspect.JournalInspector;
+import io.perigee.journal.queue.ConsumeQueueBlockReader;
+import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.SimulatedStorageIo;
+import io.perigee.journal.storage.StorageFile;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaRole;
@@ -49,7 +53,7 @@ class StoredSamplesTest
     @ParameterizedTest
     @ValueSource(strings = {
         "format-1-stopped", "format-1-killed", "format-2-stopped", "format-2-killed", "format-3-stopped",
-        "format-3-killed", "format-3-batches", "format-3-deletions"})
+        "format-3-killed", "format-3-batches", "format-3-deletions", "format-3-packed"})
     void shouldServeSampleAndGoOn(final String name)
     {
         final Sample sample = new Sample(name);
@@ -151,9 +155,28 @@ class StoredSamplesTest
     }
 
     @Test
-    void shouldRebuildQueuesFromBatchRecords()
+    void shouldReadPackedRecordsAndBlocksWithoutRepair()
     {
-        final Sample sample = new Sample("format-3-batches");
+        final SimulatedStorageIo storage = new Sample("format-3-packed").storage(1);
+        final JournalInspector inspector = new JournalInspector(storage, Sample.DIRECTORY);
+        final List<Path> queue = filesIn(storage, "consumequeue/orders/0");
+        final ConsumeQueueBlockReader blocks = new ConsumeQueueBlockReader();
+        try (StorageFile file = storage.open(queue.get(0)); StorageFile checks = storage.open(queue.get(1)))
+        {
+            blocks.wrap(file, checks, "orders/0", 0);
+            assertTrue(blocks.read(1));
+        }
+
+        assertEquals(1280, blocks.shortLength());
+        assertEquals(RecordType.PACKED_BATCH,
+            RecordLayout.type(inspector.record(blocks.entry(100).recordPosition()).record(), 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"format-3-batches", "format-3-packed"})
+    void shouldRebuildQueuesFromBatchRecords(final String name)
+    {
+        final Sample sample = new Sample(name);
         final SimulatedStorageIo storage = sample.storage(1);
         filesIn(storage, "consumequeue").forEach(storage::lose);
         final SampleCluster cluster = new SampleCluster(sample.endTimeMs()).startAlone(storage);
@@ -170,7 +193,7 @@ class StoredSamplesTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"format-3-killed", "format-3-batches"})
+    @ValueSource(strings = {"format-3-killed", "format-3-batches", "format-3-packed"})
     void shouldDeliverRetriesOfKilledBroker(final String name)
     {
         final Sample sample = new Sample(name);
