@@ -118,7 +118,7 @@ public final class RecordText
             case RecordType.LEASES -> "leases";
             case RecordType.DELAYED -> "delayed message";
             case RecordType.BATCH -> "batch";
-            case RecordType.PACKED_BATCH -> "packed_batch";
+            case RecordType.PACKED_BATCH -> "packed batch";
             case RecordType.TIMER -> "timer";
             case RecordType.TIMER_COPY -> "timer copy";
             case RecordType.TIMER_MARK -> "timer mark";
