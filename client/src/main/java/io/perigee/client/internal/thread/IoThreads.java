@@ -63,7 +63,7 @@ final class IoThreads
         agent.onAdded(this, loop.waiter);
         loop.agents.add(agent);
         loop.onActive(System.nanoTime());
-        agent.wake();
+        loop.waiter.wake();
     }
 
     /** After the last agent, waits for the end of the threads. Not called by one of them. */

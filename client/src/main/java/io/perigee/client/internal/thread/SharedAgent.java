@@ -32,6 +32,12 @@ public final class SharedAgent
     /** Cycles with work in a second that are more than the upkeep of sessions. */
     private static final int ACTIVE_LOAD = 20;
 
+    /** Since the start of the last cycle. After a signal, further calls of {@link #wake()} cost only a read. */
+    private enum Wake
+    {
+        NONE, REQUESTED, SIGNALLED
+    }
+
     private final ReentrantLock cycle = new ReentrantLock();
     private final PollingTurn pollingTurn = new PollingTurn(this);
     private final Agent agent;
@@ -41,7 +47,7 @@ public final class SharedAgent
     private final NanoClock clock;
     private volatile IoThreads threads;
     private volatile Waiter waiter;
-    private volatile boolean isWoken = true;
+    private volatile Wake wake = Wake.REQUESTED;
     private volatile boolean isClosing;
     private boolean isSpread;
     private boolean isStarted;
@@ -103,7 +109,7 @@ public final class SharedAgent
     /** Whether the agent was woken or expects an answer. */
     public boolean wantsCycle()
     {
-        return isWoken || isExpecting();
+        return Wake.NONE != wake || isExpecting();
     }
 
     /**
@@ -136,14 +142,15 @@ public final class SharedAgent
     /** Give the agent a cycle soon. Any thread; a call within a cycle allows a short sleep first. */
     public void wake()
     {
-        if (!isWoken)
+        final Wake last = wake;
+        if (Wake.SIGNALLED != last && null != waiter && !pollingTurn.isTaken() && !isInCycle())
         {
-            isWoken = true;
+            wake = Wake.SIGNALLED;
+            waiter.wake();
         }
-        final Waiter current = waiter;
-        if (null != current && !pollingTurn.isTaken() && !isInCycle())
+        else if (Wake.NONE == last)
         {
-            current.wake();
+            wake = Wake.REQUESTED;
         }
     }
 
@@ -197,26 +204,26 @@ public final class SharedAgent
 
     boolean isDue(final long nowNs)
     {
-        return isWoken || nowNs - dueNs >= 0 || pollingTurn.isTaken();
+        return Wake.NONE != wake || nowNs - dueNs >= 0 || pollingTurn.isTaken();
     }
 
     /** Whether all its work comes with a ring of the doorbell, with {@link #wake()}, or at the end of a rest. */
     boolean maySleep()
     {
-        return !isWoken && !pollingTurn.isTaken() && null != transport && !transport.needsPolling(true);
+        return Wake.NONE == wake && !pollingTurn.isTaken() && null != transport && !transport.needsPolling(true);
     }
 
     /** One cycle, unless another thread has one. */
     public int doWork(final long nowNs, final boolean isQuiet)
     {
-        if (isWoken)
+        if (Wake.NONE != wake)
         {
-            isWoken = false;
+            wake = Wake.NONE;
         }
         final int workCount = pollingTurn.isServed(nowNs) ? 0 : tryCycle();
         if (NOT_STEPPED == workCount && !isClosing)
         {
-            isWoken = true;
+            wake = Wake.REQUESTED;
         }
         onCycle(workCount, nowNs, isQuiet ? quietRestNs : REST_NS);
         Thread.interrupted(); // the application's code in a cycle must not interrupt the other agents
