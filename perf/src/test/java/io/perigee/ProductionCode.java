@@ -67,7 +67,7 @@ final class ProductionCode
      * <ul>
      * <li>they start and end threads for the user: ClientInstance, ConsumeThreads, DefaultLitePullConsumer,
      * DefaultMQProducer, DefaultMQPullConsumer, DefaultMQPushConsumer, MessageSender, QueueChangeMonitor,
-     * RunningConsumer, TaskThreads, TransactionMQProducer;</li>
+     * RunningConsumer, TaskThreads, TransactionMQProducer, CheckCalls;</li>
      * <li>the user's threads meet ours there: InFlightLimit, OrderlyDispatcher, PendingRequest, PollDispatcher,
      * QueueWindow, ReplyAgent, SendOperation, TopicRoute, MessageReturn;</li>
      * <li>the clients of a process share them: ClientThreads, IoThreads, SharedAdmins, SharedAgent,
@@ -105,6 +105,7 @@ final class ProductionCode
         "io.perigee.client.internal.producer.SendOperation",
         "io.perigee.client.internal.producer.TopicRoute",
         "io.perigee.client.producer.TransactionMQProducer",
+        "io.perigee.client.internal.producer.CheckCalls",
         "io.perigee.common.message.MessageClientIDSetter");
 
     /**

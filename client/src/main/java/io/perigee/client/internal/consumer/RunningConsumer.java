@@ -169,7 +169,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
     /** An executor that runs one task at a time, and has no thread without tasks. It starts none after the end. */
     public Executor threadOnDemand(final String namePrefix)
     {
-        final Executor thread = ClientRuntime.current().newPool(clock, namePrefix + settings.getConsumerGroup(), 1);
+        final Executor thread = ClientRuntime.current().newExecutor(clock, namePrefix + settings.getConsumerGroup());
         return (task) -> thread.execute(() ->
         {
             if (!isClosed)

@@ -1,6 +1,6 @@
 package io.perigee.client.internal.producer;
 
-import io.perigee.client.internal.thread.ClientRuntime;
+import io.perigee.client.internal.thread.TaskThreads;
 import io.perigee.client.producer.TransactionMQProducer;
 import org.agrona.concurrent.NanoClock;
 
@@ -37,7 +37,7 @@ final class CheckCalls
     private final Consumer<String> warnings;
     private final int maxWaiting;
     private final int threadCount;
-    private final ClientRuntime.Pool threads;
+    private final TaskThreads threads;
     /** That of the application; null without one. */
     private final ExecutorService executor;
     private int hangingCount;
@@ -75,9 +75,9 @@ final class CheckCalls
         this.clock = clock;
         this.warnings = warnings;
         maxWaiting = settings.getCheckRequestHoldMax();
-        threadCount = Math.min(settings.getCheckThreadPoolMaxSize(), Short.MAX_VALUE);
+        threadCount = Math.min(settings.getCheckThreadPoolMaxSize(), Integer.MAX_VALUE - MAX_SPARE_THREADS);
         executor = settings.getExecutorService();
-        threads = ClientRuntime.current().newPool(clock, "PerigeeTransactionCheck", threadCount);
+        threads = new TaskThreads(threadCount, (task) -> new Thread(task, "PerigeeTransactionCheck"), clock);
         nextWatchNs = clock.nanoTime();
     }
 
@@ -141,6 +141,7 @@ final class CheckCalls
 
     void close()
     {
+        threads.close();
         if (null != executor)
         {
             executor.shutdown();

@@ -83,7 +83,7 @@ public final class MessageSender implements AutoCloseable
         this.limit = new InFlightLimit(
             settings.getBackPressureForAsyncSendNum(), settings.getBackPressureForAsyncSendSize());
         // Not a thread of the callbacks, which may wait for a send that is held until the selector has run.
-        final Executor selectorThread = runtime.newPool(clock, "PerigeeCallback", 1);
+        final Executor selectorThread = runtime.newExecutor(clock, "PerigeeCallback");
         this.sends = new ProducerSends(
             attemptTimeoutMs < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(attemptTimeoutMs),
             settings.getRetryResponseCodes(), selectorThread, this::callBackStored);

@@ -8,6 +8,7 @@ import org.agrona.concurrent.NanoClock;
 
 import java.util.HexFormat;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -93,9 +94,9 @@ public abstract class SimulatorThread extends Thread implements ClientRuntime
     }
 
     @Override
-    public Pool newPool(final NanoClock clock, final String threadName, final int maxThreads)
+    public Executor newExecutor(final NanoClock clock, final String threadName)
     {
-        return new TaskThreads(maxThreads, Thread::new, clock);
+        return new TaskThreads(1, Thread::new, clock);
     }
 
     @Override

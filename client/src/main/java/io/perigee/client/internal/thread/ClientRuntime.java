@@ -22,13 +22,6 @@ public interface ClientRuntime
     /** The address of every simulated cluster. No name service resolves it. */
     String SIMULATED_NAME_SERVER = "simulation.invalid:9876";
 
-    /** An executor without a bound on its waiting tasks. */
-    interface Pool extends Executor
-    {
-        /** Threads beyond the new limit end after their task. */
-        void maxThreads(int maxThreads);
-    }
-
     /**
      * Creates an object that clients share.
      *
@@ -79,8 +72,8 @@ public interface ClientRuntime
     /** Add a worker to the threads of callbacks or listeners. */
     void startWorker(NanoClock clock, TaskThreads threads);
 
-    /** For rare tasks that may block. It has no threads without tasks, and needs no close. */
-    Pool newPool(NanoClock clock, String threadName, int maxThreads);
+    /** Runs rare tasks that may block, one at a time. It has no thread without tasks, and needs no close. */
+    Executor newExecutor(NanoClock clock, String threadName);
 
     /** Repeat an attempt before a wait, which is faster than to be woken. A runtime may make no attempt. */
     default void poll(final Waiter waiter, final long limitNs, final BooleanSupplier attempt)

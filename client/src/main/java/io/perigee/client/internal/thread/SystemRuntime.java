@@ -1,13 +1,15 @@
 package io.perigee.client.internal.thread;
 
 import io.perigee.client.ClientContext;
+import io.perigee.transport.host.CpuBudget;
+import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +26,6 @@ final class SystemRuntime implements ClientRuntime
     static final SystemRuntime INSTANCE = new SystemRuntime();
 
     private static final int MAX_IO_THREADS = 8;
-    private static final long POOL_KEEP_ALIVE_MS = 10;
 
     /** By their settings, which system properties may change. */
     final SharedTable<SharedTransport> transports = new SharedTable<>();
@@ -33,7 +34,7 @@ final class SystemRuntime implements ClientRuntime
 
     private final SharedTable<Object> instances = new SharedTable<>();
     private final IoThreads ioThreads =
-        new IoThreads(Math.max(1, Math.min(MAX_IO_THREADS, Runtime.getRuntime().availableProcessors() / 2)));
+        new IoThreads(Math.max(1, Math.min(MAX_IO_THREADS, CpuBudget.ofProcess().cores() / 2)));
 
     @Override
     public void conclude(final ClientContext context)
@@ -115,9 +116,10 @@ final class SystemRuntime implements ClientRuntime
     }
 
     @Override
-    public Pool newPool(final NanoClock clock, final String threadName, final int maxThreads)
+    public Executor newExecutor(final NanoClock clock, final String threadName)
     {
-        return new JdkPool(maxThreads, ClientThreads.ofApplication((task) -> new Thread(task, threadName)));
+        return new ThreadPoolExecutor(0, 1, WaitPlan.REST_NS, TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>(),
+            ClientThreads.ofApplication((task) -> new Thread(task, threadName)));
     }
 
     @Override
@@ -149,26 +151,5 @@ final class SystemRuntime implements ClientRuntime
     public <F extends Future<?>> F awaitable(final F future)
     {
         return future;
-    }
-
-    private static final class JdkPool extends ThreadPoolExecutor implements Pool
-    {
-        JdkPool(final int count, final ThreadFactory factory)
-        {
-            super(count, count, POOL_KEEP_ALIVE_MS, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), factory);
-            allowCoreThreadTimeOut(true);
-        }
-
-        @Override
-        public void maxThreads(final int maxThreads)
-        {
-            setMaximumPoolSize(Math.max(maxThreads, getCorePoolSize()));
-            setCorePoolSize(maxThreads);
-            setMaximumPoolSize(maxThreads);
-            if (!getQueue().isEmpty())
-            {
-                prestartCoreThread(); // a task can arrive while the only free thread ends
-            }
-        }
     }
 }

@@ -6,6 +6,7 @@ import io.perigee.transport.thread.ThreadPlacement;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,7 +23,7 @@ import java.util.function.BooleanSupplier;
  * One thread at a time searches for a task: the one that polls, or one that was woken and has not run yet. It wakes the
  * next one if it leaves tasks, so a burst of short tasks wakes few threads.
  */
-public final class TaskThreads implements ClientRuntime.Pool
+public final class TaskThreads implements Executor
 {
     private static final long KEEP_ALIVE_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long SPARE_KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
@@ -104,7 +105,7 @@ public final class TaskThreads implements ClientRuntime.Pool
         sleeping.forEach(LockSupport::unpark);
     }
 
-    @Override
+    /** Threads beyond the new limit end after their task. */
     public void maxThreads(final int newMaxThreads)
     {
         maxThreads = newMaxThreads;
