@@ -4,6 +4,7 @@ import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.journal.JournalContext;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.transport.Lane;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,32 @@ class BackgroundReadersTest
     {
         assertTrue(send(WINDOW_RECORDS + 8, "k", HOUSEKEEPING) <= WINDOW_RECORDS);
         assertTrue(send(8, "k", NONE) >= 16);
+    }
+
+    @Test
+    void shouldStoreTheLastOffsetsAtAStopDuringAWait()
+    {
+        client.joinGroup("desk");
+        final GroupReplyDecoder joined =
+            new GroupReplyDecoder().wrapAndApplyHeader(client.reply(), 0, client.replyHeader());
+        // The first commit is written at once, and the second waits for the interval.
+        for (int i = 0; i < 2; i++)
+        {
+            client.send(1, 0, "consumed");
+            client.commitOffset(joined.groupId(), joined.generation(), client.offsetOfStored() + 1, false);
+            client.reply();
+        }
+        long position = -1;
+        for (int i = 0; i < 1000 && position != fixture.positions().append().get(); i++)
+        {
+            position = fixture.positions().append().get();
+            send(1, "k", "x", HOUSEKEEPING);
+        }
+        assertEquals(position, fixture.positions().append().get());
+
+        fixture.stop();
+
+        assertTrue(fixture.positions().durable().get() > position);
     }
 
     @Test
@@ -133,10 +160,15 @@ class BackgroundReadersTest
     /** Returns the growth of the log in records. */
     private long send(final int count, final String key, final int stuckAgent)
     {
+        return send(count, key, BODY, stuckAgent);
+    }
+
+    private long send(final int count, final String key, final String body, final int stuckAgent)
+    {
         final long startPosition = fixture.positions().append().get();
         for (int i = 0; i < count; i++)
         {
-            client.sendKeyed(0, key, null, BODY);
+            client.sendKeyed(0, key, null, body);
             for (int step = 0; step < 3 * fixture.broker().agentCount(); step++)
             {
                 final int agent = step % fixture.broker().agentCount();

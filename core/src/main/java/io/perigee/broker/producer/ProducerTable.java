@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  *   row PRODUCER   id: epoch; producerId i64, forgottenSequence i64, for each send: sequence i64, position i64,
  *                  queueOffset i64, length of the first record i32, length of all its records i32
  * </pre>
- * Producers stand in the order of their last sends, each with one row or more. A table that is smaller than the
- * default one and incomplete starts with a row of the id -1 without sends, so that a larger one is incomplete too.
+ * Producers stand in the order of their last sends, each with one row or more. An incomplete table starts with a row
+ * of the id -1 without sends, because the restored one may be larger, or have shorter rings.
  */
 public final class ProducerTable implements ReplicatedTable
 {
@@ -175,7 +175,7 @@ public final class ProducerTable implements ReplicatedTable
     @Override
     public void writeRows(final RowWriter rows)
     {
-        if (isIncomplete() && capacity <= MAX_SENDS / 2)
+        if (isIncomplete())
         {
             rows.add(List.of(new Producer(INCOMPLETE_ID, 0, NONE_FORGOTTEN)), (mark) -> write(mark, rows));
         }

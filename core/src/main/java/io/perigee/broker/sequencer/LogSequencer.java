@@ -221,10 +221,13 @@ public final class LogSequencer
     /** Append what only the features' memory holds, between two events. */
     public void flush()
     {
+        // These records get only one attempt.
+        writer.appender().overtakesReaders(true);
         for (final Feature feature : features)
         {
             feature.flush();
         }
+        writer.appender().overtakesReaders(false);
         publish();
     }
 

@@ -34,7 +34,7 @@ public final class LogAppender
 {
     /**
      * Returned by {@link #claim(int)} while the preparer has not prepared the space, or the window is full of records
-     * that the flusher has not written yet: try again in a later duty cycle.
+     * that the flusher or a background reader still needs: try again in a later duty cycle.
      */
     public static final int NOT_READY = -1;
 
@@ -221,6 +221,12 @@ public final class LogAppender
     public void touch()
     {
         window.touchTail(position);
+    }
+
+    /** Set whether claims ignore the readers of {@link CommitLog#keepInWindow}. */
+    public void overtakesReaders(final boolean overtakes)
+    {
+        window.overtakesReaders(overtakes);
     }
 
     /** CRC of the last record. */

@@ -57,6 +57,7 @@ public final class TailWindow implements AutoCloseable
     private final AtomicLong cachedPosition = new AtomicLong();
     /** Null if the appender waits for no reader. */
     private WindowReaders readers;
+    private boolean overtakesReaders;
 
     /**
      * Create for a file of zeros.
@@ -220,6 +221,11 @@ public final class TailWindow implements AutoCloseable
         readers = awaited;
     }
 
+    void overtakesReaders(final boolean overtakes)
+    {
+        overtakesReaders = overtakes;
+    }
+
     StorageFile file()
     {
         return file;
@@ -257,7 +263,7 @@ public final class TailWindow implements AutoCloseable
             return 0;
         }
         final long reserved = Math.min(available, endPosition + length / RESERVATIONS);
-        if (null != readers && !readers.mayOverwrite(startPosition, reserved - length))
+        if (null != readers && !overtakesReaders && !readers.mayOverwrite(startPosition, reserved - length))
         {
             return 0;
         }
