@@ -51,7 +51,6 @@ import io.perigee.nameserver.Lineage;
 import io.perigee.nameserver.RegistrationContext;
 import io.perigee.pipeline.AgentScheduler;
 import io.perigee.pipeline.Duty;
-import io.perigee.pipeline.EventLoop;
 import io.perigee.pipeline.EventRing;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.pipeline.RingStage;
@@ -476,8 +475,7 @@ public final class Broker implements AutoCloseable
         final Duty evaluator = delivery.evaluator(threads::signalEvaluator);
 
         // Delivery comes before ack: a consumer gets the message first, its producer the answer.
-        threads.startHot(role, commitLog.appender()::touch,
-            new EventLoop.Timers(features.timers::isDueWithin, features.timers::deliveredBytes),
+        threads.startHot(role, commitLog.appender()::touch, features.timers,
             List.of(ingress, role.sequencer()), List.of(dispatcher, delivery, ack));
         final Duty searcher = new Searcher(ctx, features.searches, keyIndex,
             checkpointer::followedPosition, commitLog, topics, startPosition);

@@ -3,60 +3,53 @@ package io.perigee.broker;
 import io.perigee.broker.append.FlushGate;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.journal.JournalContext;
 import io.perigee.pipeline.AgentScheduler;
-import io.perigee.pipeline.BackgroundIdleStrategy;
-import io.perigee.pipeline.DoorbellIdleStrategy;
+import io.perigee.pipeline.CoreShare;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.DutyAgent;
 import io.perigee.pipeline.EventLoop;
+import io.perigee.pipeline.EventLoop.Source;
 import io.perigee.pipeline.IdleStrategyKind;
-import io.perigee.pipeline.NappingIdleStrategy;
-import io.perigee.pipeline.SignalledIdleStrategy;
 import io.perigee.pipeline.ThreadingMode;
-import io.perigee.transport.RestingIdleStrategy;
-import io.perigee.transport.Sockets;
 import io.perigee.transport.idle.Doorbell;
 import io.perigee.transport.idle.Lull;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
 import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
 import static io.perigee.broker.config.BrokerContext.THREADING;
+import static io.perigee.transport.idle.WaitPlan.FOLLOW_UP_NS;
+import static io.perigee.transport.idle.WaitPlan.FOREVER;
+import static io.perigee.transport.idle.WaitPlan.LULL_NS;
+import static io.perigee.transport.idle.WaitPlan.REST_NS;
 
 /**
  * Groups the duties of a broker into agents, and starts each with its idle strategy.
  */
 final class BrokerThreads
 {
-    private static final long HOUSEKEEPING_MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
-    private static final long HOUSEKEEPING_MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long HOUSEKEEPING_REST_NS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final int HOUSEKEEPING_IDLES = 500;
     private static final long SCRUB_REST_NS = TimeUnit.MILLISECONDS.toNanos(30);
     private static final long SCRUB_RATE_AT_REST = 8L * 1024 * 1024;
-    private static final long ASYNC_FLUSHER_PARK_NS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final long SYNC_FLUSHER_PARK_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** All of its work comes with a signal, and so does its end. */
-    private static final long EVALUATOR_PARK_NS = TimeUnit.HOURS.toNanos(1);
-    /** Of the hot thread and of a client. */
-    private static final int BUSY_CORES = 2;
+    /** It naps after work, so that the hot thread rarely pays the system call that wakes it. */
+    private static final WaitPlan EVALUATOR = WaitPlan.every(FOLLOW_UP_NS).resting(REST_NS, FOREVER);
 
     private final BrokerContext ctx;
     private final AgentScheduler scheduler;
-    private final SignalledIdleStrategy flusherIdle;
-    private final SignalledIdleStrategy evaluatorSleep;
+    private final Waiter flusher;
+    private final Waiter evaluator = new Waiter(EVALUATOR);
     private final FlushGate flushGate;
     private final Doorbell doorbell;
     private final Lull lull;
-    private final boolean isSync;
 
     BrokerThreads(final BrokerContext ctx, final AgentScheduler scheduler)
     {
@@ -64,10 +57,10 @@ final class BrokerThreads
         this.scheduler = scheduler;
         doorbell = ctx.transport().doorbell();
         lull = ctx.transport().lull();
-        isSync = FlushMode.SYNC == ctx.get(FLUSH_MODE);
-        flusherIdle = new SignalledIdleStrategy(isSync ? SYNC_FLUSHER_PARK_NS : ASYNC_FLUSHER_PARK_NS, lull);
-        flushGate = new FlushGate(flusherIdle);
-        evaluatorSleep = new SignalledIdleStrategy(EVALUATOR_PARK_NS);
+        // A flusher that yields is scheduled last, and takes a core from the kernel threads that complete its force.
+        flusher = lull.newWaiter(FlushMode.SYNC != ctx.get(FLUSH_MODE) ? WaitPlan.every(REST_NS) :
+            IdleStrategyKind.SPIN == ctx.get(IDLE_STRATEGY) ? WaitPlan.SPIN : WaitPlan.LULL, WaitPlan.LULL);
+        flushGate = new FlushGate(flusher);
     }
 
     FlushGate flushGate()
@@ -82,13 +75,13 @@ final class BrokerThreads
     void startHot(
         final BrokerRole role,
         final Runnable touchLog,
-        final EventLoop.Timers timers,
+        final TimerCoordinator timers,
         final List<Duty> writing,
         final List<Duty> answering)
     {
         if (ThreadingMode.SHARED == ctx.get(THREADING))
         {
-            startEventLoop(role, touchLog, timers, writing, answering);
+            startEventLoop(role, new HotLoad(role.hasPeers(), touchLog, timers), writing, answering);
         }
         else
         {
@@ -98,31 +91,17 @@ final class BrokerThreads
     }
 
     private void startEventLoop(
-        final BrokerRole role,
-        final Runnable touchLog,
-        final EventLoop.Timers timers,
-        final List<Duty> writing,
-        final List<Duty> answering)
+        final BrokerRole role, final HotLoad load, final List<Duty> writing, final List<Duty> answering)
     {
-        final IdleStrategyKind kind = ctx.get(IDLE_STRATEGY);
-        final boolean isReplica = role.hasPeers();
-        // A slave or member also polls links to other brokers, which do not ring this doorbell.
-        final boolean usesDoorbell = IdleStrategyKind.YIELD == kind && !isReplica;
-        final LongSupplier position = ctx.positions().append()::get;
-        // A slave always sleeps: it gets whole forces of its master, and may share cores with it.
+        final Waiter waiter = new Waiter(WaitPlan.YIELD);
+        final Source source = !role.hasPeers() ? Source.CLIENTS : role.canLead() ? Source.GROUP : Source.MASTER;
         final EventLoop loop = new EventLoop(
-            IdleStrategyKind.BACKOFF == kind ? Sockets.NONE : ctx.transport().sockets(),
-            role.canLead() ? position : () -> 0, usesDoorbell);
+            ctx.get(IDLE_STRATEGY), source, load, ctx.transport(), ctx.cpuBudget(), waiter, ctx.nanoClock().nanoTime());
         final DutyAgent agent = hotAgent("hot", Stream.of(
             List.of(loop.receiver()), writing, List.of(loop.sender()), answering, List.of(loop.sender()))
             .flatMap(List::stream).toArray(Duty[]::new));
-        // A datagram would not end a park.
-        final DoorbellIdleStrategy.Clients clients = new DoorbellIdleStrategy.Clients(
-            this::sessionCount, () -> ctx.patience().areAllPatient() && !ctx.transport().sockets().hasPeers());
-        final IdleStrategy polling = !usesDoorbell ? newIdleStrategy() : new DoorbellIdleStrategy(
-            doorbell, lull, position, clients, ctx.nanoClock(), touchLog, agent::onWake, timers.isDueWithin());
-        scheduler.start(agent, loop.waiting(polling, () -> IdleStrategyKind.YIELD == kind && !isGatheringSends() &&
-            !(isReplica && ctx.masterAccess().links().mayShareMemory()), timers, lull, agent::onWake));
+        waiter.afterSleep(agent::onWake);
+        scheduler.start(agent, loop);
     }
 
     /** The end of that wait is too near for a sleep on the sockets, which counts in milliseconds. */
@@ -135,30 +114,31 @@ final class BrokerThreads
     /** Start an agent that no client waits for, so that it takes no core from the others. */
     void startBackground(final Duty... duties)
     {
-        startRinging(duties, new RestingIdleStrategy(
-            0, HOUSEKEEPING_MIN_PARK_NS, HOUSEKEEPING_MAX_PARK_NS, HOUSEKEEPING_IDLES, HOUSEKEEPING_REST_NS,
-            lull, duties[0] instanceof Housekeeping ? scrubRestNs() : Lull.REST_NS));
+        final long restNs = duties[0] instanceof Housekeeping ? scrubRestNs() : LULL_NS;
+        startRinging(duties, lull.newWaiter(WaitPlan.BACKGROUND, WaitPlan.BACKGROUND.resting(REST_NS, restNs)));
     }
 
     void startFlusher(final Duty... duties)
     {
-        startRinging(
-            duties, isSync && IdleStrategyKind.SPIN == ctx.get(IDLE_STRATEGY) ? newIdleStrategy() : flusherIdle);
+        startRinging(duties, flusher);
     }
 
     /** Start the agent of SQL filters, which sleeps while no consumer has one. */
-    void startEvaluator(final Duty evaluator)
+    void startEvaluator(final Duty duty)
     {
-        final DutyAgent agent = backgroundAgent(evaluator);
-        final boolean hasSpareCore = Runtime.getRuntime().availableProcessors() > BUSY_CORES;
-        scheduler.beforeStopOfNext(evaluatorSleep::stop);
-        scheduler.start(agent, new BackgroundIdleStrategy(new NappingIdleStrategy(
-            evaluatorSleep, ctx.nanoClock(), hasSpareCore, ctx.positions().append()::get, agent::onWake), doorbell));
+        final DutyAgent agent = backgroundAgent(duty);
+        final CoreShare share = new CoreShare(ctx.positions().append()::get, ctx.nanoClock().nanoTime());
+        final Runnable afterWork = !ctx.cpuBudget().areCoresShared() ? doorbell::ring : () ->
+        {
+            doorbell.ring();
+            evaluator.pause(share.pauseNs(agent.cycleNs(), ctx.nanoClock().nanoTime()));
+        };
+        scheduler.start(agent, evaluator.afterWork(afterWork).afterSleep(agent::onWake));
     }
 
     void signalEvaluator()
     {
-        evaluatorSleep.signal();
+        evaluator.wakeWithin(FOLLOW_UP_NS);
     }
 
     Map<String, Thread> byName()
@@ -173,13 +153,13 @@ final class BrokerThreads
     /** The scrub checks one slice in a cycle, so it needs enough cycles for its rate. */
     private long scrubRestNs()
     {
-        return ctx.journal().get(JournalContext.SCRUB_RATE) <= SCRUB_RATE_AT_REST ?
-            SCRUB_REST_NS : HOUSEKEEPING_REST_NS;
+        return ctx.journal().get(JournalContext.SCRUB_RATE) <= SCRUB_RATE_AT_REST ? SCRUB_REST_NS : REST_NS;
     }
 
-    private void startRinging(final Duty[] duties, final IdleStrategy idleStrategy)
+    /** The hot duties may wait for the result of each cycle with work. */
+    private void startRinging(final Duty[] duties, final Waiter waiter)
     {
-        scheduler.start(backgroundAgent(duties), new BackgroundIdleStrategy(idleStrategy, doorbell));
+        scheduler.start(backgroundAgent(duties), waiter.afterWork(doorbell::ring));
     }
 
     private DutyAgent backgroundAgent(final Duty... duties)
@@ -202,5 +182,61 @@ final class BrokerThreads
     private long sessionCount()
     {
         return ctx.counters().sessions().get() + ctx.replica().peerCount;
+    }
+
+    private final class HotLoad implements EventLoop.Load
+    {
+        private final boolean isReplica;
+        private final Runnable touchLog;
+        private final TimerCoordinator timers;
+
+        HotLoad(final boolean isReplica, final Runnable touchLog, final TimerCoordinator timers)
+        {
+            this.isReplica = isReplica;
+            this.touchLog = touchLog;
+            this.timers = timers;
+        }
+
+        @Override
+        public long position()
+        {
+            return ctx.positions().append().get();
+        }
+
+        @Override
+        public long timerBytes()
+        {
+            return timers.deliveredBytes();
+        }
+
+        @Override
+        public boolean isTimerDueWithin(final long durationMs)
+        {
+            return timers.isDueWithin(durationMs);
+        }
+
+        @Override
+        public long sessions()
+        {
+            return sessionCount();
+        }
+
+        @Override
+        public boolean areClientsPatient()
+        {
+            return ctx.patience().areAllPatient();
+        }
+
+        @Override
+        public boolean needsPolling()
+        {
+            return isGatheringSends() || isReplica && ctx.masterAccess().links().mayShareMemory();
+        }
+
+        @Override
+        public void prepare()
+        {
+            touchLog.run();
+        }
     }
 }

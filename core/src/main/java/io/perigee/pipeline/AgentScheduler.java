@@ -1,5 +1,6 @@
 package io.perigee.pipeline;
 
+import io.perigee.transport.idle.Waiter;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
@@ -57,6 +58,10 @@ public final class AgentScheduler implements AutoCloseable
         if (hasThreads)
         {
             final AgentRunner runner = new AgentRunner(idleStrategy, errorHandler, errorCounter, agent);
+            if (idleStrategy instanceof Waiter waiter)
+            {
+                runners.add(waiter::stop);
+            }
             runners.add(runner);
             if (idleStrategy instanceof AutoCloseable closeable)
             {
@@ -70,12 +75,6 @@ public final class AgentScheduler implements AutoCloseable
             invokers.add(invoker);
             invoker.start();
         }
-    }
-
-    /** Have {@link #close()} run an action just before it stops the agent that is started next. */
-    public void beforeStopOfNext(final Runnable action)
-    {
-        runners.add(action::run);
     }
 
     /**

@@ -57,6 +57,12 @@ public final class DutyAgent implements Agent
         return isHot;
     }
 
+    /** Start of the last cycle, unless the thread has slept since. */
+    public long cycleNs()
+    {
+        return lastCycleNs;
+    }
+
     /** The thread has slept for lack of work, which is no part of a cycle. */
     public void onWake()
     {

@@ -1,65 +1,121 @@
 package io.perigee.pipeline;
 
+import io.perigee.transport.ServerTransport;
 import io.perigee.transport.Sockets;
+import io.perigee.transport.host.CpuBudget;
+import io.perigee.transport.idle.Doorbell;
+import io.perigee.transport.idle.Flow;
 import io.perigee.transport.idle.Lull;
-import org.agrona.CloseHelper;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.IdleStrategy;
 
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
-/**
- * Lets the thread of all hot duties serve the sockets, too: it receives, works, sends, and sleeps until the next
- * datagram. Without peers on the network it leaves the sockets to the transport. Belongs to that thread.
- */
-public final class EventLoop
-{
-    /** Timers of the duties are late by up to the short wait, or by the long one after a silence. */
-    static final long SHORT_WAIT_MS = 2;
-    static final long LONG_WAIT_MS = 4;
-    /** While a delayed message is due soon. Polling would be more exact, but only with a core to spare. */
-    static final long TIMER_WAIT_MS = 1;
-    static final long LONG_WAIT_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(8);
-    /** While the log grows by this length in each interval, the thread polls, which costs less than its wake-ups. */
-    static final int BUSY_LENGTH = 8 * 1024;
-    static final long BUSY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(8);
+import static io.perigee.transport.idle.WaitPlan.MAX_TICK_NS;
+import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
+import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
+import static io.perigee.transport.idle.WaitPlan.REST_NS;
+import static io.perigee.transport.idle.WaitPlan.SILENCE_NS;
+import static io.perigee.transport.idle.WaitPlan.TICK_NS;
 
+/**
+ * The sockets and the waits of the thread that runs all hot duties. It receives, works and sends, and then selects a
+ * plan for its {@link Waiter}. If all links use UDP, the thread sleeps on the sockets. Otherwise it polls while
+ * messages flow, naps between slow ones, and sleeps on the doorbell during a silence. Belongs to that thread.
+ */
+public final class EventLoop implements IdleStrategy, AutoCloseable
+{
+    /** While the log grows by this length in each {@link WaitPlan#REST_NS}, polling costs less than wake-ups. */
+    static final int BUSY_LENGTH = 10 * 1024;
     /** Delayed messages wake the thread only once in a millisecond: it is not busy if they are this part of the log. */
     private static final int TIMER_SHARE_DIVISOR = 4;
+    /** A subscriber on the same core would otherwise run once in a time slice, and its buffer holds less than that. */
+    private static final int BUSY_CYCLES_PER_YIELD = 2;
 
-    /**
-     * The delayed messages of the duties.
-     *
-     * @param isDueWithin    whether one is due within so many milliseconds.
-     * @param deliveredBytes grows with each one that enters its queue, also on a follower.
-     */
-    public record Timers(LongPredicate isDueWithin, LongSupplier deliveredBytes)
+    private static final WaitPlan ON_SOCKETS = WaitPlan.every(TICK_NS).resting(REST_NS, MAX_TICK_NS);
+    private static final WaitPlan ON_SOCKETS_IN_LULL = ON_SOCKETS.resting(TICK_NS, MAX_WAIT_NS);
+    private static final WaitPlan BEFORE_TIMER = WaitPlan.every(MIN_TICK_NS);
+
+    /** The state of the hot duties, as far as their waits depend on it. */
+    public interface Load
     {
+        /** Of the log; it moves with each message. */
+        long position();
+
+        /** Grows with each delayed message that enters its queue, also on a follower. */
+        long timerBytes();
+
+        boolean isTimerDueWithin(long durationMs);
+
+        /** Of clients and replicas, which could send at any time. */
+        long sessions();
+
+        /** Whether all clients accept a nap between any two messages. */
+        boolean areClientsPatient();
+
+        /** Whether work can come at any moment without a datagram or a ring. */
+        boolean needsPolling();
+
+        /** Do work that the next message then need not do. Called between the sleeps of a lull with sessions. */
+        void prepare();
     }
 
-    private final Sockets sockets;
-    private final LongSupplier position;
-    private final long silenceNs;
-    private boolean isServing;
-    private boolean isSilent;
-    private long lastPosition;
-    private long lastMessageNs;
-    private long cycleNs;
-
-    /**
-     * @param position        of the log, which moves with each message.
-     * @param leavesInSilence whether the thread sleeps on the doorbell during a silence, and needs the transport to
-     *                        ring it.
-     */
-    public EventLoop(final Sockets sockets, final LongSupplier position, final boolean leavesInSilence)
+    /** Where the messages come from. Links to other brokers do not ring the doorbell. */
+    public enum Source
     {
-        this.sockets = sockets;
-        this.position = position;
-        this.silenceNs = leavesInSilence ? DoorbellIdleStrategy.DOORBELL_SILENCE_NS : Long.MAX_VALUE;
-        this.lastPosition = position.getAsLong();
-        this.isSilent = leavesInSilence;
+        CLIENTS,
+        GROUP,
+        /** A slave gets a whole force at a time, so it gains nothing by polling its sockets. */
+        MASTER
+    }
+
+    private final IdleStrategyKind kind;
+    private final Source source;
+    private final Load load;
+    private final CpuBudget budget;
+    private final Waiter waiter;
+    private final Sockets sockets;
+    private final Doorbell doorbell;
+    private final Lull lull;
+    private final LullControl lullControl;
+    private final Flow messages;
+    private final LongSupplier sessions;
+    private final boolean usesDoorbell;
+    private boolean isServing;
+    private long cycleNs;
+    /** Of this cycle. Heartbeats of the media driver bring no work for background threads. */
+    private int socketWork;
+    private int busyCycles;
+    private long intervalNs;
+    private long intervalPosition;
+    private long intervalTimerBytes;
+    private boolean isBusy;
+
+    public EventLoop(
+        final IdleStrategyKind kind,
+        final Source source,
+        final Load load,
+        final ServerTransport transport,
+        final CpuBudget budget,
+        final Waiter waiter,
+        final long nowNs)
+    {
+        this.kind = kind;
+        this.source = source;
+        this.load = load;
+        this.budget = budget;
+        this.waiter = waiter;
+        sockets = IdleStrategyKind.BACKOFF == kind ? Sockets.NONE : transport.sockets();
+        doorbell = transport.doorbell();
+        doorbell.attach(waiter);
+        lull = transport.lull();
+        messages = new Flow(load::position, nowNs);
+        sessions = load::sessions;
+        lullControl = new LullControl(lull, messages, this::prepare, nowNs);
+        usesDoorbell = IdleStrategyKind.YIELD == kind && Source.CLIENTS == source;
+        intervalNs = nowNs;
+        intervalPosition = load.position();
     }
 
     /** The first duty of a cycle. */
@@ -74,39 +130,129 @@ public final class EventLoop
         return new Sender();
     }
 
-    /**
-     * A strategy that sleeps on the sockets where it can.
-     *
-     * @param polling idles the thread at all other times; closed with the result.
-     * @param mayWait whether the duties poll only the links of this transport.
-     * @param lull    which ends when the thread serves the sockets.
-     * @param onWake  runs after each sleep on the sockets.
-     */
-    public IdleStrategy waiting(
-        final IdleStrategy polling,
-        final BooleanSupplier mayWait,
-        final Timers timers,
-        final Lull lull,
-        final Runnable onWake)
+    @Override
+    public void idle(final int workCount)
     {
-        return new Waiting(polling, mayWait, timers, lull, onWake);
-    }
-
-    private boolean isWanted(final long nowNs)
-    {
-        if (Long.MAX_VALUE != silenceNs)
+        if (lull.isOn())
         {
-            final long newPosition = position.getAsLong();
-            if (newPosition != lastPosition)
+            lullControl.onCycle(workCount - socketWork);
+            if (workCount > 0 && !isServing && sockets.hasPeers())
             {
-                lastPosition = newPosition;
-                lastMessageNs = nowNs;
-                isSilent = false;
+                sockets.wakeUp(); // The transport's thread sleeps on them, and must send the responses.
             }
-            isSilent |= nowNs - lastMessageNs >= silenceNs;
         }
 
-        return !isSilent;
+        busyCycles = workCount > 0 ? busyCycles + 1 : 0;
+        final boolean isOnSockets = isServing && sockets.isWaitable() && !load.needsPolling();
+        if (IdleStrategyKind.YIELD != kind)
+        {
+            waiter.idle(workCount, kind.plan(messages, sessions));
+        }
+        else if (workCount > 0)
+        {
+            waiter.idle(workCount, WaitPlan.YIELD);
+            if (!isOnSockets && 0 == busyCycles % BUSY_CYCLES_PER_YIELD &&
+                (budget.areCoresShared() || budget.hasOneHotCore()))
+            {
+                doorbell.giveWay();
+            }
+        }
+        else if (isOnSockets)
+        {
+            idleOnSockets();
+        }
+        else
+        {
+            idleOnLinks();
+        }
+    }
+
+    @Override
+    public void idle()
+    {
+        idle(0);
+    }
+
+    @Override
+    public void reset()
+    {
+        waiter.reset();
+    }
+
+    /** Call it after the thread has ended. */
+    @Override
+    public void close()
+    {
+        waiter.reset();
+        lull.end();
+    }
+
+    private void idleOnSockets()
+    {
+        updateLull(usesDoorbell && !isTimerDue(2 * MAX_WAIT_NS), true);
+        waiter.idle(0, isBusy() && waiter.mayPoll() ? WaitPlan.YIELD : isTimerDue(MAX_TICK_NS) ? BEFORE_TIMER :
+            lull.isOn() ? ON_SOCKETS_IN_LULL : ON_SOCKETS, sockets);
+    }
+
+    private void idleOnLinks()
+    {
+        // Linux moves no waiting thread to the core of one that yields. A datagram would not end the nap.
+        final boolean isPatient = usesDoorbell && budget.areCoresShared() && messages.silenceNs() < REST_NS &&
+            load.areClientsPatient() && !sockets.hasPeers();
+        final WaitPlan plan = isPatient ? WaitPlan.NAP : kind.plan(messages, sessions);
+        final boolean mayArm = usesDoorbell && !isServing &&
+            (messages.silenceNs() >= SILENCE_NS || !waiter.mayPoll()) &&
+            !isTimerDue(2 * MAX_WAIT_NS) && !load.needsPolling();
+
+        final boolean wasArmed = waiter.isArmed();
+        updateLull(mayArm, wasArmed);
+        waiter.idle(0, plan, mayArm ? doorbell : Doorbell.NONE, MAX_WAIT_NS);
+        if (!wasArmed && !waiter.isArmed() && waiter.idleNs() >= plan.pollNs())
+        {
+            lull.end(); // The thread has napped, because some link cannot ring.
+        }
+    }
+
+    private void updateLull(final boolean isAllowed, final boolean isAboutToSleep)
+    {
+        if (messages.isQuiet() && !isAllowed)
+        {
+            lull.end();
+        }
+        else if (messages.isQuiet() && isAboutToSleep)
+        {
+            lullControl.beforeSleep(waiter.idleNs(), cycleNs);
+        }
+    }
+
+    private void prepare()
+    {
+        if (load.sessions() > 0)
+        {
+            load.prepare();
+        }
+    }
+
+    private boolean isTimerDue(final long withinNs)
+    {
+        return load.isTimerDueWithin(withinNs / MIN_TICK_NS);
+    }
+
+    private boolean isBusy()
+    {
+        final long intervals = (cycleNs - intervalNs) / REST_NS;
+        if (intervals > 0 && Source.MASTER != source)
+        {
+            final long length = messages.position() - intervalPosition;
+            final long timerLength = load.timerBytes() - intervalTimerBytes;
+            isBusy = length / intervals >= BUSY_LENGTH &&
+                (!budget.areCoresShared() || timerLength < length / TIMER_SHARE_DIVISOR);
+            intervalTimerBytes += timerLength;
+            intervalPosition += length;
+            intervalNs = cycleNs;
+        }
+
+        return isBusy;
     }
 
     private void leave()
@@ -123,15 +269,19 @@ public final class EventLoop
         @Override
         public int perform(final long nowNs)
         {
-            if (!sockets.hasPeers() || !isWanted(nowNs))
+            cycleNs = nowNs;
+            socketWork = 0;
+            messages.update(nowNs);
+            // During a sleep on the doorbell, the transport's thread must receive, and ring it.
+            if (!sockets.hasPeers() || usesDoorbell && messages.silenceNs() >= SILENCE_NS && !sockets.isWaitable())
             {
                 leave();
                 return 0;
             }
 
             isServing = true;
-            cycleNs = nowNs;
-            return sockets.receive();
+            socketWork = sockets.receive();
+            return socketWork;
         }
 
         @Override
@@ -152,118 +302,15 @@ public final class EventLoop
         @Override
         public int perform(final long nowNs)
         {
-            return isServing ? sockets.send() : 0;
+            final int workCount = isServing ? sockets.send() : 0;
+            socketWork += workCount;
+            return workCount;
         }
 
         @Override
         public String roleName()
         {
             return "sender";
-        }
-    }
-
-    private final class Waiting implements IdleStrategy, AutoCloseable
-    {
-        private final IdleStrategy polling;
-        private final BooleanSupplier mayWait;
-        private final Timers timers;
-        private final Lull lull;
-        private final Runnable onWake;
-        private long lastWorkNs;
-        private long intervalNs;
-        private long intervalPosition = position.getAsLong();
-        private long intervalDeliveredBytes;
-        private boolean isBusy;
-
-        Waiting(
-            final IdleStrategy polling,
-            final BooleanSupplier mayWait,
-            final Timers timers,
-            final Lull lull,
-            final Runnable onWake)
-        {
-            this.polling = polling;
-            this.mayWait = mayWait;
-            this.timers = timers;
-            this.lull = lull;
-            this.onWake = onWake;
-        }
-
-        @Override
-        public void idle(final int workCount)
-        {
-            if (!isServing || !sockets.isWaitable() || !mayWait.getAsBoolean())
-            {
-                polling.idle(workCount);
-                return;
-            }
-
-            lull.end();
-            polling.reset();
-            if (workCount > 0)
-            {
-                lastWorkNs = cycleNs;
-            }
-            else if (!isBusy() && sockets.tryAwait(waitMs()))
-            {
-                onWake.run();
-            }
-            else
-            {
-                polling.idle(0);
-            }
-        }
-
-        @Override
-        public void idle()
-        {
-            idle(0);
-        }
-
-        @Override
-        public void reset()
-        {
-            polling.reset();
-        }
-
-        @Override
-        public String alias()
-        {
-            return polling.alias();
-        }
-
-        @Override
-        public void close()
-        {
-            if (polling instanceof AutoCloseable closeable)
-            {
-                CloseHelper.close(closeable);
-            }
-        }
-
-        private long waitMs()
-        {
-            return timers.isDueWithin.test(LONG_WAIT_MS) ? TIMER_WAIT_MS :
-                cycleNs - lastWorkNs < LONG_WAIT_SILENCE_NS ? SHORT_WAIT_MS : LONG_WAIT_MS;
-        }
-
-        private boolean isBusy()
-        {
-            // The clock's origin may lie after the first cycle.
-            final long intervals = Math.abs(cycleNs - intervalNs) / BUSY_INTERVAL_NS;
-            if (intervals > 0)
-            {
-                final long newPosition = position.getAsLong();
-                final long deliveredBytes = timers.deliveredBytes.getAsLong();
-                final long length = newPosition - intervalPosition;
-                isBusy = length / intervals >= BUSY_LENGTH &&
-                    deliveredBytes - intervalDeliveredBytes < length / TIMER_SHARE_DIVISOR;
-                intervalDeliveredBytes = deliveredBytes;
-                intervalPosition = newPosition;
-                intervalNs = cycleNs;
-            }
-
-            return isBusy;
         }
     }
 }

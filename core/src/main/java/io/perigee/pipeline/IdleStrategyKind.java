@@ -1,13 +1,18 @@
 package io.perigee.pipeline;
 
-import io.perigee.transport.RestingIdleStrategy;
-import org.agrona.concurrent.BusySpinIdleStrategy;
+import io.perigee.transport.idle.Flow;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 import java.util.Locale;
 import java.util.function.LongSupplier;
+
+import static io.perigee.transport.idle.WaitPlan.FOLLOW_UP_NS;
+import static io.perigee.transport.idle.WaitPlan.NAP_NS;
+import static io.perigee.transport.idle.WaitPlan.TICK_NS;
 
 /**
  * The strategy of an agent without work.
@@ -23,6 +28,10 @@ public enum IdleStrategyKind
      * ten after a second without work.
      */
     BACKOFF;
+
+    /** Work that is no message, such as a slice for a catch-up reader, is often followed by more. */
+    private static final WaitPlan BETWEEN_MESSAGES = new WaitPlan(FOLLOW_UP_NS, NAP_NS, NAP_NS);
+    private static final WaitPlan WITHOUT_CLIENTS = new WaitPlan(FOLLOW_UP_NS, NAP_NS, TICK_NS);
 
     /**
      * The strategy of a name in any case.
@@ -67,11 +76,27 @@ public enum IdleStrategyKind
      */
     public IdleStrategy newStrategy(final LongSupplier position, final LongSupplier sessions, final NanoClock clock)
     {
+        if (YIELD != this)
+        {
+            return new Waiter(plan(null, null));
+        }
+
+        final Flow messages = new Flow(position, clock.nanoTime());
+        return new Waiter(() ->
+        {
+            messages.update(clock.nanoTime());
+            return plan(messages, sessions);
+        });
+    }
+
+    WaitPlan plan(final Flow messages, final LongSupplier sessions)
+    {
         return switch (this)
         {
-            case SPIN -> BusySpinIdleStrategy.INSTANCE;
-            case YIELD -> new ParkingIdleStrategy(position, sessions, clock);
-            case BACKOFF -> new RestingIdleStrategy();
+            case SPIN -> WaitPlan.SPIN;
+            case BACKOFF -> WaitPlan.BACKOFF;
+            case YIELD -> messages.isFlowing() ? WaitPlan.YIELD :
+                messages.isQuiet() && 0 == sessions.getAsLong() ? WITHOUT_CLIENTS : BETWEEN_MESSAGES;
         };
     }
 }

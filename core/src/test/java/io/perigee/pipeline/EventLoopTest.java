@@ -1,184 +1,435 @@
 package io.perigee.pipeline;
 
+import io.perigee.pipeline.EventLoop.Source;
+import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.Lane;
+import io.perigee.transport.LinkAcceptor;
+import io.perigee.transport.ServerTransport;
 import io.perigee.transport.Sockets;
+import io.perigee.transport.host.CpuBudget;
+import io.perigee.transport.idle.Doorbell;
 import io.perigee.transport.idle.Lull;
-import org.agrona.concurrent.IdleStrategy;
+import io.perigee.transport.idle.Waiter;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
 
+import static io.perigee.pipeline.EventLoop.BUSY_LENGTH;
+import static io.perigee.transport.idle.WaitPlan.BURST_NS;
+import static io.perigee.transport.idle.WaitPlan.FOLLOW_UP_NS;
+import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
+import static io.perigee.transport.idle.WaitPlan.QUIET_NS;
+import static io.perigee.transport.idle.WaitPlan.REST_NS;
+import static io.perigee.transport.idle.WaitPlan.SILENCE_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-class EventLoopTest implements Sockets, IdleStrategy
+/** Times in the expected calls are microseconds. */
+class EventLoopTest implements EventLoop.Load, ServerTransport
 {
     private final List<String> calls = new ArrayList<>();
     private final Lull lull = new Lull();
-    private boolean hasPeers = true;
+    private CpuBudget budget = CpuBudget.ofCores(2);
+    private boolean hasPeers;
     private boolean isWaitable = true;
-    private boolean mayWait = true;
+    private boolean canArm = true;
+    private boolean needsPolling;
+    private boolean arePatient;
     private boolean isTimerDue;
-    private long deliveredBytes;
+    private long sessions = 1;
+    private long timerBytes;
     private long position;
     private long nowNs;
+    private int preparations;
+    private int datagrams;
     private EventLoop loop;
-    private IdleStrategy idleStrategy;
+
+    @Test
+    void shouldPollWhileMessagesFlowThenNapThenSleepOnTheDoorbell()
+    {
+        start(Source.CLIENTS);
+        flow(20);
+        assertEquals("yield", idleAfter(REST_NS - 1));
+        assertEquals("park-100", idleAfter(1));
+        assertEquals("park-100", idleAfter(SILENCE_NS - REST_NS - 1));
+        assertEquals("arm", idleAfter(1));
+        assertEquals("pipe-1000 arm pipe-4000 arm pipe-16000 arm pipe-20000", cycles(0, 7));
+
+        assertEquals("disarm", cycles(1, 1));
+        assertEquals("yield", idleAfter(0));
+        assertEquals("arm", idleAfter(FOLLOW_UP_NS));
+        assertEquals("pipe-1000", idleAfter(0));
+    }
+
+    @Test
+    void shouldNapSoonAfterAShortBurstAndLongerWithoutSessions()
+    {
+        start(Source.GROUP);
+        flow(2);
+        assertEquals("park-100", idleAfter(MIN_TICK_NS));
+        assertEquals("park-100", idleAfter(QUIET_NS));
+        sessions = 0;
+        assertEquals("park-200 park-400 park-800 park-1600 park-2000", cycles(0, 5));
+    }
+
+    @Test
+    void shouldLeaveASharedCoreToClients()
+    {
+        arePatient = true;
+        start(Source.CLIENTS);
+        assertEquals("park-100", flow(1));
+        assertEquals("yield yield", cycles(1, 4));
+        assertEquals("yield", idleAfter(SILENCE_NS), "after work on a quiet log");
+    }
+
+    @Test
+    void shouldApplyNoRuleOfSharedCoresWithCoresToSpare()
+    {
+        budget = CpuBudget.ofCores(8);
+        arePatient = true;
+        start(Source.CLIENTS);
+        assertEquals("yield", flow(1));
+        assertEquals("", cycles(1, 4));
+
+        hasPeers = true;
+        position += 2 * BUSY_LENGTH;
+        timerBytes += BUSY_LENGTH;
+        assertEquals("receive send yield", idleAfter(REST_NS));
+    }
+
+    @Test
+    void shouldNeverPollUnderAQuotaOfHalfACore()
+    {
+        budget = new CpuBudget(64, 0.5, false);
+        start(Source.CLIENTS);
+        assertEquals("arm", flow(20));
+        canArm = false;
+        assertEquals("arm disarm park-100", flow(1));
+
+        hasPeers = true;
+        position += 10 * BUSY_LENGTH;
+        assertEquals("receive send select-2000", flow(1));
+    }
+
+    @Test
+    void shouldNapAndEndTheLullIfALinkCannotRingOrATimerIsDue()
+    {
+        start(Source.CLIENTS);
+        beginLull();
+        canArm = false;
+        assertTrue(cycles(0, 3).endsWith("arm disarm park-100"));
+        assertFalse(lull.isOn());
+
+        canArm = true;
+        beginLull();
+        isTimerDue = true;
+        assertEquals("disarm park-100", idleAfter(0));
+        assertFalse(lull.isOn());
+    }
+
+    @Test
+    void shouldEndTheLullSoonAfterTheFirstMessageAndPrepareOnlyBeforeIt()
+    {
+        start(Source.CLIENTS);
+        beginLull();
+        assertTrue(preparations > 0);
+        preparations = 0;
+
+        flow(1);
+        assertTrue(lull.isOn());
+        idleAfter(BURST_NS);
+        assertFalse(lull.isOn());
+        assertEquals(0, preparations);
+    }
+
+    @Test
+    void shouldKeepTheLullForKeepAlivesButNotForMoreWork()
+    {
+        start(Source.CLIENTS);
+        beginLull();
+        for (int i = 0; i < 2 * LullControl.ENDING_WORK; i++)
+        {
+            cycles(1, 1);
+            assertTrue(lull.isOn());
+            beginLull();
+        }
+
+        cycles(LullControl.ENDING_WORK, 1);
+        assertFalse(lull.isOn());
+    }
 
     @Test
     void shouldSleepOnTheSocketsAtOnceAndLongerInASilence()
     {
-        start(false);
-
-        assertEquals("receive send", cycle(1));
-        assertEquals("receive send await-2 wake", cycle(0));
-        nowNs += EventLoop.LONG_WAIT_SILENCE_NS - 1;
-        assertEquals("receive send await-2 wake", cycle(0));
-        nowNs++;
-        assertEquals("receive send await-4 wake", cycle(0));
-        assertEquals("receive send", cycle(1));
-        assertEquals("receive send await-2 wake", cycle(0));
+        hasPeers = true;
+        start(Source.GROUP);
+        assertEquals("receive send receive send", cycles(1, 2));
+        assertEquals("receive send select-2000", idleAfter(0));
+        assertEquals("receive send select-2000", idleAfter(REST_NS - 1));
+        assertEquals("receive send select-4000", idleAfter(1));
+        assertEquals("receive send select-4000", idleAfter(QUIET_NS));
     }
 
     @Test
-    void shouldNotSleepWhileTheLogGrowsQuickly()
+    void shouldPollTheSocketsWhileTheLogGrowsQuicklyExceptForTimersAndSlaves()
     {
-        start(false);
-        position += EventLoop.BUSY_LENGTH;
-        nowNs += EventLoop.BUSY_INTERVAL_NS;
-        cycle(1);
-        assertEquals("receive send poll", cycle(0));
-        nowNs += EventLoop.BUSY_INTERVAL_NS - 1;
-        assertEquals("receive send poll", cycle(0));
-
-        position += EventLoop.BUSY_LENGTH - 1;
-        nowNs++;
-        cycle(1);
-        assertEquals("receive send await-2 wake", cycle(0));
-    }
-
-    @Test
-    void shouldSleepBetweenTheMillisecondsOfManyDelayedMessages()
-    {
-        start(false);
+        hasPeers = true;
         isTimerDue = true;
-        position += 2 * EventLoop.BUSY_LENGTH;
-        deliveredBytes += EventLoop.BUSY_LENGTH;
-        nowNs += EventLoop.BUSY_INTERVAL_NS;
-        assertEquals("receive send await-1 wake", cycle(0));
+        start(Source.GROUP);
+        position += BUSY_LENGTH;
+        assertEquals("receive send yield", idleAfter(REST_NS));
+        position += BUSY_LENGTH - 1;
+        assertEquals("receive send yield", idleAfter(REST_NS - 1));
+        assertEquals("receive send select-1000", idleAfter(1));
 
-        position += 2 * EventLoop.BUSY_LENGTH;
-        deliveredBytes += 100;
-        nowNs += EventLoop.BUSY_INTERVAL_NS;
-        assertEquals("receive send poll", cycle(0));
+        position += 2 * BUSY_LENGTH;
+        timerBytes += BUSY_LENGTH;
+        assertEquals("receive send select-1000", idleAfter(REST_NS));
+
+        start(Source.MASTER);
+        position += BUSY_LENGTH;
+        assertEquals("receive send select-1000", idleAfter(REST_NS));
     }
 
     @Test
-    void shouldNotTouchTheSocketsWithoutPeers()
+    void shouldPollWhileWorkCanComeWithoutADatagramAndLeaveSocketsWithoutPeers()
     {
-        start(false);
-        cycle(1);
-        hasPeers = false;
-
-        assertEquals("leave poll", cycle(0));
-        assertEquals("poll", cycle(1));
-    }
-
-    @Test
-    void shouldPollWhileWorkCanComeWithoutADatagram()
-    {
-        start(false);
+        hasPeers = true;
         isWaitable = false;
-        assertEquals("receive send poll", cycle(0));
-
+        start(Source.GROUP);
+        assertEquals("receive send yield", idleAfter(0));
         isWaitable = true;
-        mayWait = false;
-        assertEquals("receive send poll", cycle(0));
+        needsPolling = true;
+        assertEquals("receive send yield", idleAfter(0));
+        hasPeers = false;
+        assertEquals("leave yield", idleAfter(0));
     }
 
     @Test
-    void shouldLeaveTheSocketsBeforeItSleepsOnTheDoorbell()
+    void shouldLeaveTheSocketsInASilenceOnlyForTheDoorbell()
     {
-        start(true);
-        assertEquals("poll", cycle(0));
+        hasPeers = true;
+        start(Source.CLIENTS);
+        beginLull();
+        assertEquals("receive send select-20000", idleAfter(0));
 
-        lull.begin();
-        position += 64;
-        assertEquals("receive send", cycle(1));
-        assertFalse(lull.isOn());
+        datagrams = LullControl.ENDING_WORK;
+        cycles(0, 1);
+        assertTrue(lull.isOn(), "after heartbeats");
+        datagrams = 0;
+        beginLull();
 
-        nowNs += DoorbellIdleStrategy.DOORBELL_SILENCE_NS - 1;
-        assertEquals("receive send await-4 wake", cycle(0));
-        nowNs++;
-        assertEquals("leave poll", cycle(0));
+        isWaitable = false;
+        assertEquals("leave arm", idleAfter(0));
+        assertEquals("wake-select disarm", cycles(1, 1));
+        lull.end();
+        assertEquals("", cycles(1, 1).replace("yield", ""));
     }
 
-    private void start(final boolean leavesInSilence)
+    @Override
+    public long position()
     {
-        loop = new EventLoop(this, () -> position, leavesInSilence);
-        idleStrategy = loop.waiting(this, () -> mayWait,
-            new EventLoop.Timers((withinMs) -> isTimerDue, () -> deliveredBytes), lull, () -> calls.add("wake"));
+        return position;
     }
 
-    private String cycle(final int workCount)
+    @Override
+    public long timerBytes()
+    {
+        return timerBytes;
+    }
+
+    @Override
+    public boolean isTimerDueWithin(final long durationMs)
+    {
+        return isTimerDue;
+    }
+
+    @Override
+    public long sessions()
+    {
+        return sessions;
+    }
+
+    @Override
+    public boolean areClientsPatient()
+    {
+        return arePatient;
+    }
+
+    @Override
+    public boolean needsPolling()
+    {
+        return needsPolling;
+    }
+
+    @Override
+    public Doorbell doorbell()
+    {
+        return new Recorder("pipe");
+    }
+
+    @Override
+    public Sockets sockets()
+    {
+        return new Recorder("select");
+    }
+
+    @Override
+    public Lull lull()
+    {
+        return lull;
+    }
+
+    @Override
+    public LinkAcceptor listen(final Lane lane)
+    {
+        return null;
+    }
+
+    @Override
+    public BrokerAddress address()
+    {
+        return null;
+    }
+
+    @Override
+    public int maxFrameLengthBytes()
+    {
+        return 0;
+    }
+
+    @Override
+    public int maxLinks()
+    {
+        return 1;
+    }
+
+    @Override
+    public void prepare()
+    {
+        preparations++;
+    }
+
+    @Override
+    public void close()
+    {
+    }
+
+    private void start(final Source source)
+    {
+        final Waiter waiter = new Waiter(null, new Recorder("park"), () -> nowNs, budget);
+        loop = new EventLoop(IdleStrategyKind.YIELD, source, this, this, budget, waiter, nowNs);
+    }
+
+    private void beginLull()
+    {
+        for (int i = 0; i < 4; i++)
+        {
+            idleAfter(QUIET_NS);
+        }
+        assertTrue(lull.isOn());
+    }
+
+    private String flow(final int messageCount)
+    {
+        for (int i = 0; i < messageCount; i++)
+        {
+            nowNs += MIN_TICK_NS;
+            position += 100;
+            cycles(1, 1);
+        }
+        return cycles(0, 1);
+    }
+
+    private String idleAfter(final long durationNs)
+    {
+        nowNs += durationNs;
+        return cycles(0, 1);
+    }
+
+    private String cycles(final int workCount, final int count)
     {
         calls.clear();
-        idleStrategy.idle(loop.receiver().perform(nowNs) + workCount + loop.sender().perform(nowNs));
+        for (int i = 0; i < count; i++)
+        {
+            loop.idle(loop.receiver().perform(nowNs) + workCount + loop.sender().perform(nowNs));
+        }
         return String.join(" ", calls);
     }
 
-    @Override
-    public boolean hasPeers()
+    private final class Recorder implements Doorbell, Sockets
     {
-        return hasPeers;
-    }
+        private final String name;
 
-    @Override
-    public int receive()
-    {
-        calls.add("receive");
-        return 0;
-    }
+        Recorder(final String name)
+        {
+            this.name = name;
+        }
 
-    @Override
-    public int send()
-    {
-        calls.add("send");
-        return 0;
-    }
+        @Override
+        public boolean await(final long timeoutNs)
+        {
+            calls.add(name + "-" + timeoutNs / 1000);
+            return false;
+        }
 
-    @Override
-    public boolean isWaitable()
-    {
-        return isWaitable;
-    }
+        @Override
+        public void wakeUp()
+        {
+            calls.add("wake-" + name);
+        }
 
-    @Override
-    public boolean tryAwait(final long timeoutMs)
-    {
-        return calls.add("await-" + timeoutMs);
-    }
+        @Override
+        public void giveWay()
+        {
+            calls.add("yield");
+        }
 
-    @Override
-    public void leave()
-    {
-        calls.add("leave");
-    }
+        @Override
+        public boolean tryArm()
+        {
+            calls.add("arm");
+            return canArm;
+        }
 
-    @Override
-    public void idle(final int workCount)
-    {
-        calls.add("poll");
-    }
+        @Override
+        public void disarm()
+        {
+            calls.add("disarm");
+        }
 
-    @Override
-    public void idle()
-    {
-        idle(0);
-    }
+        @Override
+        public boolean hasPeers()
+        {
+            return hasPeers;
+        }
 
-    @Override
-    public void reset()
-    {
+        @Override
+        public boolean isWaitable()
+        {
+            return isWaitable;
+        }
+
+        @Override
+        public int receive()
+        {
+            calls.add("receive");
+            return datagrams;
+        }
+
+        @Override
+        public int send()
+        {
+            calls.add("send");
+            return 0;
+        }
+
+        @Override
+        public void leave()
+        {
+            calls.add("leave");
+        }
     }
 }

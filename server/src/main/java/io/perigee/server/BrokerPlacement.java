@@ -5,12 +5,14 @@ import io.perigee.pipeline.DutyAgent;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.transport.TransportException;
+import io.perigee.transport.host.CpuBudget;
 import io.perigee.transport.thread.CoreLayout;
 import io.perigee.transport.thread.Cores;
 import io.perigee.transport.thread.ThreadPlacement;
 import org.agrona.concurrent.AgentRunner;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
@@ -72,6 +74,34 @@ public final class BrokerPlacement implements ThreadFactory, AutoCloseable
             context.set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.YIELD);
         }
         return null;
+    }
+
+    /** With one core or less, replace spinning, and warn of the effect on latency. */
+    static void fit(
+        final PerigeeServerContext context,
+        final CpuBudget budget,
+        final boolean isPlaced,
+        final Consumer<String> warnings)
+    {
+        if (budget.isRationed())
+        {
+            warnings.accept(String.format(Locale.ROOT, "threads sleep instead of polling, which would use up the " +
+                "CPU quota of %.2f cores; for lower latency raise it to two cores", budget.quotaCores()));
+        }
+        else if (1 == budget.cores() && !isPlaced)
+        {
+            warnings.accept("all threads share one core, so none spins, and background work delays messages; " +
+                "for lower latency give the process two cores");
+        }
+        else
+        {
+            return;
+        }
+
+        if (IdleStrategyKind.SPIN == context.get(BrokerContext.IDLE_STRATEGY))
+        {
+            context.set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.YIELD);
+        }
     }
 
     /** Whether threads are set to spin, but would share a core. With auto, the clients' threads count, too. */

@@ -9,7 +9,8 @@ import io.perigee.server.metrics.HttpEndpoint;
 import io.perigee.server.metrics.ProcessMetrics;
 import io.perigee.server.terminal.BuildVersion;
 import io.perigee.transport.aeron.AeronServerContext;
-import io.perigee.transport.udp.DatagramIdleStrategy;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 
@@ -120,7 +121,7 @@ public final class GatewayProcess implements AutoCloseable
         };
         launched.addLast(
             log.open(writer, "perigee " + BuildVersion.current() + " gateway pid " + ProcessHandle.current().pid()));
-        own(NameServerProcess.start(log, new DatagramIdleStrategy(), log.agent()));
+        own(NameServerProcess.start(log, new Waiter(WaitPlan.LULL), log.agent()));
     }
 
     private String problem()

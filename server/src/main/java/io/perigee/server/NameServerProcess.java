@@ -11,7 +11,9 @@ import io.perigee.server.terminal.BuildVersion;
 import io.perigee.transport.DatagramPort;
 import io.perigee.transport.HostPort;
 import io.perigee.transport.TransportException;
-import io.perigee.transport.udp.DatagramIdleStrategy;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
+import io.perigee.transport.udp.SelectorBlocker;
 import io.perigee.transport.udp.UdpDatagramTransport;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
@@ -74,15 +76,16 @@ public final class NameServerProcess implements AutoCloseable
         final Consumer<String> warnings = (warning) -> log.line("warning " + warning);
         final ServerSecurity security = own(new ServerSecurity(
             context, Principal.Kind.NAMESERVER, log::line, warnings, (line) -> log.line("audit " + line)));
-        final DatagramIdleStrategy idleStrategy = own(new DatagramIdleStrategy());
+        final SelectorBlocker selector = own(new SelectorBlocker());
+        final Waiter waiter = new Waiter(() -> WaitPlan.LULL, selector);
         final TcpPorts tcp = own(new TcpPorts(context, security, context.get(PORT)));
-        final DatagramPort port = tcp.secure(own(bind(idleStrategy.transport(), context)), idleStrategy::wakeUp);
+        final DatagramPort port = tcp.secure(own(bind(selector.transport(), context)), waiter::wake);
         http = tcp.startHttp(log, warnings);
         final NameServerCounters counters = new NameServerCounters();
         final NameServer nameServer = newNameServer(context, port, counters, log, security);
         launched.addLast(log.open(logWriter, "perigee " + BuildVersion.current() + " nameserver pid " +
             ProcessHandle.current().pid()));
-        own(start(log, idleStrategy, new CompositeAgent(nameServer, log.agent())));
+        own(start(log, waiter, new CompositeAgent(nameServer, log.agent())));
         if (null != http)
         {
             own(http).serve(() -> null, (out) ->
@@ -137,11 +140,11 @@ public final class NameServerProcess implements AutoCloseable
     }
 
     /** Run agents that no message waits for, on a thread that sleeps until their ports have a datagram. */
-    static AutoCloseable start(final ServerLog log, final DatagramIdleStrategy idleStrategy, final Agent agents)
+    static AutoCloseable start(final ServerLog log, final Waiter waiter, final Agent agents)
     {
-        final AgentRunner runner = new AgentRunner(idleStrategy, log, null, agents);
+        final AgentRunner runner = new AgentRunner(waiter, log, null, agents);
         AgentRunner.startOnThread(runner);
-        return () -> CloseHelper.closeAll(idleStrategy, runner);
+        return () -> CloseHelper.closeAll(waiter::stop, runner);
     }
 
     /** Where it listens, as HOST:PORT. */

@@ -25,7 +25,6 @@ import io.perigee.transport.DatagramTransport;
 import io.perigee.transport.HostNames;
 import io.perigee.transport.HostPort;
 import io.perigee.transport.ModuleFlags;
-import io.perigee.transport.RestingIdleStrategy;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronClientTransport;
@@ -34,11 +33,14 @@ import io.perigee.transport.aeron.AeronServerTransport;
 import io.perigee.transport.aeron.driver.DriverAccess;
 import io.perigee.transport.aeron.driver.DriverThreading;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
+import io.perigee.transport.host.CpuBudget;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import io.perigee.transport.mux.MuxServerTransport;
 import io.perigee.transport.tcp.NameServerLinks;
 import io.perigee.transport.thread.CoreLayout;
 import io.perigee.transport.tls.TlsLibrary;
-import io.perigee.transport.udp.DatagramIdleStrategy;
+import io.perigee.transport.udp.SelectorBlocker;
 import io.perigee.transport.udp.UdpDatagramTransport;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.CompositeAgent;
@@ -246,18 +248,19 @@ public final class PerigeeServer implements AutoCloseable
         new HeapBudget(Runtime.getRuntime().maxMemory()).apply(context, this::warn);
         final BrokerPlacement placement = BrokerPlacement.tryCreate(context, this::warn);
         launched.add(placement);
+        BrokerPlacement.fit(context, CpuBudget.ofProcess(), null != placement, this::warn);
         DataDirectory.check(context.get(JournalContext.DIRECTORY));
-        final DatagramIdleStrategy datagramIdle = new DatagramIdleStrategy();
-        launched.add(datagramIdle);
-        final UdpDatagramTransport datagrams = datagramIdle.transport();
+        final SelectorBlocker selector = new SelectorBlocker();
+        launched.add(selector);
+        final UdpDatagramTransport datagrams = selector.transport();
         final DatagramPort udp = context.hasNameServer() ? NameServerProcess.bind(datagrams, context) : null;
         launched.add(udp);
         final TcpPorts tcp = new TcpPorts(context, security, context.get(BROKER_PORT));
         launched.add(tcp);
-        final DatagramPort port = null == udp ? null : tcp.secure(udp, datagramIdle::wakeUp);
+        final DatagramPort port = null == udp ? null : tcp.secure(udp, selector::wakeUp);
         transport = AeronServerTransport.launch(transportContext());
         launched.add(transport);
-        datagramIdle.follow(transport.lull());
+        final Waiter waiter = transport.lull().newWaiter(WaitPlan.CONTROL, WaitPlan.LULL, selector);
         http = tcp.startHttp(log, this::warn);
         final CounterMetrics counters = new CounterMetrics(transport.counters());
         final BrokerContext brokerContext = brokerContext().counterFactory(counters).noticeHandler(this::onNotice);
@@ -265,8 +268,9 @@ public final class PerigeeServer implements AutoCloseable
         {
             brokerContext.set(BrokerContext.THREAD_FACTORY, placement);
             layout = placement.layout();
+            brokerContext.cpuBudget(CpuBudget.ofProcess().placed(layout.hot().count(), layout.others().count()));
         }
-        final UnaryOperator<DatagramTransport> secured = connectNameServers(nameServers, datagramIdle);
+        final UnaryOperator<DatagramTransport> secured = connectNameServers(nameServers, selector);
         brokerContext.set(BrokerContext.HAS_OWN_NAMESERVER, context.hasNameServer());
         brokerContext.masterAccess(new MasterAccess(masterLinks(), secured.apply(new UdpDatagramTransport()),
             nameServers, new SplittableRandom(new SecureRandom().nextLong())));
@@ -284,7 +288,7 @@ public final class PerigeeServer implements AutoCloseable
             .warningHandler(this::warn)
             .errorHandler((refusal) -> warn(refusal.getMessage())));
         final NameServerCounters nameServer = null == port ? null : new NameServerCounters(transport.counters());
-        launched.add(NameServerProcess.start(log, datagramIdle, null == port ?
+        launched.add(NameServerProcess.start(log, waiter, null == port ?
             new CompositeAgent(registration, log.agent()) : new CompositeAgent(
                 NameServerProcess.newNameServer(context, port, nameServer, log, security), registration, log.agent())));
         if (null != http)
@@ -311,14 +315,14 @@ public final class PerigeeServer implements AutoCloseable
 
     /** Returns what adds TLS to a transport, if the broker has credentials. */
     private UnaryOperator<DatagramTransport> connectNameServers(
-        final List<InetSocketAddress> nameServers, final DatagramIdleStrategy datagramIdle)
+        final List<InetSocketAddress> nameServers, final SelectorBlocker selector)
     {
         if (security.isOff())
         {
             return UnaryOperator.identity();
         }
         final NameServerLinks links =
-            new NameServerLinks(security.links(), security::isRevoked, datagramIdle::wakeUp, this::warn);
+            new NameServerLinks(security.links(), security::isRevoked, selector::wakeUp, this::warn);
         launched.add(links);
         links.open(nameServers);
         return links::secure;
@@ -378,7 +382,7 @@ public final class PerigeeServer implements AutoCloseable
 
     private Broker launchBroker(final BrokerContext brokerContext)
     {
-        final IdleStrategy idleStrategy = new RestingIdleStrategy();
+        final IdleStrategy idleStrategy = new Waiter(WaitPlan.BACKOFF);
         try (BrokerLauncher launcher = new BrokerLauncher(brokerContext))
         {
             launcher.doWork();

@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
+import io.perigee.transport.host.CpuBudget;
 import io.perigee.transport.thread.CoreLayout;
 import io.perigee.transport.thread.Cores;
 import io.perigee.transport.thread.DiskInterrupts;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.ArrayList;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -45,6 +47,26 @@ class BrokerPlacementTest
 
         assertEquals(cores, flusher.cores().toString());
         assertTrue(null == fix ? flusher.flaw().isEmpty() : flusher.fix().startsWith(fix), flusher.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1,NaN,true,one core", "1,0.5,true,0.50 cores", "64,1,true,1.00 cores", "2,NaN,true,", "64,2.5,true,",
+        "3,NaN,false,", "64,8,false,"})
+    void shouldWarnOnceAndNotSpinWithOneCoreOrLess(
+        final int cores, final double quota, final boolean isShared, final String warning)
+    {
+        final CpuBudget budget = new CpuBudget(cores, quota, false);
+        final PerigeeServerContext context =
+            new PerigeeServerContext().set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.SPIN);
+        final List<String> warnings = new ArrayList<>();
+
+        BrokerPlacement.fit(context, budget, false, warnings::add);
+
+        assertEquals(isShared, budget.areCoresShared());
+        assertEquals(null == warning, IdleStrategyKind.SPIN == context.get(BrokerContext.IDLE_STRATEGY));
+        assertEquals(null == warning ? 0 : 1, warnings.size());
+        warnings.forEach((text) -> assertTrue(text.contains(warning), text));
     }
 
     @Test

@@ -1,10 +1,12 @@
 package io.perigee.transport;
 
+import io.perigee.transport.idle.Blocker;
+
 /**
  * The sockets of a transport. The thread that polls the links can serve them, too, so that a frame changes no thread on
  * its way through the process. A thread of the transport serves them while no other one does.
  */
-public interface Sockets
+public interface Sockets extends Blocker
 {
     /** Of a transport that has no sockets, or always serves them itself. */
     Sockets NONE = new Sockets()
@@ -44,15 +46,16 @@ public interface Sockets
         return false;
     }
 
-    /**
-     * Sleep until a datagram arrives or the doorbell rings. A ring since the last {@link #receive()} counts.
-     *
-     * @param timeoutMs at least 1.
-     * @return false if the caller must idle in another way.
-     */
-    default boolean tryAwait(final long timeoutMs)
+    /** Sleep until a datagram arrives. A wake-up since the last {@link #receive()} counts. */
+    @Override
+    default boolean await(final long timeoutNs)
     {
         return false;
+    }
+
+    @Override
+    default void wakeUp()
+    {
     }
 
     /** Give the sockets back to the transport at once. */

@@ -1,35 +1,35 @@
 package io.perigee.broker.append;
 
-import io.perigee.pipeline.SignalledIdleStrategy;
+import io.perigee.transport.idle.Waiter;
 
 /**
  * How the sequencer talks to the flusher: wakes it, and keeps it from forcing while sends gather or the log is cut.
  */
 public final class FlushGate
 {
-    private final SignalledIdleStrategy idleStrategy;
+    private final Waiter flusher;
     /** Odd while the gate is closed. Written by the sequencer, or by the cutter before it reports the end of a cut. */
     private volatile long turn;
     /** Written by the flusher: the last turn that it has seen between two forces. */
     private volatile long seenTurn;
     private volatile long holdPosition = Long.MAX_VALUE;
 
-    public FlushGate(final SignalledIdleStrategy idleStrategy)
+    public FlushGate(final Waiter flusher)
     {
-        this.idleStrategy = idleStrategy;
+        this.flusher = flusher;
     }
 
     /** Sequencer: something was appended. */
     public void wakeFlusher()
     {
-        idleStrategy.signal();
+        flusher.wake();
     }
 
     /** Sequencer: have the log forced up to a position, and begin no further force of sync flush after that. */
     public void holdAfter(final long position)
     {
         holdPosition = position;
-        idleStrategy.signal();
+        flusher.wake();
     }
 
     /** Flusher: whether the next force of sync flush waits for more sends. */
@@ -42,7 +42,7 @@ public final class FlushGate
     public void close()
     {
         turn = turn + 1;
-        idleStrategy.signal();
+        flusher.wake();
     }
 
     /** Sequencer: whether the flusher has seen that the gate is closed, and so forces nothing. */

@@ -38,6 +38,7 @@ public final class Checkpointer implements Duty
     private final AtomicCounter isRunning;
     private final long intervalNs;
     private final long pauseNs;
+    private final long restNs;
     private final long intervalLength;
     private boolean isBehind;
     private int slicesSinceStep;
@@ -62,6 +63,7 @@ public final class Checkpointer implements Duty
         this.checkpointPosition = ctx.counters().checkpointPosition();
         this.isRunning = ctx.counters().checkpointRunning();
         this.intervalNs = ctx.get(CHECKPOINT_INTERVAL);
+        this.restNs = ctx.cpuBudget().areCoresShared() ? REST_NS : 0;
         this.pauseNs = Math.min(MIN_PAUSE_NS, intervalNs);
         this.intervalLength = ctx.get(CHECKPOINT_LENGTH);
         checkpointPosition.setRelease(startCheckpointPosition);
@@ -87,7 +89,7 @@ public final class Checkpointer implements Duty
         if (follower.isRestDue())
         {
             follower.onRest();
-            pausedUntilNs = nowNs + REST_NS;
+            pausedUntilNs = nowNs + restNs;
             return 0;
         }
 

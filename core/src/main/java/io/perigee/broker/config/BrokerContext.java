@@ -29,6 +29,7 @@ import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.CounterFactory;
 import io.perigee.transport.ServerTransport;
+import io.perigee.transport.host.CpuBudget;
 import org.agrona.BitUtil;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
@@ -229,6 +230,7 @@ public class BrokerContext extends Settings<BrokerContext>
 
     private final AtomicLong sessionIds = new AtomicLong();
     private final Patience patience = new Patience();
+    private CpuBudget cpuBudget;
     private final Map<String, Integer> initialTopics = new TreeMap<>();
 
     private JournalContext journal;
@@ -505,6 +507,19 @@ public class BrokerContext extends Settings<BrokerContext>
     public List<Obstacle> obstacles()
     {
         return Obstacle.of(replica.obstacles);
+    }
+
+    /** By default that of the process; without threads that of two cores, so that a simulation repeats anywhere. */
+    public CpuBudget cpuBudget()
+    {
+        return null != cpuBudget ? cpuBudget :
+            ThreadingMode.INVOKER == get(THREADING) ? CpuBudget.ofCores(2) : CpuBudget.ofProcess();
+    }
+
+    public BrokerContext cpuBudget(final CpuBudget budget)
+    {
+        cpuBudget = budget;
+        return this;
     }
 
     public Patience patience()

@@ -10,8 +10,6 @@ import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.pipeline.Duty;
-import io.perigee.pipeline.IdleStrategyKind;
-import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.AckLevel;
 import io.perigee.raft.Members;
 import io.perigee.raft.RaftLog;
@@ -78,8 +76,7 @@ public final class RaftReplica implements RaftNode.Effects, VersionGate.Group, A
         conductor = new RaftConductor(ctx, repairs);
         cutter = new LogCutter(commitLog, positions, flushGate);
         // A member with cores to spare prefers the shorter tail of a race between all followers.
-        final boolean isPaced = ThreadingMode.DEDICATED != ctx.get(BrokerContext.THREADING) &&
-            IdleStrategyKind.SPIN != ctx.get(BrokerContext.IDLE_STRATEGY);
+        final boolean isPaced = ctx.cpuBudget().areCoresShared();
         shipper = new LogShipper(
             ctx, commitLog, new FollowerQuorum(this, commitLog, positions.append(), isPaced), null);
         fetcher = new LeaderFetcher(ctx, this, commitLog, writer, records);

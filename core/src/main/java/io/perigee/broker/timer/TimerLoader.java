@@ -64,6 +64,7 @@ public final class TimerLoader implements Duty
     /** Start of the last run that was searched, or the number of records that were read. */
     private long progress;
     /** The load or the lookup, outside the state FOLLOWING. */
+    private final boolean areCoresShared;
     private TimerLoad served;
     private long fullUntilNs;
     private long searchStartNs;
@@ -73,6 +74,7 @@ public final class TimerLoader implements Duty
     public TimerLoader(final BrokerContext ctx, final CommitLog log, final TimerTable table)
     {
         this.table = table;
+        areCoresShared = ctx.cpuBudget().areCoresShared();
         positions = ctx.positions();
         recoveredPosition = log.recoveredPosition();
         maxQueueSize = Math.max(MIN_QUEUE_SIZE,
@@ -186,7 +188,7 @@ public final class TimerLoader implements Duty
             return transition(State.FOLLOWING);
         }
 
-        final boolean isPaced = !served.isUrgent && nowNs - searchStartNs < MAX_PACED_NS;
+        final boolean isPaced = areCoresShared && !served.isUrgent && nowNs - searchStartNs < MAX_PACED_NS;
         if (isPaced && nowNs - lastStepNs < PAUSE_NS)
         {
             return 0;

@@ -1,6 +1,7 @@
 package io.perigee.broker.append;
 
-import io.perigee.pipeline.SignalledIdleStrategy;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,7 +20,7 @@ class GroupCommitTest
     private static final int FORCE_US = 300;
     private static final int NEVER = Integer.MAX_VALUE;
 
-    private final FlushGate gate = new FlushGate(new SignalledIdleStrategy(1));
+    private final FlushGate gate = new FlushGate(new Waiter(WaitPlan.LULL));
     private final GroupCommit groupCommit = new GroupCommit(gate);
     private final PriorityQueue<Long> arrivalsUs = new PriorityQueue<>();
     private final ArrayDeque<Long> waitingSinceUs = new ArrayDeque<>();

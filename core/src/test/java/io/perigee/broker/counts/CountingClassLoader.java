@@ -24,7 +24,7 @@ final class CountingClassLoader extends ClassLoader
         "|.*/Words\\.copy)\\(.*(I|\\[B)\\).*" +
         "|java/nio/.*ByteBuffer\\.(put|get)\\(I?(\\[B|\\[BII|Ljava/nio/ByteBuffer;II)\\).*");
     private static final Pattern SIGNAL =
-        Pattern.compile(".*(/SignalledIdleStrategy\\.signal|/LockSupport\\.unpark)\\(.*");
+        Pattern.compile(".*(/Waiter\\.wake(Within)?|/LockSupport\\.unpark)\\(.*");
     /** The simulated disk is counted by its writes. Copies of the simulated network stand for those of Aeron. */
     private static final String UNCOUNTED = "io.perigee.journal.storage.Simulated";
     private static final String RECEIVER = Type.getInternalName(CallCounts.class);
@@ -94,7 +94,7 @@ final class CountingClassLoader extends ClassLoader
                 }
                 report("onCopy", "(ILjava/lang/String;)V");
             }
-            else if (SIGNAL.matcher(callee).matches())
+            else if (!"Waiter".equals(caller) && SIGNAL.matcher(callee).matches())
             {
                 report("onSignal", "(Ljava/lang/String;)V");
             }

@@ -5,6 +5,9 @@ import io.netty.channel.ManualIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
+import io.perigee.transport.idle.Blocker;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.EpochClock;
@@ -17,11 +20,11 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-import static java.util.concurrent.TimeUnit.MICROSECONDS;
+import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
+import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -33,12 +36,9 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  */
 public final class Loop implements Executor, AutoCloseable
 {
-    /** The loop polls this long after work, because waking it takes longer than a message through the broker. */
-    private static final long POLL_NS = MICROSECONDS.toNanos(250);
-    private static final long EXPECTING_NS = MILLISECONDS.toNanos(20);
-    private static final long EXPECTING_PARK_NS = MICROSECONDS.toNanos(20);
     /** Frames of brokers do not end a wait in the selector. */
-    private static final long SELECT_NS = MILLISECONDS.toNanos(1);
+    private static final WaitPlan SELECTING = new WaitPlan(WaitPlan.POLL_NS, MIN_TICK_NS, MIN_TICK_NS);
+    private static final WaitPlan EXPECTING = new WaitPlan(WaitPlan.POLL_NS, WaitPlan.ANSWER_NS, WaitPlan.ANSWER_NS);
     private static final int WORKER_COUNT = 8;
     private static final int MAX_WORKER_TASKS = 16 * 1024;
     private static final long CLOSE_TIMEOUT_S = 10;
@@ -51,12 +51,16 @@ public final class Loop implements Executor, AutoCloseable
     private final ArrayDeque<Runnable> endOfCycle = new ArrayDeque<>();
     private final ArrayDeque<Runnable> closeActions = new ArrayDeque<>();
     private final List<BooleanSupplier> settlements = new ArrayList<>();
+    private final Waiter waiter = new Waiter(EXPECTING);
+    private final Blocker selection = new Selection();
     private final NanoClock nanoClock;
     private final EpochClock epochClock;
     private final ErrorHandler errorHandler;
     private final Consumer<String> noticeHandler;
     private Duty[] duties = {};
-    private long lastWorkNs;
+    /** Done by a wait in the selector, which also reads the sockets; -1 without one. */
+    private int selectedWork = -1;
+    private int workCount;
     private boolean isExpecting;
     private volatile boolean isClosed;
 
@@ -232,7 +236,16 @@ public final class Loop implements Executor, AutoCloseable
 
     private void cycle()
     {
-        int workCount = pollSockets();
+        if (isExpecting && waiter.idleNs() < MAX_WAIT_NS)
+        {
+            waiter.idle(workCount);
+        }
+        else
+        {
+            waiter.idle(workCount, SELECTING, selection);
+        }
+        workCount = selectedWork >= 0 ? selectedWork : sockets.runNow();
+        selectedWork = -1;
         final long nowNs = nowNs();
         isExpecting = false;
         for (final Duty duty : duties)
@@ -250,29 +263,6 @@ public final class Loop implements Executor, AutoCloseable
         {
             endOfCycle.remove().run();
         }
-
-        if (workCount > 0)
-        {
-            lastWorkNs = nowNs();
-        }
-        else
-        {
-            Thread.yield();
-        }
-    }
-
-    private int pollSockets()
-    {
-        final long idleNs = nowNs() - lastWorkNs;
-        if (idleNs >= (isExpecting ? EXPECTING_NS : POLL_NS))
-        {
-            return sockets.run(SELECT_NS);
-        }
-        if (idleNs >= POLL_NS)
-        {
-            LockSupport.parkNanos(EXPECTING_PARK_NS);
-        }
-        return sockets.runNow();
     }
 
     private void stopWorkers()
@@ -306,6 +296,22 @@ public final class Loop implements Executor, AutoCloseable
         catch (final RuntimeException | Error ex)
         {
             onError(ex);
+        }
+    }
+
+    private final class Selection implements Blocker
+    {
+        @Override
+        public boolean await(final long timeoutNs)
+        {
+            selectedWork = sockets.run(timeoutNs);
+            return selectedWork > 0;
+        }
+
+        @Override
+        public void wakeUp()
+        {
+            sockets.wakeup();
         }
     }
 }

@@ -12,10 +12,11 @@ import io.perigee.perf.process.ParentWatch;
 import io.perigee.perf.scenario.Disturbance;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.transport.BrokerAddress;
-import io.perigee.transport.RestingIdleStrategy;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronCounters;
 import io.perigee.transport.aeron.ChannelPreference;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -63,7 +64,7 @@ public final class DisturbanceProcess
             .nameServers(settings.nameserver())
             .clientId("perf-disturbance-" + ProcessHandle.current().pid())
             .aeronContext(aeronContext));
-        idleStrategy = new RestingIdleStrategy();
+        idleStrategy = new Waiter(WaitPlan.BACKOFF);
     }
 
     /**

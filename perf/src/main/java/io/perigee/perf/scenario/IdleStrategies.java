@@ -2,7 +2,8 @@ package io.perigee.perf.scenario;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.pipeline.IdleStrategyKind;
-import io.perigee.transport.RestingIdleStrategy;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
@@ -29,7 +30,7 @@ public final class IdleStrategies
         return switch (BrokerContext.IDLE_STRATEGY.parse(name))
         {
             case SPIN -> BusySpinIdleStrategy.INSTANCE;
-            case BACKOFF -> new RestingIdleStrategy();
+            case BACKOFF -> new Waiter(WaitPlan.BACKOFF);
             default -> YieldingIdleStrategy.INSTANCE;
         };
     }

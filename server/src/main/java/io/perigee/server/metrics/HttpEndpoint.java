@@ -3,6 +3,7 @@ package io.perigee.server.metrics;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.transport.HostPort;
+import io.perigee.transport.host.CpuBudget;
 import io.perigee.transport.tcp.TcpConnection;
 import io.perigee.transport.tcp.TcpListener;
 import io.perigee.transport.tls.LinkSecurity;
@@ -256,7 +257,7 @@ public final class HttpEndpoint implements AutoCloseable
             public void write(final byte[] bytes, final int offset, final int length) throws IOException
             {
                 connection.writeChunk(bytes, offset, length);
-                LockSupport.parkNanos(CHUNK_PAUSE_NS);
+                LockSupport.parkNanos(CpuBudget.ofProcess().areCoresShared() ? CHUNK_PAUSE_NS : 0);
             }
         };
     }

@@ -86,10 +86,6 @@ public final class AeronServerTransport implements ServerTransport
             this::newReceiveEndpoint,
             driverThreads);
         sockets = null == driver ? null : driver.sockets();
-        if (null != sockets)
-        {
-            doorbell.onRing(sockets::ring);
-        }
         final String directory = null == driver ? driverContext.get(DIRECTORY) : driver.directory();
         try
         {
@@ -310,14 +306,11 @@ public final class AeronServerTransport implements ServerTransport
     {
         if (context.get(REQUEST_PORT) != channel.remoteData().getPort())
         {
-            driverThreads.peerWait().close(); // Their frames would not wake the driver.
+            driverThreads.lull().disable(); // Their frames would not wake the driver.
             return new CheckedReceiveEndpoint(channel, dispatcher, status, driverContext);
         }
 
-        final ReceiveChannelEndpoint endpoint =
-            new RequestEndpoint(channel, dispatcher, status, driverContext, streams, doorbell);
-        driverThreads.peerWait().watch(endpoint::receiveDatagramChannel);
-        return endpoint;
+        return new RequestEndpoint(channel, dispatcher, status, driverContext, streams, doorbell);
     }
 
     /** An {@link Error} ends a thread of the driver, and the driver does not work without it. */

@@ -1,25 +1,19 @@
 package io.perigee.transport.aeron;
 
-import io.perigee.transport.RestingIdleStrategy;
 import io.perigee.transport.aeron.driver.DriverInvoker;
 import io.perigee.transport.idle.Lull;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
-
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Runs the conductor of one Aeron client: on a thread of its own, or in the calls of its links.
  */
 abstract class ConductorRunner
 {
-    private static final long IDLE_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(4);
-    private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(16);
-    private static final int IDLES_BEFORE_REST = 12;
-
     /** @param lull that the driver ends when it has news for this client. */
     static ConductorRunner onThread(final Lull lull)
     {
@@ -41,33 +35,31 @@ abstract class ConductorRunner
 
     private static final class OnThread extends ConductorRunner
     {
-        private final Lull lull;
+        private final Waiter waiter;
         private AgentRunner runner;
-        private Thread thread;
 
         OnThread(final Lull lull)
         {
-            this.lull = lull;
+            waiter = lull.newWaiter(WaitPlan.CONTROL, WaitPlan.LULL);
         }
 
         @Override
         void start(final Agent conductor, final ErrorHandler errorHandler)
         {
-            runner = new AgentRunner(new RestingIdleStrategy(
-                0, IDLE_SLEEP_NS, IDLE_SLEEP_NS, IDLES_BEFORE_REST, REST_NS, lull, Lull.REST_NS),
-                errorHandler, null, conductor);
-            thread = AgentRunner.startOnThread(runner);
+            runner = new AgentRunner(waiter, errorHandler, null, conductor);
+            AgentRunner.startOnThread(runner);
         }
 
         @Override
         void wake()
         {
-            LockSupport.unpark(thread);
+            waiter.wake();
         }
 
         @Override
         void close()
         {
+            waiter.stop();
             runner.close();
         }
     }

@@ -1,7 +1,5 @@
 package io.perigee.transport.idle;
 
-import java.util.concurrent.locks.LockSupport;
-
 /**
  * Wakes the thread that polls all links of a transport. While the doorbell is armed, the next frame on any link rings
  * it; otherwise frames cost no system call. {@link Waiter} calls these methods in the right order.
@@ -40,10 +38,9 @@ public interface Doorbell extends Blocker
     {
     }
 
-    /** Sleep briefly without arming. Threads of this process can end that, unless they ring just before. */
-    default void park(final long durationNs)
+    /** Have {@link #ring()} wake the polling thread from all its sleeps, and not only while the doorbell is armed. */
+    default void attach(final Waiter waiter)
     {
-        LockSupport.parkNanos(durationNs);
     }
 
     /** Wake the polling thread, after work for it was published. Costs a fence, and a system call if it sleeps. */

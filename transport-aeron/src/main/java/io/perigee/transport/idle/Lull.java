@@ -1,8 +1,6 @@
 package io.perigee.transport.idle;
 
-import java.util.Arrays;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import org.agrona.collections.ArrayUtil;
 
 /**
  * A time without messages, in which the background threads of a broker sleep longer. The hot thread, which gives them
@@ -10,17 +8,13 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class Lull
 {
-    /** Time for which an agent sleeps whose work comes from the hot thread or from slow timers. */
-    public static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(100);
-
-    private volatile Thread[] sleepers = {};
-    private volatile Runnable endHandler = () -> {};
-    private volatile Runnable workHandler = () -> {};
+    private volatile Waiter[] waiters = {};
     private volatile boolean isOn;
+    private volatile boolean isDisabled;
 
     public boolean isOn()
     {
-        return isOn;
+        return isOn && !isDisabled;
     }
 
     public void begin()
@@ -34,64 +28,40 @@ public final class Lull
         {
             isOn = false;
             wakeAll();
-            work();
-            endHandler.run();
         }
     }
 
-    /** The hot thread has had work, and may have written frames that a media driver must send. */
-    public void work()
+    /** From now on there is work that neither the hot thread nor the media driver would notice. */
+    public void disable()
     {
-        workHandler.run();
-    }
-
-    /** Set what wakes the media driver for such frames, and at the end. */
-    public void onWork(final Runnable handler)
-    {
-        workHandler = handler;
-    }
-
-    /** Set what wakes one further thread that sleeps elsewhere than in {@link #park(long, long)}. */
-    public void onEnd(final Runnable handler)
-    {
-        endHandler = handler;
+        isDisabled = true;
+        end();
     }
 
     /** Give each background thread a duty cycle. */
     public void wakeAll()
     {
-        for (final Thread sleeper : sleepers)
+        for (final Waiter waiter : waiters)
         {
-            LockSupport.unpark(sleeper);
+            waiter.wake();
         }
     }
 
-    /** Park a background thread for its usual time, or for a longer one during a lull. */
-    public void park(final long usualNs, final long lullNs)
+    /** Add a background thread that selects its plans itself. */
+    public synchronized Waiter add(final Waiter waiter)
     {
-        if (isOn && !isSleeper())
-        {
-            addSleeper();
-        }
-        LockSupport.parkNanos(isOn && isSleeper() ? lullNs : usualNs);
+        waiters = ArrayUtil.add(waiters, waiter);
+        return waiter;
     }
 
-    private boolean isSleeper()
+    public Waiter newWaiter(final WaitPlan usual, final WaitPlan inLull)
     {
-        for (final Thread sleeper : sleepers)
-        {
-            if (Thread.currentThread() == sleeper)
-            {
-                return true;
-            }
-        }
-        return false;
+        return newWaiter(usual, inLull, null);
     }
 
-    private synchronized void addSleeper()
+    /** @param blocker null to park. */
+    public Waiter newWaiter(final WaitPlan usual, final WaitPlan inLull, final Blocker blocker)
     {
-        final Thread[] more = Arrays.copyOf(sleepers, sleepers.length + 1);
-        more[more.length - 1] = Thread.currentThread();
-        sleepers = more;
+        return add(new Waiter(() -> isOn() ? inLull : usual, blocker));
     }
 }

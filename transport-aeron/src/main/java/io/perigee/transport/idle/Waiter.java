@@ -59,7 +59,12 @@ public final class Waiter implements IdleStrategy
     /** @param plans supplies the plan of each {@link #idle(int)}. */
     public Waiter(final Supplier<WaitPlan> plans)
     {
-        this(plans, null, SystemNanoClock.INSTANCE, CpuBudget.ofProcess());
+        this(plans, null);
+    }
+
+    public Waiter(final Supplier<WaitPlan> plans, final Blocker blocker)
+    {
+        this(plans, blocker, SystemNanoClock.INSTANCE, CpuBudget.ofProcess());
     }
 
     /** @param blocker in which the thread sleeps unless a call names another; null to park. */
@@ -158,7 +163,10 @@ public final class Waiter implements IdleStrategy
     /** Leave the core to other threads although there is work. Wakers do not end this sleep. */
     public void pause(final long durationNs)
     {
-        blocker.await(durationNs);
+        if (durationNs > 0)
+        {
+            blocker.await(durationNs);
+        }
     }
 
     /** Time without work, as of the last call of {@code idle}. */

@@ -2,6 +2,7 @@ package io.perigee.transport.thread;
 
 import io.perigee.settings.SettingWarnings;
 import io.perigee.transport.TransportException;
+import io.perigee.transport.host.CpuBudget;
 import io.perigee.transport.host.CpuTimes;
 
 import java.util.ArrayList;
@@ -60,6 +61,7 @@ public final class ThreadPlacement implements AutoCloseable
      */
     public static synchronized CoreLayout layout(final String choice)
     {
+        CpuBudget.ofProcess();
         final Cores cores = allowedCores();
         final CoreLayout layout = CoreLayout.of(choice, cores);
         layout.hot().stream().filter((core) -> !Affinity.isUsable(core)).findFirst().ifPresent((core) ->

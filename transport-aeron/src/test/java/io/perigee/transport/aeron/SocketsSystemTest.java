@@ -4,6 +4,8 @@ import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Sockets;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 @Timeout(60)
 class SocketsSystemTest
 {
-    private static final long FOREVER_MS = TimeUnit.HOURS.toMillis(1);
+    private static final long FOREVER_NS = TimeUnit.HOURS.toNanos(1);
     private static final List<String> TEXTS = IntStream.range(0, 100).mapToObj((i) -> "frame " + i).toList();
 
     @Test
@@ -41,7 +43,7 @@ class SocketsSystemTest
                 final int workCount = sockets.receive() + pair.requests.poll(pair.recorder, 16) + sockets.send();
                 if (0 == workCount)
                 {
-                    sockets.tryAwait(FOREVER_MS);
+                    sockets.await(FOREVER_NS);
                 }
             }
 
@@ -103,12 +105,12 @@ class SocketsSystemTest
         try (TransportPair pair = new TransportPair(ChannelPreference.UDP).launch())
         {
             final Sockets sockets = pair.server.sockets();
-            pair.await("a wait that the ring ends", () ->
-            {
-                sockets.receive();
-                pair.server.doorbell().ring();
-                return sockets.tryAwait(FOREVER_MS);
-            });
+            final Waiter waiter = new Waiter(() -> WaitPlan.every(FOREVER_NS), sockets);
+            pair.server.doorbell().attach(waiter);
+
+            sockets.receive();
+            pair.server.doorbell().ring();
+            waiter.idle();
         }
     }
 

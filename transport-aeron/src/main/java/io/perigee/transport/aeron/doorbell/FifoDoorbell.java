@@ -1,5 +1,6 @@
 package io.perigee.transport.aeron.doorbell;
 
+import io.perigee.transport.idle.WaitPlan;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;
@@ -18,7 +19,7 @@ public final class FifoDoorbell extends WiredDoorbell
     /** One of the wires is checked for its end after this many sleeps. */
     private static final int ARMS_PER_CHECK = 8;
     /** The alarm sleeps before the next wait begins, so it is a little early for one of the same length. */
-    private static final long EARLY_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    private static final long EARLY_NS = WaitPlan.MIN_TICK_NS / 2;
     /** Sleep of the alarm while no thread waits. */
     private static final long OFF_NS = TimeUnit.HOURS.toNanos(1);
 
@@ -26,7 +27,6 @@ public final class FifoDoorbell extends WiredDoorbell
     private final AtomicBoolean isRung = new AtomicBoolean();
     private volatile Fifo fifo;
     private volatile Thread sleeper;
-    private volatile Runnable ringHandler = () -> {};
     private Thread alarm;
     private volatile long alarmWakeNs;
     private volatile long deadlineNs;
@@ -49,19 +49,6 @@ public final class FifoDoorbell extends WiredDoorbell
         alarm.setDaemon(true);
         alarm.start();
         fifo = newFifo;
-    }
-
-    /** Set what wakes the polling thread if it sleeps elsewhere. */
-    public void onRing(final Runnable handler)
-    {
-        ringHandler = handler;
-    }
-
-    @Override
-    public void ring()
-    {
-        super.ring();
-        ringHandler.run();
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.perigee.transport.aeron.doorbell;
 
-import io.perigee.transport.idle.SelectorBlocker;
+import io.perigee.transport.udp.SelectorBlocker;
 import org.agrona.CloseHelper;
 
 import java.io.UncheckedIOException;

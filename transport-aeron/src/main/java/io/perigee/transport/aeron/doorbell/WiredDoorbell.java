@@ -1,11 +1,11 @@
 package io.perigee.transport.aeron.doorbell;
 
 import io.perigee.transport.idle.Doorbell;
+import io.perigee.transport.idle.Waiter;
 import org.agrona.CloseHelper;
 
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -18,7 +18,7 @@ abstract class WiredDoorbell implements Doorbell, AutoCloseable
 
     private final BooleanSupplier needsPolling;
     private volatile Wire[] wires = {};
-    private volatile Thread parked;
+    private volatile Waiter waiter;
     private volatile boolean isArmed;
 
     WiredDoorbell(final BooleanSupplier needsPolling)
@@ -73,23 +73,22 @@ abstract class WiredDoorbell implements Doorbell, AutoCloseable
     }
 
     @Override
-    public void park(final long durationNs)
+    public void attach(final Waiter pollingThread)
     {
-        parked = Thread.currentThread();
-        LockSupport.parkNanos(durationNs);
-        parked = null;
+        waiter = pollingThread;
     }
 
     @Override
     public void ring()
     {
-        VarHandle.fullFence();
-        final Thread thread = parked;
-        if (null != thread)
+        if (null != waiter)
         {
-            LockSupport.unpark(thread);
+            waiter.wake();
+            return;
         }
-        else if (isArmed)
+
+        VarHandle.fullFence();
+        if (isArmed)
         {
             wakeUp();
         }

@@ -1,11 +1,16 @@
 package io.perigee.transport.aeron.driver;
 
-import java.util.concurrent.locks.LockSupport;
+import io.perigee.transport.idle.Waiter;
+
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
+import static io.perigee.transport.idle.WaitPlan.BURST_NS;
+import static io.perigee.transport.idle.WaitPlan.NAP_NS;
+
 /**
- * A long sleep of the driver's thread, which other threads end when they need it. The conductor runs on that thread,
+ * The sleep of the driver's thread, which other threads end when they need it. The conductor runs on that thread,
  * and moves the limits of flow control, so it must run before a window is used up.
  */
 final class ConductorRest
@@ -18,126 +23,97 @@ final class ConductorRest
     private final LongSupplier datagramBytes;
     private final IntSupplier shortestWindow;
     private final int socketWindow;
-    private final Runnable onEnd;
-    private volatile Thread sleeper;
-    private volatile long wakingPosition;
-    private volatile boolean isHurried;
-    private volatile boolean hasBurst;
-    private volatile boolean isLong;
-    private volatile boolean hasSend;
-    private volatile boolean isBeyondProbe;
+    private final Waiter waiter;
+    private final AtomicBoolean isHurried = new AtomicBoolean();
+    private final AtomicBoolean hasBurst = new AtomicBoolean();
+    private final AtomicBoolean hasSend = new AtomicBoolean();
+    private volatile long wakingPosition = Long.MAX_VALUE;
+    private volatile boolean isServing;
 
     /**
      * @param datagramBytes that the driver has sent and received.
-     * @param onEnd         ends a sleep that is not a park.
      */
     ConductorRest(
         final LongSupplier datagramBytes,
         final IntSupplier shortestWindow,
         final int socketWindow,
-        final Runnable onEnd)
+        final Waiter waiter)
     {
         this.socketWindow = socketWindow;
         this.shortestWindow = shortestWindow;
-        this.onEnd = onEnd;
+        this.waiter = waiter;
         this.datagramBytes = datagramBytes;
     }
 
+    Waiter waiter()
+    {
+        return waiter;
+    }
+
     /**
-     * The calling thread is about to park. It will not if it was asked for since its cycle began.
+     * The driver's thread is about to idle.
      *
      * @param untilBytes of datagrams in all, at which the sleep ends.
-     * @param isLongRest whether the frames of a burst cannot wait for its end.
      */
-    void begin(final long untilBytes, final boolean isLongRest)
+    void begin(final long untilBytes, final boolean servesSockets)
     {
-        isLong = isLongRest;
+        isServing = servesSockets;
         wakingPosition = untilBytes;
-        sleeper = Thread.currentThread();
         onDatagrams();
-        if (isHurried || isLong && hasBurst)
-        {
-            end();
-        }
     }
 
     /** Whether {@link #hurry()} was called since the last time. */
     boolean takeHurry()
     {
-        final boolean wasHurried = isHurried;
-        if (wasHurried)
-        {
-            isHurried = false;
-        }
-
-        return wasHurried;
+        return isHurried.getAndSet(false);
     }
 
     /** Whether {@link #onBurst()} was called since the last time. */
     boolean takeBurst()
     {
-        final boolean hadBurst = hasBurst;
-        if (hadBurst)
-        {
-            hasBurst = false;
-        }
-
-        return hadBurst;
-    }
-
-    /** Frames wait to be sent, so a long sleep ends. Any thread. */
-    void onBurst()
-    {
-        hasBurst = true;
-        if (isLong)
-        {
-            end();
-        }
-    }
-
-    /** Another thread has sent, so a probe is due soon. Any thread. */
-    void onSend()
-    {
-        if (!hasSend)
-        {
-            hasSend = true;
-        }
-        if (isBeyondProbe)
-        {
-            end();
-        }
+        return hasBurst.getAndSet(false);
     }
 
     /** Whether {@link #onSend()} was called since the last time. */
     boolean takeSend()
     {
-        final boolean hadSend = hasSend;
-        if (hadSend)
-        {
-            hasSend = false;
-        }
-
-        return hadSend;
+        return hasSend.getAndSet(false);
     }
 
-    /** Whether the sleep that has begun may last longer than a probe can wait. If so, the next send ends it. */
-    boolean trySleepBeyondProbe()
+    /** Frames wait to be sent. Any thread. */
+    void onBurst()
     {
-        isBeyondProbe = true;
-        return !hasSend;
+        hasBurst.set(true);
+        waiter.wakeWithin(isServing ? 0 : BURST_NS);
+    }
+
+    /** Another thread has sent, so a probe is due soon. Any thread. */
+    void onSend()
+    {
+        if (!hasSend.get())
+        {
+            hasSend.set(true);
+        }
+        if (isServing)
+        {
+            waiter.wakeWithin(TailProbes.DELAY_NS);
+        }
     }
 
     /** Ask for a cycle now, and for short sleeps after it. Any thread. */
     void hurry()
     {
-        isHurried = true;
-        end();
+        isHurried.set(true);
+        waiter.wake();
     }
 
-    /** End a park, but no wait for datagrams. Any thread. */
-    void unpark()
+    /** Another thread has left the sockets. Any thread. */
+    void onLeft()
     {
-        LockSupport.unpark(sleeper);
+        if (!isServing)
+        {
+            waiter.wake();
+        }
     }
 
     /** Of datagrams after which the conductor must run. */
@@ -154,27 +130,15 @@ final class ConductorRest
 
     void onWoken()
     {
-        sleeper = null;
-        isBeyondProbe = false;
+        wakingPosition = Long.MAX_VALUE;
     }
 
     /** Datagrams were sent or received. Any thread. */
     void onDatagrams()
     {
-        if (null != sleeper && datagramBytes.getAsLong() >= wakingPosition)
+        if (datagramBytes.getAsLong() >= wakingPosition)
         {
-            end();
-        }
-    }
-
-    private void end()
-    {
-        final Thread thread = sleeper;
-        if (null != thread)
-        {
-            sleeper = null;
-            LockSupport.unpark(thread);
-            onEnd.run();
+            waiter.wakeWithin(NAP_NS);
         }
     }
 }

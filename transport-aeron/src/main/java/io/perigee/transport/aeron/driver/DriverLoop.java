@@ -1,14 +1,24 @@
 package io.perigee.transport.aeron.driver;
 
+import io.perigee.transport.idle.Flow;
+import io.perigee.transport.idle.Lull;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
-import java.io.IOException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+
+import static io.perigee.transport.idle.WaitPlan.BURST_NS;
+import static io.perigee.transport.idle.WaitPlan.MAX_TICK_NS;
+import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
+import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
+import static io.perigee.transport.idle.WaitPlan.NAP_NS;
+import static io.perigee.transport.idle.WaitPlan.QUIET_NS;
+import static io.perigee.transport.idle.WaitPlan.REST_NS;
 
 /**
  * The work and the sleep of the one thread of a shared media driver. It always runs Aeron's conductor, which maps
@@ -16,36 +26,30 @@ import java.util.function.LongSupplier;
  */
 final class DriverLoop implements Agent, IdleStrategy
 {
-    /** Time without a visit after which this thread serves the sockets again. */
-    static final long ABSENCE_NS = TimeUnit.MILLISECONDS.toNanos(4);
-    /** Heartbeats of peers come ten times a second. */
-    static final long PEER_SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
-
-    private static final long SHORT_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
-    /** While a caller writes bursts. */
-    private static final long BURST_PARK_NS = TimeUnit.MICROSECONDS.toNanos(500);
-    /** After many bytes, which the serving thread may not have consumed yet. */
-    private static final long BULK_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    /** Streams in shared memory do not wake this thread. */
-    private static final long POLLED_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(8);
+    /** The first step of a client that connects in a lull waits for up to this time. */
+    private static final WaitPlan ALONE = WaitPlan.every(2 * MAX_WAIT_NS);
+    private static final WaitPlan HEARTBEATS = WaitPlan.every(MAX_WAIT_NS);
+    private static final WaitPlan PROBE = WaitPlan.every(TailProbes.DELAY_NS);
+    /** After a loss, a command or many bytes, which have later steps. */
+    private static final WaitPlan ALERT = WaitPlan.every(MIN_TICK_NS);
+    private static final long ALERT_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final WaitPlan BESIDE = new WaitPlan(0, NAP_NS, REST_NS);
+    private static final WaitPlan BESIDE_BURST = new WaitPlan(0, NAP_NS, BURST_NS);
     /** Cycles that a command or a NAK takes. Some of its steps count as no work. */
     private static final int FOLLOW_UP_CYCLES = 3;
-    /** Waits for datagrams are short for this time after a loss, a command or many bytes, which have later steps. */
-    private static final long ALERT_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** A closed socket is freed only by a selection. */
-    private static final long SELECT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Agent conductor;
     private final DriverSockets sockets;
     private final ConductorRest rest;
-    private final IdleStrategy whenServing;
-    private final LongSupplier datagramBytes;
-    private final LongSupplier eventPosition;
+    private final Waiter waiter;
+    private final DriverIdling idling;
+    private final Flow datagrams;
+    private final Flow events;
     private final BooleanSupplier hasStatus;
     private final NanoClock clock;
     /** Null unless this thread sleeps on the sockets. */
     private SocketSelector selector;
+    private Lull lull = new Lull();
     private long cycleNs;
     private long alertNs;
     private long selectedNs;
@@ -55,17 +59,13 @@ final class DriverLoop implements Agent, IdleStrategy
     private int lastVisits;
     private long lastVisitNs;
     private boolean isServing = true;
-    private long lastBytes;
     private long movedBytes;
-    private long lastDatagramNs;
-    private long lastEventPosition;
     private boolean hasEvent;
     private boolean isHurried;
     private boolean hasBurst;
-    private long parkNs = SHORT_PARK_NS;
 
     /**
-     * @param whenServing   idles this thread while it serves the sockets.
+     * @param idling        of this thread while it serves the sockets.
      * @param datagramBytes that the driver has sent and received.
      * @param eventPosition moves with each answer or notice of the driver for its clients.
      * @param hasStatus     whether the conductor has scheduled a status message since the last call.
@@ -74,7 +74,7 @@ final class DriverLoop implements Agent, IdleStrategy
         final Agent conductor,
         final DriverSockets sockets,
         final ConductorRest rest,
-        final IdleStrategy whenServing,
+        final DriverIdling idling,
         final LongSupplier datagramBytes,
         final LongSupplier eventPosition,
         final BooleanSupplier hasStatus,
@@ -84,12 +84,20 @@ final class DriverLoop implements Agent, IdleStrategy
         this.conductor = conductor;
         this.sockets = sockets;
         this.rest = rest;
-        this.whenServing = whenServing;
-        this.datagramBytes = datagramBytes;
-        this.eventPosition = eventPosition;
+        this.idling = idling;
         this.clock = clock;
-        lastVisitNs = clock.nanoTime() - ABSENCE_NS;
-        lastDatagramNs = lastVisitNs - PEER_SILENCE_NS;
+        waiter = rest.waiter();
+        datagrams = new Flow(datagramBytes, clock.nanoTime());
+        events = new Flow(eventPosition, clock.nanoTime());
+        lastVisitNs = clock.nanoTime() - MAX_TICK_NS;
+    }
+
+    /** Sleep longer in the lull of a broker, and end it with each event. */
+    DriverLoop following(final Lull brokerLull)
+    {
+        lull = brokerLull;
+        lull.add(waiter);
+        return this;
     }
 
     /** Sleep on the sockets while serving them, in the place of the idle strategy. */
@@ -112,23 +120,24 @@ final class DriverLoop implements Agent, IdleStrategy
     public int doWork() throws Exception
     {
         cycleNs = clock.nanoTime();
-        if (null != selector)
+        if (null != selector && cycleNs - selectedNs >= QUIET_NS)
         {
-            prepareSelector();
+            selectedNs = cycleNs;
+            selector.select(); // A closed socket is freed only by a selection.
         }
         observe(cycleNs);
         final int received = isServing ? sockets.tryReceive() : 0;
         final int conducted = conduct();
         // Also beside a serving thread, which may have written a frame and not come back.
         final int sent = Math.max(0, sockets.trySend());
-        sentNs = rest.takeSend() || sent > 0 ? clock.nanoTime() : sentNs;
+        sentNs = sent > 0 ? clock.nanoTime() : sentNs;
         followUps = isHurried || hasEvent ? FOLLOW_UP_CYCLES : Math.max(0, followUps - 1);
-        final boolean mayHaveRoom = conducted > 0 && lastBytes - rungBytes >= rest.wakingBytes() / 2;
-        if (hasStatus.getAsBoolean() || received > 0 || followUps > 0 || mayHaveRoom)
+        final boolean mayHaveRoom = conducted > 0 && datagrams.position() - rungBytes >= rest.wakingBytes() / 2;
+        if ((hasStatus.getAsBoolean() || received > 0 || followUps > 0 || mayHaveRoom) && !sockets.hasLeft())
         {
-            // Each ring costs the serving thread a cycle. A sleep of its own is short, so it finds other work soon.
-            rungBytes = lastBytes;
-            sockets.ring();
+            // Each wake-up costs the serving thread a cycle. A sleep of its own is short, so it finds other work soon.
+            rungBytes = datagrams.position();
+            sockets.wakeUp();
         }
 
         return received + conducted + sent;
@@ -143,28 +152,27 @@ final class DriverLoop implements Agent, IdleStrategy
     @Override
     public void idle(final int workCount)
     {
+        movedBytes += isServing ? datagrams.update(cycleNs) : 0;
         if (isHurried || hasEvent || isBulk())
         {
             alertNs = cycleNs;
         }
 
+        if (hasEvent)
+        {
+            lull.end();
+        }
+
+        rest.begin(
+            datagrams.position() + (!isServing && isBulk() ? rest.bulkWakingBytes() : rest.wakingBytes()), isServing);
+        sentNs = rest.takeSend() ? clock.nanoTime() : sentNs;
         if (isServing)
         {
-            rest.begin(datagramBytes.getAsLong() + rest.wakingBytes(), true);
-            serveIdle(workCount);
+            idleServing(workCount);
         }
-        else
+        else if (!sockets.hasLeft())
         {
-            parkNs = nextParkNs(workCount);
-            if (parkNs > SHORT_PARK_NS)
-            {
-                rest.begin(
-                    lastBytes + (isBulk() ? rest.bulkWakingBytes() : rest.wakingBytes()), parkNs > BURST_PARK_NS);
-            }
-            if (!sockets.hasLeft())
-            {
-                LockSupport.parkNanos(parkNs);
-            }
+            sleep(isHurried || hasEvent || workCount > 0 && sockets.isPolled(), planBeside());
         }
         rest.onWoken();
     }
@@ -178,53 +186,44 @@ final class DriverLoop implements Agent, IdleStrategy
     @Override
     public void reset()
     {
-        whenServing.reset();
+        waiter.reset();
     }
 
-    @Override
-    public String alias()
+    private void idleServing(final int workCount)
     {
-        return whenServing.alias();
-    }
-
-    private void prepareSelector() throws IOException
-    {
-        selector.forgetRings();
-        if (cycleNs - selectedNs >= SELECT_INTERVAL_NS)
+        final WaitPlan plan = idling.plan(datagrams);
+        if (null != selector)
         {
-            selectedNs = cycleNs;
-            selector.select();
+            waiter.idle(workCount, cycleNs - alertNs < ALERT_NS ? ALERT :
+                cycleNs - sentNs < TailProbes.DELAY_NS ? PROBE : HEARTBEATS, selector);
+        }
+        else if (isInLull())
+        {
+            waiter.idle(workCount, datagrams.isQuiet() ? ALONE : HEARTBEATS, sockets);
+        }
+        else if (0 == plan.pollNs())
+        {
+            sleep(workCount > 0, plan);
+        }
+        else
+        {
+            waiter.idle(workCount, plan);
         }
     }
 
-    private void serveIdle(final int workCount)
+    /** The conductor has done all its steps, so a cycle right after its work would find none. */
+    private void sleep(final boolean isShort, final WaitPlan plan)
     {
-        if (null == selector)
+        if (isShort)
         {
-            whenServing.idle(workCount);
+            waiter.reset();
         }
-        else if (workCount <= 0)
-        {
-            try
-            {
-                selector.await(waitMs());
-            }
-            catch (final IOException ignore)
-            {
-                whenServing.idle(0);
-            }
-        }
+        waiter.idle(0, plan);
     }
 
-    private long waitMs()
+    private boolean isInLull()
     {
-        if (cycleNs - alertNs < ALERT_NS)
-        {
-            return 1;
-        }
-
-        final boolean isProbeDue = cycleNs - sentNs < TailProbes.DELAY_NS || !rest.trySleepBeyondProbe();
-        return isProbeDue ? TimeUnit.NANOSECONDS.toMillis(TailProbes.DELAY_NS) : PeerWait.MAX_WAIT_MS;
+        return lull.isOn() && events.isQuiet();
     }
 
     /**
@@ -240,9 +239,7 @@ final class DriverLoop implements Agent, IdleStrategy
             workCount += last;
         }
 
-        final long position = eventPosition.getAsLong();
-        hasEvent = position != lastEventPosition;
-        lastEventPosition = position;
+        hasEvent = 0 != events.update(cycleNs);
         return workCount;
     }
 
@@ -256,25 +253,21 @@ final class DriverLoop implements Agent, IdleStrategy
             lastVisits = visits;
             lastVisitNs = nowNs;
         }
-        isServing = sockets.hasLeft() || nowNs - lastVisitNs >= ABSENCE_NS;
+        isServing = sockets.hasLeft() || nowNs - lastVisitNs >= MAX_TICK_NS;
 
-        final long bytes = datagramBytes.getAsLong();
-        movedBytes = bytes - lastBytes;
-        lastBytes = bytes;
-        lastDatagramNs = movedBytes > 0 ? nowNs : lastDatagramNs;
-        sockets.hasPeers(nowNs - lastDatagramNs < PEER_SILENCE_NS);
+        movedBytes = datagrams.update(nowNs);
+        sockets.hasPeers(!datagrams.isQuiet());
     }
 
-    /** Of a sleep beside a serving thread. Streams in shared memory need the conductor, too. */
-    private long nextParkNs(final int workCount)
+    /** Beside a serving thread. Streams in shared memory need the conductor, too, and do not wake it. */
+    private WaitPlan planBeside()
     {
-        if (isHurried || hasEvent || workCount > 0 && sockets.isPolled())
+        if (isBulk() || sockets.isPolled())
         {
-            return SHORT_PARK_NS;
+            return hasBurst ? BESIDE_BURST : DriverIdling.FLOW_CONTROL;
         }
 
-        return Math.min(2 * parkNs,
-            hasBurst ? BURST_PARK_NS : isBulk() ? BULK_PARK_NS : sockets.isPolled() ? POLLED_PARK_NS : MAX_PARK_NS);
+        return isInLull() && !isHurried ? HEARTBEATS : BESIDE;
     }
 
     private boolean isBulk()

@@ -78,7 +78,7 @@ public final class DriverSockets implements Sockets
         }
         if (null != selector)
         {
-            selector.forgetRings();
+            selector.forgetWakeUps();
         }
 
         return tryReceive();
@@ -111,26 +111,21 @@ public final class DriverSockets implements Sockets
     }
 
     @Override
-    public boolean tryAwait(final long timeoutMs)
+    public boolean await(final long timeoutNs)
     {
         if (null == selector || !tryTake(isReceiving))
         {
+            giveWay();
             return false;
         }
 
         try
         {
-            selector.await(timeoutMs);
-            visits.setRelease(visits.getPlain() + 1);
-            return true;
-        }
-        catch (final IOException ex)
-        {
-            errorHandler.onError(ex);
-            return false;
+            return selector.await(timeoutNs);
         }
         finally
         {
+            visits.setRelease(visits.getPlain() + 1);
             isReceiving.setRelease(false);
         }
     }
@@ -150,7 +145,7 @@ public final class DriverSockets implements Sockets
     {
         hasSleeper = true;
         hasLeft = true;
-        rest.unpark();
+        rest.onLeft();
     }
 
     public void onWake()
@@ -164,12 +159,12 @@ public final class DriverSockets implements Sockets
         rest.hurry();
     }
 
-    /** End the current or the next wait. Any thread. */
-    public void ring()
+    @Override
+    public void wakeUp()
     {
         if (null != selector)
         {
-            selector.ring();
+            selector.wakeUp();
         }
     }
 
@@ -244,6 +239,10 @@ public final class DriverSockets implements Sockets
     {
         if (!tryTake(isReceiving))
         {
+            if (isAwaited())
+            {
+                wakeUp(); // The sleeper must hand the sockets over.
+            }
             return 0;
         }
 
@@ -306,7 +305,7 @@ public final class DriverSockets implements Sockets
         }
         while (!tryTake(isReceiving))
         {
-            ring();
+            wakeUp();
             Thread.yield();
         }
     }

@@ -19,7 +19,6 @@ public final class DriverThreads
 
     private final Map<String, Thread> byName = new LinkedHashMap<>();
     private final Lull lull = new Lull();
-    private final PeerWait peerWait = new PeerWait();
     private final BooleanSupplier hasOtherWork;
 
     /** For the driver of a client. */
@@ -36,7 +35,6 @@ public final class DriverThreads
     public DriverThreads(final BooleanSupplier hasOtherWork)
     {
         this.hasOtherWork = hasOtherWork;
-        lull.onWork(peerWait::wake);
     }
 
     /**
@@ -69,12 +67,6 @@ public final class DriverThreads
     public Lull lull()
     {
         return lull;
-    }
-
-    /** Lets a shared thread sleep during a lull with peers. */
-    public PeerWait peerWait()
-    {
-        return peerWait;
     }
 
     /** Null for a client. */

@@ -8,12 +8,10 @@ import io.aeron.driver.status.SystemCounters;
 import io.aeron.exceptions.ControlProtocolException;
 import io.aeron.exceptions.StorageSpaceException;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.DozingIdleStrategy;
 import io.perigee.transport.HostNames;
 import io.perigee.transport.TransportException;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
-import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.status.CountersManager;
@@ -26,7 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 import static io.perigee.transport.aeron.driver.MediaDriverContext.ACCESS;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.CLIENT_LIVENESS_TIMEOUT;
@@ -98,7 +96,7 @@ public final class EmbeddedDriver implements AutoCloseable
         {
             checkSpace(directory, context.get(MIN_SHARED_MEMORY));
             final MediaDriver.Context settings =
-                threads.remember(driverContext(context, directory, sessionLimit, errorHandler, threads));
+                threads.remember(driverContext(context, directory, sessionLimit, errorHandler));
             // Tests may set their own endpoints, which lose packets.
             final boolean isChecked = null == settings.receiveChannelEndpointSupplier();
             if (isChecked)
@@ -113,7 +111,7 @@ public final class EmbeddedDriver implements AutoCloseable
             driver = MediaDriver.launch(settings);
             if (null != shared)
             {
-                shared.start();
+                shared.start(DriverIdling.named(context.get(IDLE_STRATEGY)), threads.lull());
             }
             DriverDirectories.open(lock.directory(), context.get(ACCESS));
             backLossReport(directory);
@@ -189,7 +187,6 @@ public final class EmbeddedDriver implements AutoCloseable
     {
         try
         {
-            threads.peerWait().close();
             CloseHelper.closeAll(shared, driver);
         }
         finally
@@ -210,8 +207,7 @@ public final class EmbeddedDriver implements AutoCloseable
         final MediaDriverContext context,
         final String directory,
         final int sessionLimit,
-        final ErrorHandler errorHandler,
-        final DriverThreads threads)
+        final ErrorHandler errorHandler)
     {
         final int receiveBufferLength = grantedBufferLength(context.get(SOCKET_BUFFER_LENGTH), true);
         final int sendBufferLength = grantedBufferLength(context.get(SOCKET_BUFFER_LENGTH), false);
@@ -220,10 +216,8 @@ public final class EmbeddedDriver implements AutoCloseable
             0 == wantedLength ? receiveBufferLength / 2 : Math.min(wantedLength, receiveBufferLength));
 
         final MediaDriver.Context driver = context.mediaDriverContext().get();
-        final Function<PeerWait, IdleStrategy> idleStrategies = (wait) -> IdleStrategies.named(
-            context.get(IDLE_STRATEGY), () -> datagramBytes(driver.systemCounters()), new BroadcastPosition(driver),
-            threads.lull(), wait);
-        final IdleStrategy shared = idleStrategies.apply(threads.peerWait());
+        final DriverIdling idling = DriverIdling.named(context.get(IDLE_STRATEGY));
+        final LongSupplier datagramBytes = () -> datagramBytes(driver.systemCounters());
 
         return AeronVersions.withoutAsyncThread(driver)
             .aeronDirectoryName(directory)
@@ -231,10 +225,9 @@ public final class EmbeddedDriver implements AutoCloseable
             .dirDeleteOnShutdown(false)
             .warnIfDirectoryExists(false)
             .threadingMode(context.get(THREADING).mode())
-            .conductorIdleStrategy(idleStrategies.apply(new PeerWait()))
-            .senderIdleStrategy(idleStrategies.apply(new PeerWait()))
-            .receiverIdleStrategy(idleStrategies.apply(new PeerWait()))
-            .sharedIdleStrategy(null == context.isQuiet() ? shared : new DozingIdleStrategy(shared, context.isQuiet()))
+            .conductorIdleStrategy(idling.newWaiter(datagramBytes))
+            .senderIdleStrategy(idling.newWaiter(datagramBytes))
+            .receiverIdleStrategy(idling.newWaiter(datagramBytes))
             .termBufferSparseFile(context.get(IS_SPARSE))
             .performStorageChecks(true)
             .lowStorageWarningThreshold(0)

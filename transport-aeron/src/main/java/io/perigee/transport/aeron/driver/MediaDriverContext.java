@@ -4,7 +4,6 @@ import io.aeron.driver.MediaDriver;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import static io.perigee.settings.Setting.choice;
@@ -64,7 +63,6 @@ public non-sealed class MediaDriverContext extends Settings<MediaDriverContext> 
     public static final Setting<Integer> COUNTERS_LENGTH = internal(2 * 1024 * 1024);
 
     private Supplier<MediaDriver.Context> supplier = MediaDriver.Context::new;
-    private BooleanSupplier isQuiet;
 
     /**
      * Check all settings. A second call does nothing, so that two transports may share one context.
@@ -76,7 +74,7 @@ public non-sealed class MediaDriverContext extends Settings<MediaDriverContext> 
         if (!isConcluded())
         {
             checkSettings();
-            IdleStrategies.check(get(IDLE_STRATEGY));
+            DriverIdling.named(get(IDLE_STRATEGY));
             require(get(WINDOW_LENGTH) <= get(SOCKET_BUFFER_LENGTH), WINDOW_LENGTH, "at most " +
                 SOCKET_BUFFER_LENGTH.format(get(SOCKET_BUFFER_LENGTH)) + ", as " + SOCKET_BUFFER_LENGTH + " is");
             require(!get(IS_EXTERNAL) || !get(DIRECTORY).isEmpty(), "an external media driver needs its directory");
@@ -95,17 +93,5 @@ public non-sealed class MediaDriverContext extends Settings<MediaDriverContext> 
     Supplier<MediaDriver.Context> mediaDriverContext()
     {
         return supplier;
-    }
-
-    /** Whether there are only keep-alives, so that a shared driver thread may doze; null if that is not known. */
-    public BooleanSupplier isQuiet()
-    {
-        return isQuiet;
-    }
-
-    public MediaDriverContext isQuiet(final BooleanSupplier isQuiet)
-    {
-        this.isQuiet = isQuiet;
-        return this;
     }
 }

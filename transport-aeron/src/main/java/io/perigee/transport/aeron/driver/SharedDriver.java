@@ -7,6 +7,9 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.status.SystemCounterDescriptor;
+import io.perigee.transport.idle.Lull;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
@@ -18,7 +21,6 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.status.CountersReader;
 
-import java.io.IOException;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -72,15 +74,15 @@ final class SharedDriver implements AutoCloseable
         final Kind kind,
         final LongSupplier datagramBytes,
         final ReceiverWindows windows,
-        final BooleanSupplier hasOtherWork) throws IOException
+        final BooleanSupplier hasOtherWork)
     {
         this.datagramBytes = datagramBytes;
         this.driver = driver;
         this.kind = kind;
         this.windows = windows;
         selector = Kind.BROKER == kind || Kind.WAITING_CLIENT == kind ? new SocketSelector(Kind.BROKER == kind) : null;
-        rest = new ConductorRest(datagramBytes, windows::shortestLength, driver.initialWindowLength(),
-            Kind.WAITING_CLIENT == kind ? selector::ring : () -> {});
+        rest = new ConductorRest(
+            datagramBytes, windows::shortestLength, driver.initialWindowLength(), new Waiter(WaitPlan.NAP));
         this.hasOtherWork = null == hasOtherWork ? () -> false : hasOtherWork;
         driver.threadingMode(ThreadingMode.DEDICATED)
             .conductorThreadFactory(taking((agent) -> conductor = agent))
@@ -94,7 +96,7 @@ final class SharedDriver implements AutoCloseable
     }
 
     /** Start the thread, after the driver was launched. */
-    void start()
+    void start(final DriverIdling idling, final Lull lull)
     {
         final ErrorHandler counting = new CountedErrorHandler(
             driver.errorHandler(), driver.systemCounters().get(SystemCounterDescriptor.ERRORS));
@@ -104,8 +106,8 @@ final class SharedDriver implements AutoCloseable
         sockets = new DriverSockets(
             sender, receiver, Kind.BROKER == kind ? selector : null, hasOtherWork, rest, counting);
         final Agent control = null == resources ? conductor : new CompositeAgent(resources, conductor);
-        final DriverLoop loop = new DriverLoop(control, sockets, rest, driver.sharedIdleStrategy(), datagramBytes,
-            new BroadcastPosition(driver), windows::takeStatus, SystemNanoClock.INSTANCE);
+        final DriverLoop loop = new DriverLoop(control, sockets, rest, idling, datagramBytes,
+            new BroadcastPosition(driver), windows::takeStatus, SystemNanoClock.INSTANCE).following(lull);
         if (Kind.INVOKED_CLIENT == kind)
         {
             invoker = new DriverInvoker(new AgentInvoker(counting, null, loop), sockets, SystemNanoClock.INSTANCE);

@@ -1,32 +1,30 @@
 package io.perigee.transport.aeron.driver;
 
+import io.perigee.transport.udp.SelectorBlocker;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
 import java.util.function.Consumer;
 
 /**
  * Finds the sockets of a media driver that have datagrams, with one system call for all, and lets a thread
  * sleep until there is one. One thread at a time may select.
  */
-final class SocketSelector implements AutoCloseable
+final class SocketSelector extends SelectorBlocker
 {
     private static final Consumer<SelectionKey> ON_READABLE = (key) -> ((Gate)key.attachment()).isOpen = true;
 
-    private final Selector selector;
     private final boolean isGating;
-    private volatile boolean isRung;
-    private volatile boolean isWaiting;
     private boolean hasWaited;
 
     /** @param isGating whether a socket is read only after it was selected. */
-    SocketSelector(final boolean isGating) throws IOException
+    SocketSelector(final boolean isGating)
     {
+        super(ON_READABLE);
         this.isGating = isGating;
-        selector = Selector.open();
     }
 
     Gate newGate()
@@ -43,56 +41,15 @@ final class SocketSelector implements AutoCloseable
         }
         else
         {
-            selector.selectNow(ON_READABLE);
-        }
-    }
-
-    /** Sleep until a socket has a datagram, unless there was a ring since {@link #forgetRings()}. */
-    void await(final long timeoutMs) throws IOException
-    {
-        isWaiting = true;
-        try
-        {
-            if (!isRung)
-            {
-                selector.select(ON_READABLE, timeoutMs);
-                hasWaited = true;
-            }
-        }
-        finally
-        {
-            isWaiting = false;
-        }
-    }
-
-    boolean isWaiting()
-    {
-        return isWaiting;
-    }
-
-    /** Call it before a duty cycle, which finds the work of earlier rings. */
-    void forgetRings()
-    {
-        if (isRung)
-        {
-            isRung = false;
-        }
-    }
-
-    /** End the current or the next wait. Any thread. */
-    void ring()
-    {
-        isRung = true;
-        if (isWaiting)
-        {
-            selector.wakeup();
+            selector().selectNow(ON_READABLE);
         }
     }
 
     @Override
-    public void close() throws IOException
+    public boolean await(final long timeoutNs)
     {
-        selector.close();
+        hasWaited = super.await(timeoutNs);
+        return hasWaited;
     }
 
     /** Keeps the driver from reading a socket in vain. It stays open until the socket is empty. */
@@ -131,8 +88,8 @@ final class SocketSelector implements AutoCloseable
             isRegistered = true;
             try
             {
-                socket.register(selector, SelectionKey.OP_READ, this);
-                ring(); // A wait that has begun does not know the socket.
+                socket.register(selector(), SelectionKey.OP_READ, this);
+                wakeUp(); // A wait that has begun does not know the socket.
             }
             catch (final ClosedChannelException ignore)
             {

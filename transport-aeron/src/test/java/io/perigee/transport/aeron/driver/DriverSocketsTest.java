@@ -1,20 +1,29 @@
 package io.perigee.transport.aeron.driver;
 
+import io.perigee.transport.host.CpuBudget;
+import io.perigee.transport.idle.Blocker;
+import io.perigee.transport.idle.Lull;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.CachedNanoClock;
-import org.agrona.concurrent.NoOpIdleStrategy;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
+import static io.perigee.transport.idle.WaitPlan.MAX_TICK_NS;
+import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
+import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
+import static io.perigee.transport.idle.WaitPlan.NAP_NS;
+import static io.perigee.transport.idle.WaitPlan.QUIET_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The sockets with their two users: a link's pacer, and the driver's thread. */
-class DriverSocketsTest
+class DriverSocketsTest implements Blocker
 {
     private static final int FRAME_LENGTH = 128;
 
@@ -24,13 +33,17 @@ class DriverSocketsTest
     private final Backlog receiver = new Backlog();
     private final Backlog conductor = new Backlog();
     private long datagramBytes;
+    private long eventPosition;
     private int wakeUps;
+    private long sleptNs;
+    private Runnable duringSleep = () -> {};
+    private final Waiter waiter = new Waiter(null, this, clock, CpuBudget.ofCores(2));
     private final ConductorRest rest =
-        new ConductorRest(() -> datagramBytes, () -> Integer.MAX_VALUE, Integer.MAX_VALUE, () -> wakeUps++);
+        new ConductorRest(() -> datagramBytes, () -> Integer.MAX_VALUE, Integer.MAX_VALUE, waiter);
     private final DriverSockets sockets = new DriverSockets(sender, receiver, null, () -> false, rest, errors::add);
     private final SendPacer pacer = new SendPacer(sockets, () -> 1, clock);
     private final DriverLoop loop = new DriverLoop(
-        conductor, sockets, rest, NoOpIdleStrategy.INSTANCE, () -> datagramBytes, () -> 0, () -> false, clock);
+        conductor, sockets, rest, DriverIdling.YIELD, () -> datagramBytes, () -> eventPosition, () -> false, clock);
 
     @Test
     void shouldSendAFrameAfterAPauseInTheCallThatWritesIt()
@@ -176,7 +189,7 @@ class DriverSocketsTest
         loop.doWork();
         assertEquals(1, receiver.waiting);
 
-        clock.advance(DriverLoop.ABSENCE_NS);
+        clock.advance(MAX_TICK_NS);
         loop.doWork();
         assertEquals(0, receiver.waiting);
 
@@ -205,18 +218,52 @@ class DriverSocketsTest
     @Test
     void shouldEndOnlyALongSleepForTheProbeOfALoneFrame()
     {
+        duringSleep = this::write;
         rest.begin(Long.MAX_VALUE, true);
-        write();
+        waiter.idle(0, WaitPlan.every(TailProbes.DELAY_NS));
         assertEquals(0, wakeUps);
-        assertFalse(rest.trySleepBeyondProbe());
-        rest.onWoken();
-
         assertTrue(rest.takeSend());
-        rest.begin(Long.MAX_VALUE, true);
-        assertTrue(rest.trySleepBeyondProbe());
+
         clock.advance(SendPacer.MAX_PAUSE_NS);
-        write();
+        waiter.idle(0, WaitPlan.every(MAX_WAIT_NS));
         assertEquals(1, wakeUps);
+    }
+
+    @Test
+    void shouldPollWhileDatagramsFlowAndNapBetweenHeartbeats() throws Exception
+    {
+        datagramBytes += FRAME_LENGTH;
+        assertEquals(0, sleepNs());
+
+        clock.advance(MIN_TICK_NS);
+        assertEquals(List.of(NAP_NS, NAP_NS), List.of(sleepNs(), sleepNs()));
+    }
+
+    @Test
+    void shouldSleepRightAfterFlowControlAndEverLongerWithoutPeers() throws Exception
+    {
+        assertEquals(List.of(NAP_NS, 2 * NAP_NS), List.of(sleepNs(), sleepNs()));
+
+        conductor.waiting = 1;
+        assertEquals(NAP_NS, sleepNs());
+    }
+
+    @Test
+    void shouldEndALullForAnEventButNotForTimersAndStayAlertInTheNextOne() throws Exception
+    {
+        final Lull lull = new Lull();
+        loop.following(lull);
+        lull.begin();
+        sockets.receive();
+        conductor.waiting = 1;
+        assertEquals(MAX_WAIT_NS, sleepNs());
+
+        eventPosition += 64;
+        sleepNs();
+        assertFalse(lull.isOn());
+
+        lull.begin();
+        assertEquals(2 * NAP_NS, sleepNs());
     }
 
     @Test
@@ -229,7 +276,7 @@ class DriverSocketsTest
         loop.doWork();
         assertTrue(sockets.hasPeers());
 
-        clock.advance(DriverLoop.PEER_SILENCE_NS);
+        clock.advance(QUIET_NS);
         loop.doWork();
         assertFalse(sockets.hasPeers());
     }
@@ -267,6 +314,27 @@ class DriverSocketsTest
         assertFalse(pacer.onEmptyPoll());
         assertEquals(1, sender.waiting);
         assertEquals(1, receiver.waiting);
+    }
+
+    @Override
+    public boolean await(final long timeoutNs)
+    {
+        sleptNs = timeoutNs;
+        duringSleep.run();
+        return false;
+    }
+
+    @Override
+    public void wakeUp()
+    {
+        wakeUps++;
+    }
+
+    private long sleepNs() throws Exception
+    {
+        sleptNs = 0;
+        loop.idle(loop.doWork());
+        return sleptNs;
     }
 
     private void write()

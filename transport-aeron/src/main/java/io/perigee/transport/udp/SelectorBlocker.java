@@ -1,5 +1,6 @@
-package io.perigee.transport.idle;
+package io.perigee.transport.udp;
 
+import io.perigee.transport.idle.Blocker;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;
@@ -24,6 +25,11 @@ public class SelectorBlocker implements Blocker, AutoCloseable
     private volatile boolean isWoken;
     private volatile boolean isWaiting;
 
+    public SelectorBlocker()
+    {
+        this((key) -> {});
+    }
+
     public SelectorBlocker(final Consumer<SelectionKey> onReadable)
     {
         this.onReadable = onReadable;
@@ -40,6 +46,12 @@ public class SelectorBlocker implements Blocker, AutoCloseable
     public Selector selector()
     {
         return selector;
+    }
+
+    /** Opens ports whose datagrams end a wait. */
+    public UdpDatagramTransport transport()
+    {
+        return new UdpDatagramTransport(selector);
     }
 
     /** With a closed or broken selector this is a short park, so that the thread polls. */

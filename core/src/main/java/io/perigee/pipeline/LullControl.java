@@ -1,0 +1,62 @@
+package io.perigee.pipeline;
+
+import io.perigee.transport.idle.Flow;
+import io.perigee.transport.idle.Lull;
+
+import static io.perigee.transport.idle.WaitPlan.BURST_NS;
+import static io.perigee.transport.idle.WaitPlan.MAX_TICK_NS;
+import static io.perigee.transport.idle.WaitPlan.REST_NS;
+
+/**
+ * Begins and ends the lull for the {@link EventLoop}.
+ */
+final class LullControl
+{
+    /** Work without a sleep in between that is more than keep-alives, such as a reader that catches up. */
+    static final int ENDING_WORK = 64;
+
+    private final Lull lull;
+    private final Flow messages;
+    private final Runnable prepare;
+    private int workSinceWake;
+    private long lastWakeNs;
+
+    LullControl(final Lull lull, final Flow messages, final Runnable prepare, final long nowNs)
+    {
+        this.lull = lull;
+        this.messages = messages;
+        this.prepare = prepare;
+        lastWakeNs = nowNs - REST_NS;
+    }
+
+    /** After each cycle of a lull. The first messages do not wait for the system calls that end it. */
+    void onCycle(final int workCount)
+    {
+        workSinceWake += workCount;
+        if (workSinceWake >= ENDING_WORK || !messages.isQuiet() && messages.ageNs() >= BURST_NS)
+        {
+            lull.end();
+        }
+    }
+
+    /** Before each sleep of a quiet broker, if any frame would end it. */
+    void beforeSleep(final long idleNs, final long nowNs)
+    {
+        if (!lull.isOn())
+        {
+            workSinceWake = 0;
+        }
+        else if (workSinceWake > 0 && nowNs - lastWakeNs >= REST_NS)
+        {
+            workSinceWake = 0;
+            lastWakeNs = nowNs;
+            lull.wakeAll();
+        }
+
+        if (idleNs >= MAX_TICK_NS)
+        {
+            lull.begin();
+            prepare.run();
+        }
+    }
+}
