@@ -399,7 +399,7 @@
     <field name="startId" id="6" type="int32" description="0: no start is stored"/>
     <field name="hasOffsets" id="7" type="int32" description="1: the group has committed an offset in the topic"/>
     <field name="status" id="8" type="int32"/>
-    <field name="reserved" id="9" type="int32" sinceVersion="13"/>
+    <field name="isUndated" id="9" type="int32" sinceVersion="13" description="1: the start precedes a time that the broker has not measured, so it may have any age"/>
     <field name="steps" id="10" type="clockSteps" sinceVersion="13" description="Where store times may have advanced by more than the elapsed time"/>
   </sbe:message>
 

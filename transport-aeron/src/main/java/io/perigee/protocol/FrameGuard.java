@@ -159,7 +159,7 @@ public final class FrameGuard
         grown(12, RouteReplyDecoder.TEMPLATE_ID, RouteReplyDecoder.partialEncodingOffset());
         grown(12, BrokerRegisterDecoder.TEMPLATE_ID, BrokerRegisterDecoder.beatIntervalMsEncodingOffset());
         grown(12, RegisterReplyDecoder.TEMPLATE_ID, RegisterReplyDecoder.brokerCountEncodingOffset());
-        grown(13, GroupStartReplyDecoder.TEMPLATE_ID, GroupStartReplyDecoder.reservedEncodingOffset());
+        grown(13, GroupStartReplyDecoder.TEMPLATE_ID, GroupStartReplyDecoder.isUndatedEncodingOffset());
         grown(13, LeaseRequestDecoder.TEMPLATE_ID, LeaseRequestDecoder.orderlyMsEncodingOffset());
         grown(12, GroupJoinDecoder.TEMPLATE_ID, GroupJoinDecoder.tagsHashEncodingOffset());
         grown(13, TopicReplyDecoder.TEMPLATE_ID, TopicReplyDecoder.keepsLastValuesEncodingOffset());

@@ -11,7 +11,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 /**
  * Writes a TERM record at the start of a term and after each step of the wall clock. A step changes the skew: the wall
  * clock less the monotonic one. The skew outlasts a restart of the process. If it differs between two terms, as on
- * another host, all the time between their records counts as a step. Part of the sequencer.
+ * another host, the time between their records is a gap, and all of it counts as a step. Part of the sequencer.
  */
 public final class ClockRecorder
 {
@@ -50,11 +50,12 @@ public final class ClockRecorder
         final long newSkewMs = readSkewMs();
         writer.readClock();
         final long stepMs = stepMs(newSkewMs);
-        if (writer.appendTerm(body, newSkewMs, stepMs) < 0)
+        final ClockSteps newSteps = stepsAt(newSkewMs);
+        if (writer.appendTerm(body, newSkewMs | (isAfterGap(newSkewMs) ? ClockTable.AFTER_GAP : 0), stepMs) < 0)
         {
             return false;
         }
-        steps = with(stepMs);
+        steps = newSteps;
         skewMs = newSkewMs;
 
         return true;
@@ -68,7 +69,7 @@ public final class ClockRecorder
     /** All steps up to now, also one that has no record yet. */
     public ClockSteps steps()
     {
-        return with(stepMs(readSkewMs()));
+        return stepsAt(readSkewMs());
     }
 
     /** The part of these steps back that the tables have not applied yet. */
@@ -77,9 +78,17 @@ public final class ClockRecorder
         return current.backMs() - table.steps().backMs();
     }
 
-    private ClockSteps with(final long stepMs)
+    private ClockSteps stepsAt(final long newSkewMs)
     {
-        return (null == steps ? table.steps() : steps).with(writer.storeTimestampMs(), stepMs);
+        final long nowMs = writer.storeTimestampMs();
+        final ClockSteps all = (null == steps ? table.steps() : steps).with(nowMs, stepMs(newSkewMs));
+
+        return isAfterGap(newSkewMs) ? all.withGap(nowMs) : all;
+    }
+
+    private boolean isAfterGap(final long newSkewMs)
+    {
+        return null == steps && 0 != writer.appender().lastStoreTimestampMs() && isStep(newSkewMs - table.skewMs());
     }
 
     private long stepMs(final long newSkewMs)
@@ -88,9 +97,8 @@ public final class ClockRecorder
         {
             return isStep(newSkewMs - skewMs) ? newSkewMs - skewMs : 0;
         }
-        final long lastMs = writer.appender().lastStoreTimestampMs();
 
-        return 0 != lastMs && isStep(newSkewMs - table.skewMs()) ? writer.clockMs() - lastMs : 0;
+        return isAfterGap(newSkewMs) ? writer.clockMs() - writer.appender().lastStoreTimestampMs() : 0;
     }
 
     /** A pause of the thread between the two clocks must not look like a step. */

@@ -9,13 +9,14 @@ import java.util.stream.IntStream;
  * The places where the store times of a log may have advanced by more than the elapsed time. With them an age converts
  * to a store time that is never too late. Immutable.
  *
- * @param forward the oldest first.
- * @param backMs  sum of the steps back; only its differences have a meaning.
+ * @param forward  the oldest first.
+ * @param backMs   sum of the steps back; only its differences have a meaning.
+ * @param gapEndMs the store time after the last gap that no clock has measured, less the steps back since; 0 for none.
  */
-public record ClockSteps(List<Step> forward, long backMs)
+public record ClockSteps(List<Step> forward, long backMs, long gapEndMs)
 {
     static final int MAX_COUNT = 8;
-    static final ClockSteps NONE = new ClockSteps(List.of(), 0);
+    static final ClockSteps NONE = new ClockSteps(List.of(), 0, 0);
 
     /**
      * A step forward.
@@ -27,6 +28,11 @@ public record ClockSteps(List<Step> forward, long backMs)
     {
     }
 
+    ClockSteps withGap(final long endMs)
+    {
+        return new ClockSteps(forward, backMs, endMs);
+    }
+
     /** Add a step, which goes back if its size is negative. */
     ClockSteps with(final long endMs, final long sizeMs)
     {
@@ -34,7 +40,8 @@ public record ClockSteps(List<Step> forward, long backMs)
         {
             final long fallMs = Math.max(0, -sizeMs - RecordWriter.MAX_HOLD_MS);
             return new ClockSteps(
-                forward.stream().map((step) -> new Step(step.endMs - fallMs, step.sizeMs)).toList(), backMs - sizeMs);
+                forward.stream().map((step) -> new Step(step.endMs - fallMs, step.sizeMs)).toList(), backMs - sizeMs,
+                Math.max(0, gapEndMs + sizeMs));
         }
 
         final List<Step> steps = new ArrayList<>(forward);
@@ -44,7 +51,7 @@ public record ClockSteps(List<Step> forward, long backMs)
             mergeClosest(steps);
         }
 
-        return new ClockSteps(List.copyOf(steps), backMs);
+        return new ClockSteps(List.copyOf(steps), backMs, gapEndMs);
     }
 
     /** A moment between the two steps then converts to an earlier time than necessary. */

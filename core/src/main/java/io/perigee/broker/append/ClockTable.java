@@ -12,13 +12,16 @@ import java.util.List;
 /**
  * The clock that has stamped the log, and its steps.
  * <pre>
- *   header of TERM   queueOffset: skew, 0 if unknown; tagHash and userFlag: low and high half of the step
- *   row MEMBERS      id 1: skew i64; for each step forward: end i64, size i64
+ *   header of TERM   queueOffset: skew and AFTER_GAP, 0 if unknown; tagHash and userFlag: low and high half of the step
+ *   row MEMBERS      id 1: skew i64; for each step forward: end i64, size i64; end of the last gap i64, if any
  * </pre>
  * A version without this table takes the row for the members, which an empty row after it replaces.
  */
 public final class ClockTable implements ReplicatedTable
 {
+    /** Added to the skew of a term whose predecessor had another one. */
+    static final long AFTER_GAP = 1L << 62;
+
     private static final int ROW_ID = 1;
 
     private ClockSteps steps = ClockSteps.NONE;
@@ -46,8 +49,12 @@ public final class ClockTable implements ReplicatedTable
     {
         if (RecordType.TERM == record.type())
         {
-            skewMs = record.queueOffset();
+            skewMs = record.queueOffset() & ~AFTER_GAP;
             steps = steps.with(record.storeTimestampMs(), stepMs(record));
+            if (0 != (record.queueOffset() & AFTER_GAP))
+            {
+                steps = steps.withGap(record.storeTimestampMs());
+            }
         }
     }
 
@@ -60,6 +67,10 @@ public final class ClockTable implements ReplicatedTable
             {
                 rows.row(RowType.MEMBERS, ROW_ID).putLong(skewMs);
                 all.forward().forEach((step) -> rows.putLong(step.endMs()).putLong(step.sizeMs()));
+                if (all.gapEndMs() > 0)
+                {
+                    rows.putLong(all.gapEndMs());
+                }
                 rows.row(RowType.MEMBERS, 0);
             });
         }
@@ -76,7 +87,8 @@ public final class ClockTable implements ReplicatedTable
         skewMs = row.getLong();
         while (row.hasMore())
         {
-            steps = steps.with(row.getLong(), row.getLong());
+            final long endMs = row.getLong();
+            steps = row.hasMore() ? steps.with(endMs, row.getLong()) : steps.withGap(endMs);
         }
 
         return true;

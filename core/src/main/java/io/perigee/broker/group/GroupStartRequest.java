@@ -35,6 +35,7 @@ final class GroupStartRequest extends QueueRequest
     private List<ClockSteps.Step> steps = List.of();
     /** Null if none is stored. */
     private GroupStart stored;
+    private boolean isUndated;
     private boolean hasOffsets;
 
     GroupStartRequest(final GroupCoordinator coordinator)
@@ -69,6 +70,7 @@ final class GroupStartRequest extends QueueRequest
         session.clockBackMs = Math.min(session.clockBackMs, clock.backMs());
         final GroupStart committed = null == group ? null : group.start(topicId);
         stored = null == committed ? null : committed.before(coordinator.writer.clock().uncommittedBackMs(clock));
+        isUndated = null != stored && stored.timeMs() <= clock.gapEndMs();
         hasOffsets = null != group && group.hasCommittedIn(coordinator.topics.byId(topicId));
         if (GroupStartAction.READ == action)
         {
@@ -94,7 +96,7 @@ final class GroupStartRequest extends QueueRequest
                 .steps(2 * i + 1, i < steps.size() ? steps.get(i).sizeMs() : 0);
         }
 
-        return reply.reserved(0)
+        return reply.isUndated(isUndated ? 1 : 0)
             .nowMs(nowMs)
             .startMs(null == stored ? 0 : stored.timeMs())
             .startId(storedId())

@@ -83,6 +83,83 @@ class GroupStartTest extends SubscriberCluster
         assertReceived(expected);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {-3_000, -60_000})
+    void shouldReadALaterBrokerWhollyIfTheAgeOfTheStartIsUnknown(final long stepMs)
+    {
+        member().connect(first).stop();
+        send("new", first, second);
+        first.stop();
+        returnWithOtherClock(first, stepMs);
+        first.stop();
+        first.restart();
+
+        member().connect(first, second);
+
+        expected.addAll(List.of("old@b2/0", "old@b2/1"));
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldGoBackForAStartThatOnlyLooksLater()
+    {
+        member().connect(first).stop();
+        first.stop();
+        send("missed", second);
+        passMs(1_000);
+        final Member member = member().connect(second);
+        returnWithOtherClock(first, -60_000);
+
+        member.connect(first);
+
+        await(() -> received.containsAll(expected));
+    }
+
+    @Test
+    void shouldGoBackFromAStartThatOnlyLooksEarlier()
+    {
+        member().connect(first).stop();
+        send("missed", second);
+        passMs(1_000);
+        member().connect(second).stop();
+        second.clock.stepEpochMs(60_000);
+
+        member().connect(first, second);
+
+        await(() -> received.containsAll(expected));
+    }
+
+    @Test
+    void shouldTakeTheAgeOfTheStartFromABrokerThatHasMeasuredIt()
+    {
+        final Node third = new Node("b3");
+        third.send("old");
+        passMs(50);
+        member().connect(first, second).stop();
+        send("new", third);
+        first.stop();
+        returnWithOtherClock(first, -60_000);
+        second.hangMs(300);
+
+        member().connect(first, third, second);
+
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldCarryAStartFromAfterAChangeOfTheClock()
+    {
+        first.stop();
+        returnWithOtherClock(first, -60_000);
+        member().connect(first).stop();
+        first.clock.stepEpochMs(-3_000);
+        send("new", second);
+
+        member().connect(first, second);
+
+        assertReceived(expected);
+    }
+
     @Test
     void shouldHoldForASecondMemberThatMeetsTheBrokerFirst()
     {
@@ -281,6 +358,13 @@ class GroupStartTest extends SubscriberCluster
         {
             expected.addAll(node.send(label));
         }
+    }
+
+    private void returnWithOtherClock(final Node node, final long stepMs)
+    {
+        passMs(5_000);
+        node.clock.stepEpochMs(stepMs);
+        node.restart();
     }
 
     private Member member()

@@ -7,13 +7,14 @@ package io.perigee.client.internal.start;
  * @param id         the same at all brokers and members.
  * @param earliestNs used to find messages, so that an error never skips one.
  * @param latestNs   used to compare starts.
+ * @param isDated    false if its broker has not measured all the time since: it may then precede any message.
  */
-public record StartPoint(int id, long earliestNs, long latestNs)
+public record StartPoint(int id, long earliestNs, long latestNs, boolean isDated)
 {
     /** In the place of an id: a broker has no start. */
     public static final int NONE = 0;
     /** Of a group that has offsets and no start: it may be older than any message. Its times mean nothing. */
-    public static final StartPoint UNKNOWN = new StartPoint(1, 0, 0);
+    public static final StartPoint UNKNOWN = new StartPoint(1, 0, 0, false);
 
     /** The id of the starts of a member. */
     static int idOf(final long memberId)

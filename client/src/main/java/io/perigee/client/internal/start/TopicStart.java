@@ -1,7 +1,9 @@
 package io.perigee.client.internal.start;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -22,6 +24,7 @@ public final class TopicStart
     private final int ownId;
     private final Set<String> expectedBrokers = new HashSet<>();
     private final Set<String> answeredBrokers = new HashSet<>();
+    private final Map<Integer, StartPoint> storedById = new HashMap<>();
     private StartPoint own;
     private StartPoint stored;
     private boolean isGroupOlder;
@@ -48,7 +51,7 @@ public final class TopicStart
      */
     public void onExpected(final long sinceNs, final long nowNs)
     {
-        own = null == own ? new StartPoint(ownId, sinceNs, nowNs) : own;
+        own = null == own ? new StartPoint(ownId, sinceNs, nowNs, true) : own;
     }
 
     /** The start of this member; null as long as it has none. */
@@ -57,10 +60,18 @@ public final class TopicStart
         return own;
     }
 
-    /** A broker has a start. Its first reading counts, so that a later step of the broker's clock has no effect. */
+    /** A broker has a start. Its first dated reading counts, so that a later step of a clock has no effect. */
     public void onStored(final StartPoint start)
     {
-        stored = null == stored || start.supersedes(stored) ? start : stored;
+        final StartPoint first = storedById.merge(start.id(), null != own && ownId == start.id() ? own : start,
+            (known, read) -> known.isDated() || !read.isDated() ? known : read);
+        stored = null == stored || first.id() == stored.id() || first.supersedes(stored) ? first : stored;
+    }
+
+    /** The starts that brokers have had, one for each id. */
+    public Collection<StartPoint> allStored()
+    {
+        return storedById.values();
     }
 
     /** A broker has offsets of the group, and no start. */
@@ -79,7 +90,7 @@ public final class TopicStart
     /** Whether to choose now; only after an answer. */
     public boolean isDecided(final long nowNs)
     {
-        return null != stored ||
+        return null != stored && stored.isDated() ||
             nowNs - firstAnswerNs >= (answeredBrokers.containsAll(expectedBrokers) ? MARGIN_NS : WAIT_NS);
     }
 

@@ -11,6 +11,8 @@ import io.perigee.protocol.GroupStartReplyDecoder;
 import io.perigee.transport.Transitions;
 
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 import static io.perigee.client.internal.subscribe.queue.QueuePosition.UNKNOWN;
@@ -61,6 +63,9 @@ public final class BrokerStart
     private final TopicSubscription topic;
     private final TopicStart start;
     private final OffsetScan endScan;
+
+    /** Of the starts that do not precede the one at this broker. */
+    private final Set<Integer> coveredIds = new HashSet<>();
     private State state = State.IDLE;
     private long requestSequence;
     private long sentNs;
@@ -79,6 +84,7 @@ public final class BrokerStart
     private boolean canStore;
     private boolean isDenied;
     private StartPoint chosen;
+    private int comparedCount;
     private StartCorrection correction;
     /** By queue id, where the queues have ended before the start of this member. */
     private long[] ends = {};
@@ -160,7 +166,9 @@ public final class BrokerStart
     /** Where a queue has ended just before the start; {@link QueuePosition#UNKNOWN} if a search must find that. */
     public long endOffset(final int queueId)
     {
-        return queueId < ends.length && effective() == start.own() ? ends[queueId] : UNKNOWN;
+        final boolean isOwn = effective() == start.own() && start.allStored().stream().allMatch(StartPoint::isDated);
+
+        return queueId < ends.length && isOwn ? ends[queueId] : UNKNOWN;
     }
 
     /** The number of the next reading of the broker's clock. */
@@ -201,7 +209,7 @@ public final class BrokerStart
             }
         }
         if (State.CHOOSING == state && (hasOffsets || start.isDecided(nowNs)) ||
-            State.DONE == state && chosen != start.chosen())
+            State.DONE == state && (chosen != start.chosen() || comparedCount != start.allStored().size()))
         {
             choose(nowNs);
         }
@@ -212,7 +220,7 @@ public final class BrokerStart
         if (State.STORING == state && requestSequence <= 0)
         {
             requestSequence = requests.groupStart(GroupStartAction.STORE,
-                membership.groupId(), topic.topicId(), chosen.id(), toStoreTime(chosen), storedId);
+                membership.groupId(), topic.topicId(), chosen.id(), earliestMs(), storedId);
         }
     }
 
@@ -312,7 +320,8 @@ public final class BrokerStart
         if (storedId > StartPoint.UNKNOWN.id())
         {
             final long ageMs = clockMs - storedMs;
-            stored = new StartPoint(storedId, before(sentNs, ageMs + 1), before(clockNs, ageMs - 1));
+            stored = new StartPoint(
+                storedId, before(sentNs, ageMs + 1), before(clockNs, ageMs - 1), 1 != reply.isUndated());
             start.onStored(stored);
         }
         else if (hasOffsets || StartPoint.UNKNOWN.id() == storedId)
@@ -352,21 +361,48 @@ public final class BrokerStart
     {
         setOwnStart();
         chosen = start.chosen();
+        final boolean isTooLate = compareStarts();
         final boolean isOlderHere = StartPoint.NONE == storedId ? hasOffsets : StartPoint.UNKNOWN.id() == storedId;
-        if (!canStore || isOlderHere || storedId == chosen.id())
+        if (!canStore || isOlderHere || storedId == chosen.id() && !isTooLate)
         {
             transition(State.DONE);
         }
-        else if (StartPoint.NONE != storedId && chosen.isBefore(stored))
+        else if (StartPoint.NONE != storedId && (isTooLate || chosen.isBefore(stored)))
         {
-            correction =
-                new StartCorrection(requests, topic, storedId, storedMs, chosen.id(), toStoreTime(chosen), nowNs);
+            correction = new StartCorrection(requests, topic, storedId, storedMs, chosen.id(), earliestMs(), nowNs);
             transition(State.CORRECTING);
         }
         else
         {
             transition(StartPoint.NONE == storedId || chosen.supersedes(stored) ? State.STORING : State.DONE);
         }
+    }
+
+    /**
+     * Returns whether another start may precede the one at this broker. A step or gap of a clock can put starts in the
+     * wrong order, so those that were not chosen count too.
+     */
+    private boolean compareStarts()
+    {
+        comparedCount = start.allStored().size();
+        if (StartPoint.NONE == storedId)
+        {
+            coveredIds.clear();
+            return false;
+        }
+        start.allStored().stream()
+            .filter((other) -> toStoreTime(other) >= storedMs - NANOSECONDS.toMillis(SLOW_READING_NS))
+            .forEach((other) -> coveredIds.add(other.id()));
+
+        return coveredIds.size() < comparedCount;
+    }
+
+    /** The store time that misses no message of any start. */
+    private long earliestMs()
+    {
+        return start.allStored().stream().filter((other) -> !coveredIds.contains(other.id()))
+            .mapToLong(this::toStoreTime)
+            .reduce(Math.min(toStoreTime(chosen), StartPoint.NONE == storedId ? Long.MAX_VALUE : storedMs), Math::min);
     }
 
     private void setOwnStart()
@@ -391,7 +427,7 @@ public final class BrokerStart
 
     private long toStoreTime(final StartPoint point)
     {
-        if (StartPoint.UNKNOWN == point)
+        if (StartPoint.UNKNOWN == point || !point.isDated() && point.id() != storedId)
         {
             return 0;
         }
