@@ -1,8 +1,13 @@
 package io.perigee.gateway;
 
+import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.journal.JournalContext;
+import io.perigee.testkit.process.Await;
+import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -29,6 +36,7 @@ class StaleOffsetTest
     private static final String PUSH = "CONSUME_PASSIVELY";
     private static final int RESTORED_COUNT = 6;
     private static final ArrayDeque<RawConsumer> RESTORED = new ArrayDeque<>();
+    private static final List<String> NOTICES = new CopyOnWriteArrayList<>();
     private static GatewayFixture fixture;
 
     @BeforeAll
@@ -103,11 +111,125 @@ class StaleOffsetTest
         }
     }
 
+    @Test
+    void shouldReturnALitePullConsumerAndLetItSeek() throws Exception
+    {
+        try (RawConsumer probe = new RawConsumer(fixture))
+        {
+            sendTwo(probe);
+            final MessageQueue queue = new MessageQueue(probe.topic, fixture.brokerName(), 0);
+            final DefaultLitePullConsumer consumer = fixture.configure(new DefaultLitePullConsumer(probe.group));
+            consumer.start();
+            try
+            {
+                consumer.getOffsetStore().updateOffset(queue, 1, false);
+                probe.join("CONSUME_ACTIVELY");
+                consumer.assign(List.of(queue));
+                awaitOffset(consumer, 0);
+
+                consumer.pause(List.of(queue));
+                sendTwo(probe);
+                sendTwo(probe);
+                consumer.seek(queue, 5);
+                consumer.resume(List.of(queue));
+                assertEquals(5, consumer.poll(30_000).get(0).getQueueOffset());
+            }
+            finally
+            {
+                consumer.shutdown();
+            }
+        }
+    }
+
+    @Test
+    void shouldReturnASilentPushConsumerAfterItsHeartbeat()
+    {
+        try (RawConsumer consumer = new RawConsumer(fixture))
+        {
+            sendTwo(consumer);
+            consumer.raw.sendOneWay(consumer.request(RequestCode.UPDATE_CONSUMER_OFFSET).with("commitOffset", 1));
+            consumer.raw.call(consumer.request(RequestCode.QUERY_CONSUMER_OFFSET));
+            consumer.join(PUSH);
+
+            assertEquals(0, next(consumer.raw, consumer.pull(1)));
+            assertEquals(0, consumer.committed());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "true", "false" })
+    void shouldReturnAPushConsumerThatComesSecond(final boolean hasFirstPulled)
+    {
+        try (RawConsumer first = new RawConsumer(fixture); RawClient second = fixture.rawBroker())
+        {
+            sendTwo(first);
+            first.join(PUSH);
+            first.raw.call(hasFirstPulled ?
+                first.pull(0).with("maxMsgNums", 1) : first.request(RequestCode.QUERY_CONSUMER_OFFSET));
+
+            assertEquals(0, next(second, first.pull(2).with("sysFlag", 5).with("commitOffset", 2)));
+        }
+    }
+
+    @Test
+    void shouldReturnAConsumerWithOwnOffsetsThatIsPastTheEnd()
+    {
+        try (RawConsumer consumer = new RawConsumer(fixture))
+        {
+            sendTwo(consumer);
+
+            assertEquals(0, next(consumer.raw, consumer.pull(3).with("sysFlag", 20)));
+        }
+    }
+
+    @Test
+    void shouldReturnAConsumerWithOwnOffsetsThatHasReadTheFormerTopic()
+    {
+        try (RawConsumer consumer = new RawConsumer(fixture))
+        {
+            sendTwo(consumer);
+            assertEquals(2, next(consumer.raw, consumer.pull(0)));
+            fixture.admin((admin) ->
+            {
+                admin.deleteTopic(consumer.topic);
+                assertEquals(ResultCode.TOPIC_NOT_EXIST, consumer.raw.call(consumer.pull(2)).code());
+                return admin.createTopic(consumer.topic, 1);
+            });
+            sendTwo(consumer);
+
+            assertEquals(0, next(consumer.raw, consumer.pull(2)));
+        }
+    }
+
+    @Test
+    void shouldReportAnOffsetThatCannotBeCheckedOnce()
+    {
+        try (RawConsumer consumer = new RawConsumer(fixture); RawClient other = fixture.rawBroker())
+        {
+            sendTwo(consumer);
+
+            assertEquals(2, next(consumer.raw, consumer.pull(1)));
+            assertEquals(2, next(other, consumer.pull(1)));
+            assertEquals(1, NOTICES.stream().filter((notice) -> notice.contains("'" + consumer.group + "'")).count());
+        }
+    }
+
+    private static void awaitOffset(final DefaultLitePullConsumer consumer, final long offset)
+    {
+        Await.until(() -> consumer.poll(10).stream().map(MessageExt::getQueueOffset).toList().contains(offset));
+    }
+
+    private static long next(final RawClient raw, final Command pull)
+    {
+        return raw.call(pull).longValue("nextBeginOffset");
+    }
+
     private static GatewayFixture launch(final Path data)
     {
         final long hourMs = Duration.ofHours(1).toMillis();
         return new GatewayFixture((server) -> server.set(JournalContext.DIRECTORY, data),
-            (gateway) -> gateway.client().epochClock(() -> System.currentTimeMillis() + hourMs));
+            (gateway) -> gateway.noticeHandler(NOTICES::add).client()
+                .epochClock(() -> System.currentTimeMillis() + hourMs));
     }
 
     private static void sendTwo(final RawConsumer consumer)

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -33,6 +34,7 @@ public final class ClientTable
 {
     private static final int MAX_CLIENT_ID_LENGTH = 255;
     private static final long QUERY_TIMEOUT_MS = 1000;
+    private static final Pattern FOLLOWER = Pattern.compile('"' + Member.PUSH + "\"|\"autoCommit\":\"true\"");
 
     private final List<Listener> listeners = new ArrayList<>();
     private final Set<Connection> queried = new HashSet<>();
@@ -116,11 +118,12 @@ public final class ClientTable
     }
 
     /**
-     * Whether a group has push consumers. Its first heartbeat can be 30 s late, so until then the client is queried.
+     * Whether a client leaves its offsets to its group: a push consumer, or a lite pull consumer that commits
+     * automatically. The client is queried, because a heartbeat shows only the first kind, and can be 30 s late.
      */
-    public CompletableFuture<Boolean> isPush(final Broker broker, final String group, final Connection connection)
+    public CompletableFuture<Boolean> followsGroup(final Broker broker, final String group, final Connection connection)
     {
-        if (!consumers(broker, group).isEmpty() || !connection.isOpen())
+        if (hasPushConsumer(broker, group) || !connection.isOpen())
         {
             return CompletableFuture.completedFuture(hasPushConsumer(broker, group));
         }
@@ -129,7 +132,7 @@ public final class ClientTable
         {
             connection.call(runningInfo(group, ""), QUERY_TIMEOUT_MS, (info) -> typeQueries.remove(query).complete(
                 hasPushConsumer(broker, group) ||
-                null != info && new String(info.body(), ISO_8859_1).contains('"' + Member.PUSH + '"')));
+                null != info && FOLLOWER.matcher(new String(info.body(), ISO_8859_1)).find()));
             return new CompletableFuture<>();
         });
     }

@@ -10,6 +10,7 @@ import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Request;
+import io.perigee.gateway.session.GroupOffset;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.gateway.session.QueueName;
 import io.perigee.gateway.session.QueueReaders;
@@ -106,24 +107,22 @@ public final class BrokerGroups
     }
 
     /**
-     * The queue of a pull or commit whose offset may be from before this gateway served the group. A push consumer
-     * that could skip messages returns to the committed offset, or without one to 0. Other consumers choose theirs.
+     * The queue of a pull or commit whose offset may be from before this gateway served the group. A consumer that
+     * follows its group and could skip messages returns to the committed offset, or without one to 0.
      */
     GroupQueue resume(
         final Request request, final String group, final QueueName name, final long offset, final boolean isPull)
     {
         final GroupQueue queue = queue(request.caller().owner(), group, name);
         final Connection connection = request.connection();
-        queue.check(offset, isPull, (stored, highest) ->
+        final ClientOffsets client = staleOffsets.of(connection, group, name);
+        if (NONE != client.returnOffset && hasPushConsumer(group))
         {
-            if (NONE == stored.queueOffset() && hasPushConsumer(group))
-            {
-                // Without an offset, the next gateway would take the topic for a recreated one.
-                queue.advance(staleOffsets.firstPull(group, name));
-            }
-            return staleOffsets.isSuspect(queue.owner, group, name, stored, highest).thenCompose(
-                (isSuspect) -> isSuspect ? clients.isPush(broker, group, connection) : completedFuture(false));
-        });
+            queue.onCut(client.returnOffset);
+            client.returnOffset = NONE;
+        }
+        queue.check(connection, offset, isPull,
+            (stored, isAhead) -> isStale(new Pulls.Key(connection, group, name), queue, stored, offset, isAhead));
         return queue;
     }
 
@@ -178,10 +177,48 @@ public final class BrokerGroups
             .thenCompose((ignored) -> groups.containsKey(group) ? completedFuture(null) : session.leave(group));
     }
 
-    private boolean hasOffset(final String group, final QueueName name)
+    private CompletableFuture<Boolean> isStale(
+        final Pulls.Key key, final GroupQueue queue, final GroupOffset stored, final long offset, final boolean isAhead)
     {
-        final GroupQueue queue = find(group, name);
-        return null != queue && queue.hasOffset();
+        final ClientOffsets client = staleOffsets.of(key.connection(), key.group(), key.queue());
+        if (client.hasStartedHere() && !isAhead)
+        {
+            if (NONE == stored.queueOffset())
+            {
+                // Without an offset, the next gateway would take the topic for a recreated one.
+                followsGroup(key, client).thenAccept((follows) -> queue.advance(follows ? client.startOffset() : NONE));
+            }
+            return completedFuture(false);
+        }
+
+        return (isAhead ? completedFuture(true) : staleOffsets.isSuspect(queue.owner, key.queue(), stored, offset))
+            .thenCompose((isSuspect) -> !isSuspect ? completedFuture(false) : followsGroup(key, client)
+            .thenApply((follows) ->
+            {
+                final long committed = Math.max(0, stored.queueOffset());
+                if (!follows && offset > committed)
+                {
+                    staleOffsets.report(key.connection(), key.group(), key.queue(), offset);
+                    if (NONE == client.returnOffset && members(key.group()).isEmpty())
+                    {
+                        client.returnOffset = committed;
+                    }
+                }
+                return follows;
+            }));
+    }
+
+    private CompletableFuture<Boolean> followsGroup(final Pulls.Key key, final ClientOffsets client)
+    {
+        if (client.isChoosing || staleOffsets.hasSought(key.connection(), key.queue()))
+        {
+            return completedFuture(hasPushConsumer(key.group()));
+        }
+        return clients.followsGroup(broker, key.group(), key.connection()).thenApply((follows) ->
+        {
+            client.isChoosing = !follows;
+            return follows;
+        });
     }
 
     private void refund(final GroupQueue queue)
@@ -197,7 +234,6 @@ public final class BrokerGroups
 
     private void commitAndLeave()
     {
-        staleOffsets.removeStarted(this::hasOffset);
         for (final String group : List.copyOf(groups.keySet()))
         {
             final Collection<GroupQueue> queues = groups.get(group).values();

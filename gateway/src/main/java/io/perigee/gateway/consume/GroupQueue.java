@@ -7,9 +7,10 @@ import io.perigee.gateway.session.GroupOffset;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.gateway.session.QueueName;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 import static io.perigee.gateway.session.GroupOffset.NONE;
@@ -37,9 +38,11 @@ public final class GroupQueue
     private GroupOffset stored;
     private boolean isCurrent;
     private boolean isClosed;
-    /** Null unless it is due with the next read of the offset. */
-    private Function<GroupOffset, CompletableFuture<Boolean>> check;
-    private long highestClientOffset;
+    /** By client, those that are due with the next read of the offset. */
+    private final Map<Object, Check> checks = new HashMap<>();
+
+    /** The group has got the messages before this offset. */
+    private long reachedOffset;
     private boolean hasPull;
     private boolean isChecked;
     private long unsentOffset = NONE;
@@ -74,22 +77,29 @@ public final class GroupQueue
     }
 
     /**
-     * Check a client's offset before it takes effect. Commits lag, so the checks end only with the first pull.
+     * Check a client's offset before it takes effect. Commits lag, so all offsets are checked up to the first pull.
+     * After it, only those are that lie ahead of the messages which the group has got.
      *
-     * @param isStale of the stored offset and the clients' highest one; true counts as a reset to the stored one.
+     * @param isStale of the stored offset and whether the client is ahead; true counts as a reset to the stored one.
      */
     void check(
+        final Object client,
         final long offset,
         final boolean isPull,
-        final BiFunction<GroupOffset, Long, CompletableFuture<Boolean>> isStale)
+        final BiFunction<GroupOffset, Boolean, CompletableFuture<Boolean>> isStale)
     {
-        if (!isChecked)
+        if (!isChecked || NONE == resetOffset && isAhead(offset))
         {
-            highestClientOffset = Math.max(highestClientOffset, offset);
             hasPull |= isPull;
-            check = (fetched) -> isStale.apply(fetched, highestClientOffset);
+            checks.merge(
+                client, new Check(offset, isChecked, isStale), (due, added) -> due.offset > offset ? due : added);
             isCurrent = false;
         }
+    }
+
+    void onPulled(final long offset, final long nextOffset)
+    {
+        reachedOffset = isAhead(offset) ? reachedOffset : Math.max(reachedOffset, nextOffset);
     }
 
     /** Move the offset forward, with the next periodic commit. */
@@ -136,6 +146,7 @@ public final class GroupQueue
     /** Where a reader at this offset must continue because of a reset; negative if it may read on. */
     long redirect(final long queueOffset)
     {
+        reachedOffset = NONE == resetOffset ? reachedOffset : resetOffset;
         resetOffset = queueOffset == resetOffset ? NONE : resetOffset;
         return resetOffset;
     }
@@ -186,11 +197,6 @@ public final class GroupQueue
     {
         isCurrent = false;
         enqueue(this::fetch);
-    }
-
-    boolean hasOffset()
-    {
-        return null != stored && NONE != stored.queueOffset();
     }
 
     boolean isInUse()
@@ -244,25 +250,35 @@ public final class GroupQueue
                 unsentOffset = NONE;
             }
             return fetched;
-        }).thenCompose(this::runCheck);
+        }).thenCompose(this::runChecks);
     }
 
-    private CompletableFuture<GroupOffset> runCheck(final GroupOffset fetched)
+    private boolean isAhead(final long offset)
     {
-        final Function<GroupOffset, CompletableFuture<Boolean>> running = check;
-        return null == running ? completedFuture(fetched) : running.apply(fetched).thenApply((isStale) ->
+        return offset > reachedOffset && (null == stored || offset > stored.queueOffset());
+    }
+
+    private CompletableFuture<GroupOffset> runChecks(final GroupOffset fetched)
+    {
+        if (checks.isEmpty())
         {
-            if (isStale || running == check)
-            {
-                check = null;
-                isChecked = isStale || hasPull;
-            }
+            return completedFuture(fetched);
+        }
+
+        final Object client = checks.keySet().iterator().next();
+        final Check check = checks.get(client);
+        return check.isStale.apply(fetched, check.isAhead).thenCompose((isStale) ->
+        {
+            checks.remove(client, check);
+            isChecked |= isStale || hasPull;
+            reachedOffset = isStale ? 0 : Math.max(reachedOffset, check.offset);
             if (isStale)
             {
+                checks.clear();
                 resetOffset = Math.max(0, fetched.queueOffset());
                 unsentOffset = NONE;
             }
-            return fetched;
+            return runChecks(fetched);
         });
     }
 
@@ -279,10 +295,15 @@ public final class GroupQueue
             lastStep.thenCompose((ignored) -> step.get()).whenComplete((answer, failure) ->
             {
                 stepCount--;
-                isCurrent = null == failure && null == check;
+                isCurrent = null == failure && checks.isEmpty();
                 stored = null == failure ? answer : stored;
             });
         lastStep = result.exceptionally((failure) -> null);
         return result;
+    }
+
+    private record Check(
+        long offset, boolean isAhead, BiFunction<GroupOffset, Boolean, CompletableFuture<Boolean>> isStale)
+    {
     }
 }

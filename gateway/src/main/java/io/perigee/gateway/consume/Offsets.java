@@ -44,9 +44,9 @@ final class Offsets
         requests.atBroker(RequestCode.UPDATE_CONSUMER_OFFSET, Consuming.CONSUME, this::commit);
         requests.atBroker(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, SEE_TOPIC, this::search);
         requests.atBroker(RequestCode.GET_MIN_OFFSET, SEE_TOPIC, (request) ->
-            then(request, range(request), (range) -> reply(request, range.minOffset())));
+            then(request, range(request), (range) -> answerQueueQuery(request, range.minOffset())));
         requests.atBroker(RequestCode.GET_MAX_OFFSET, SEE_TOPIC, (request) ->
-            then(request, range(request), (range) -> reply(request, range.maxOffset())));
+            then(request, range(request), (range) -> answerQueueQuery(request, range.maxOffset())));
     }
 
     private void query(final Request request)
@@ -63,20 +63,27 @@ final class Offsets
         {
             if (GroupOffset.NONE == offset && mayAssumeZero)
             {
-                then(request, groups.isYoung(name), (isYoung) ->
-                {
-                    if (!isYoung)
-                    {
-                        groups.staleOffsets().onNewGroup(group, name);
-                    }
-                    reply(request, isYoung ? 0 : GroupOffset.NONE);
-                });
+                then(request, groups.isYoung(name), (isYoung) -> answerQuery(request, isYoung ? 0 : GroupOffset.NONE));
             }
             else
             {
-                reply(request, offset);
+                answerQuery(request, offset);
             }
         });
+    }
+
+    private void answerQuery(final Request request, final long offset)
+    {
+        brokers.apply(request.broker()).staleOffsets()
+            .of(request.connection(), Requests.group(request), Requests.queue(request)).onQuery(offset);
+        reply(request, offset);
+    }
+
+    private void answerQueueQuery(final Request request, final long offset)
+    {
+        brokers.apply(request.broker()).staleOffsets().onQueueQuery(
+            request.connection(), Requests.queue(request), RequestCode.GET_MIN_OFFSET == request.command().code());
+        reply(request, offset);
     }
 
     /** A push consumer cannot seek: its lower offset is a late commit, which must not move the group back. */
@@ -99,7 +106,7 @@ final class Offsets
         final int upper = "upper".equalsIgnoreCase(request.command().text("boundaryType", "")) ? 1 : 0;
         final long timestampMs = Math.min(request.command().longValue("timestamp"), Long.MAX_VALUE - 1);
         then(request, brokers.apply(request.broker()).session().offsetAt(Requests.queue(request), timestampMs + upper),
-            (offset) -> reply(request, Math.max(0, offset - upper)));
+            (offset) -> answerQueueQuery(request, Math.max(0, offset - upper)));
     }
 
     private CompletableFuture<GroupSession.Range> range(final Request request)

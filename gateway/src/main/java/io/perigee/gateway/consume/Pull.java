@@ -22,6 +22,7 @@ final class Pull
     private static final int COMMITS = 1;
     private static final int WAITS = 2;
     private static final int HAS_SUBSCRIPTION = 4;
+    private static final int LITE = 16;
     /** A client starts to pull before it sends the heartbeat with its new subscription. */
     private static final long HEARTBEAT_WAIT_MS = 1000;
     /** Until the client is queried for that subscription. */
@@ -47,6 +48,10 @@ final class Pull
     /** Null if the client keeps its offsets itself. */
     private GroupQueue groupQueue;
     private QueueReader reader;
+    private ClientOffsets client;
+
+    /** Where a client continues that is past the end of the queue. */
+    private long returnOffset = GroupOffset.NONE;
     /** Of the queue when the pull came, unless it waits for new messages. */
     private long endOffset = Long.MAX_VALUE;
     private boolean awaitsBroker;
@@ -100,7 +105,8 @@ final class Pull
             return false;
         }
 
-        groups.staleOffsets().onPull(key.group(), key.queue(), offset);
+        client = groups.staleOffsets().of(key.connection(), key.group(), key.queue());
+        client.onPull(offset);
         if (has(COMMITS) || groups.isClustering(key.group()))
         {
             groupQueue = groups.resume(request, key.group(), key.queue(), offset, true);
@@ -166,14 +172,47 @@ final class Pull
         {
             await(groupQueue.onCut(movedOffset));
         }
+        else if (!hasGroup && client.isOfFormerTopic(reader.queue(), offset) && offset > reader.minOffset())
+        {
+            moveTo(reader.minOffset());
+        }
+        else if (resetOffset < 0 && movedOffset >= 0 && !reader.isCut() && isPastRemovedMessages())
+        {
+            returnFromEnd();
+        }
         else if (movedOffset >= 0)
         {
-            reply(Command.response(ResultCode.PULL_OFFSET_MOVED, "the offset has moved"), movedOffset);
+            moveTo(movedOffset);
         }
         else
         {
             deliver();
         }
+    }
+
+    /** Push and lite pull consumers cannot choose an offset past the end, so the queue was once longer. */
+    private boolean isPastRemovedMessages()
+    {
+        return offset > reader.maxOffset() && (has(LITE) || groups.hasPushConsumer(key.group()));
+    }
+
+    /** Any message that the group has not committed may be a new one. */
+    private void returnFromEnd()
+    {
+        if (GroupOffset.NONE == returnOffset)
+        {
+            await(groups.session().committed(key.group(), key.queue())
+                .thenAccept((stored) -> returnOffset = Math.max(reader.minOffset(), stored.queueOffset())));
+        }
+        else
+        {
+            moveTo(returnOffset);
+        }
+    }
+
+    private void moveTo(final long nextOffset)
+    {
+        reply(Command.response(ResultCode.PULL_OFFSET_MOVED, "the offset has moved"), nextOffset);
     }
 
     private void deliver()
@@ -228,6 +267,15 @@ final class Pull
 
     private void reply(final Command response, final long nextOffset)
     {
+        if (null != groupQueue)
+        {
+            groupQueue.onPulled(offset, nextOffset);
+        }
+        else if (!client.hasPulled() && !client.hasStartedHere() && Math.min(offset, nextOffset) > reader.minOffset())
+        {
+            groups.staleOffsets().report(key.connection(), key.group(), key.queue(), offset);
+        }
+        client.onPulled(reader.queue(), nextOffset);
         request.reply(response.with("nextBeginOffset", nextOffset).with("suggestWhichBrokerId", 0)
             .with("minOffset", reader.minOffset()).with("maxOffset", reader.maxOffset()));
         if (ResultCode.PULL_OFFSET_MOVED != response.code())

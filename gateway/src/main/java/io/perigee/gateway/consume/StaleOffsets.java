@@ -2,6 +2,7 @@ package io.perigee.gateway.consume;
 
 import io.perigee.client.StoredMessage;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.session.Filter;
 import io.perigee.gateway.session.GroupOffset;
 import io.perigee.gateway.session.GroupSession;
@@ -9,28 +10,34 @@ import io.perigee.gateway.session.QueueName;
 import io.perigee.gateway.session.QueueReader;
 import io.perigee.gateway.session.QueueReaders;
 
+import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiPredicate;
 
 import static io.perigee.gateway.session.GroupOffset.NONE;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /**
- * Detects that a push consumer's offset may be from before a reset, a recreation of the topic, or a loss of the log's
+ * Detects that a consumer's offset may be from before a reset, a recreation of the topic, or a loss of the log's
  * end. RocketMQ's requests carry only the number.
  */
 final class StaleOffsets
 {
-    /** The oldest entry makes room for another one. */
-    private static final int MAX_NEW_QUEUES = 16 * 1024;
-    private static final long NO_PULL = Long.MAX_VALUE;
+    /** The least recently used entry makes room for another one. */
+    private static final int MAX_CLIENT_QUEUES = 16 * 1024;
+    private static final int MAX_REPORTS = 256;
+    private static final long REPORT_INTERVAL_MS = 600_000;
+
+    /** Queries for the offsets of a queue name no group. */
+    private static final String NO_GROUP = "";
     private static final long UNKNOWN_TERM = -1;
     private static final long READ_WAIT_MS = 2000;
 
-    /** Of the queues in which a query has found no offset, so that the consumer has chosen one. */
-    private final Map<Key, Long> firstPulls = new LinkedHashMap<>();
+    private final Map<Key, ClientOffsets> clients = new LinkedHashMap<>(16, 0.75f, true);
+    private final Set<String> reported = new HashSet<>();
     private final Loop loop;
     private final GroupSession session;
     private final QueueReaders readers;
@@ -40,35 +47,41 @@ final class StaleOffsets
         this.loop = loop;
         this.session = session;
         this.readers = readers;
+        loop.every(REPORT_INTERVAL_MS, reported::clear);
     }
 
-    void onNewGroup(final String group, final QueueName name)
+    ClientOffsets of(final Connection connection, final String group, final QueueName name)
     {
-        firstPulls.putIfAbsent(new Key(group, name), NO_PULL);
-        if (firstPulls.size() > MAX_NEW_QUEUES)
+        final ClientOffsets client =
+            clients.computeIfAbsent(new Key(connection.remoteAddress(), group, name), (key) -> new ClientOffsets());
+        if (clients.size() > MAX_CLIENT_QUEUES)
         {
-            firstPulls.remove(firstPulls.keySet().iterator().next());
+            clients.remove(clients.keySet().iterator().next());
         }
+        return client;
     }
 
-    void onPull(final String group, final QueueName name, final long offset)
+    /** @param isStart whether the client has queried the start of the queue, as each seek does. */
+    void onQueueQuery(final Connection connection, final QueueName name, final boolean isStart)
     {
-        if (!firstPulls.isEmpty())
+        of(connection, NO_GROUP, name).isChoosing |= isStart;
+    }
+
+    boolean hasSought(final Connection connection, final QueueName name)
+    {
+        return hasQueriedQueue(connection, name) && of(connection, NO_GROUP, name).isChoosing;
+    }
+
+    /** Log an offset that may be stale, and stays. */
+    void report(final Connection connection, final String group, final QueueName name, final long offset)
+    {
+        if (!hasQueriedQueue(connection, name) && reported.size() < MAX_REPORTS &&
+            reported.add(group + ' ' + name.topic()))
         {
-            firstPulls.computeIfPresent(new Key(group, name), (key, first) -> Math.min(first, offset));
+            loop.notice(("group '" + group + "' at " + connection.source() + " continues in " + name +
+                " at its own offset " + offset + ", which cannot be checked. If the topic was recreated or restored " +
+                "since it got that offset, it skips messages: move that consumer back").replaceAll("\\p{Cntrl}", "?"));
         }
-    }
-
-    /** Where a new group has started; negative if that is unknown. */
-    long firstPull(final String group, final QueueName name)
-    {
-        final long offset = firstPulls.getOrDefault(new Key(group, name), NO_PULL);
-        return NO_PULL == offset ? NONE : offset;
-    }
-
-    void removeStarted(final BiPredicate<String, QueueName> hasOffset)
-    {
-        firstPulls.keySet().removeIf((key) -> hasOffset.test(key.group, key.name));
     }
 
     /**
@@ -76,12 +89,12 @@ final class StaleOffsets
      * none was replaced if the last committed message and the consumer's last one have the same term.
      */
     CompletableFuture<Boolean> isSuspect(
-        final Object owner, final String group, final QueueName name, final GroupOffset stored, final long offset)
+        final Object owner, final QueueName name, final GroupOffset stored, final long offset)
     {
         final long committed = stored.queueOffset();
         if (NONE == committed)
         {
-            return completedFuture(!firstPulls.containsKey(new Key(group, name)));
+            return completedFuture(offset > 0);
         }
         if (stored.resetEpoch() > 0 || offset <= committed)
         {
@@ -91,6 +104,11 @@ final class StaleOffsets
         return session.range(name).thenCompose((range) -> committed <= range.minOffset() || offset > range.maxOffset() ?
             completedFuture(true) : termAt(owner, name, committed - 1).thenCombine(
             termAt(owner, name, offset - 1), (first, last) -> UNKNOWN_TERM == first || !first.equals(last)));
+    }
+
+    private boolean hasQueriedQueue(final Connection connection, final QueueName name)
+    {
+        return clients.containsKey(new Key(connection.remoteAddress(), NO_GROUP, name));
     }
 
     private CompletableFuture<Long> termAt(final Object owner, final QueueName name, final long offset)
@@ -118,7 +136,7 @@ final class StaleOffsets
         }
     }
 
-    private record Key(String group, QueueName name)
+    private record Key(InetSocketAddress client, String group, QueueName name)
     {
     }
 }

@@ -116,6 +116,12 @@ public final class QueueReader
         return messages.isEmpty() ? position.queueOffset : messages.element().record().queueOffset();
     }
 
+    /** Null until the broker has described the topic. */
+    public QueueId queue()
+    {
+        return queue;
+    }
+
     public long minOffset()
     {
         return minOffset;
