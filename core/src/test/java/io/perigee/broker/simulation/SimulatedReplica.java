@@ -19,6 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +56,8 @@ public final class SimulatedReplica extends SimulatedServer
     public final List<Long> lostPositions = new ArrayList<>();
     /** Runs after each step of an agent that may have changed something. */
     public Runnable afterAgent = () -> {};
+    /** Agents that stand still, besides one that is stalled for a time. */
+    public final BitSet heldAgents = new BitSet();
     public final int number;
 
     private final Consumer<BrokerContext> settings;
@@ -296,7 +299,8 @@ public final class SimulatedReplica extends SimulatedServer
     @Override
     protected int invoke(final int agent)
     {
-        final int done = stalledAgent == agent && simulation.nowNs() < stallEndNs ? 0 : super.invoke(agent);
+        final boolean isStalled = heldAgents.get(agent) || stalledAgent == agent && simulation.nowNs() < stallEndNs;
+        final int done = isStalled ? 0 : super.invoke(agent);
         if (done > 0 || RaftSet.SEQUENCER == agent)
         {
             afterAgent.run();

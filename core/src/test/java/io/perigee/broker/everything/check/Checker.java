@@ -57,8 +57,13 @@ public final class Checker
     /** Whether the faults so far can have changed the list of a topic's queues. */
     public boolean mayChangeQueues()
     {
-        return risks.contains(Risk.QUEUES) || risks.contains(Risk.ROUTES) && logs.size() > 1 ||
-            logs.values().stream().anyMatch((log) -> log.takeBackCount > 0);
+        return mayLoseQueues() || risks.contains(Risk.ROUTES) && logs.size() > 1;
+    }
+
+    /** Whether they can have removed queues, or the end of a log. */
+    public boolean mayLoseQueues()
+    {
+        return risks.contains(Risk.QUEUES) || logs.values().stream().anyMatch((log) -> log.takeBackCount > 0);
     }
 
     /** A fault explains these refusals from now on. */

@@ -1,9 +1,12 @@
 package io.perigee.broker.everything.fault;
 
+import io.perigee.broker.everything.workload.Workload;
 import io.perigee.broker.simulation.SimulatedReplica;
 import io.perigee.sim.SimulatedClock;
 
-/** The wall clock of a broker jumps. */
+import java.util.List;
+
+/** The wall clock of a broker jumps, also while it is down, and just before or after the first start of a client. */
 final class ClockStep extends Fault
 {
     ClockStep(final Scene scene)
@@ -15,10 +18,36 @@ final class ClockStep extends Fault
     public boolean inject()
     {
         final SimulatedReplica replica = drawReplica();
-        final long stepMs = (random.nextBoolean() ? 1 : -1) * random.nextLong(100, 200 << random.nextInt(9));
+        final List<Workload> late = scene.workloads().stream().filter((each) -> null == each.process).toList();
+        // Store times stand still after a small step back.
+        final long stepMs = !late.isEmpty() && random.nextBoolean() ? -random.nextLong(500, 2_500) :
+            (random.nextBoolean() ? 1 : -1) * random.nextLong(100, 200 << random.nextInt(9));
+        final boolean startsBefore = random.nextBoolean();
+        if (startsBefore)
+        {
+            start(late);
+        }
+        if (scene.has(FaultKind.CRASH) && random.nextBoolean())
+        {
+            world.checker.risks.addAll(FaultKind.CRASH.risks());
+            replica.die(false, drawDurationNs());
+        }
         world.note(() -> "by " + stepMs + " ms");
         ((SimulatedClock)replica.context().epochClock()).stepEpochMs(stepMs);
         world.checker.log(cluster.nameOf(replica)).onClockStep(stepMs);
+        if (!startsBefore)
+        {
+            start(late);
+        }
         return true;
+    }
+
+    private void start(final List<Workload> late)
+    {
+        for (final Workload workload : late)
+        {
+            workload.start();
+            scene.workloads().forEach(Workload::burst);
+        }
     }
 }

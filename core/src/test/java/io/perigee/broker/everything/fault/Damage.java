@@ -138,16 +138,6 @@ final class Damage extends Fault
         }
     }
 
-    /** In two steps, because later messages overtake a damaged one only after a wait. */
-    private void advanceTimers()
-    {
-        for (int i = 0; i < 2; i++)
-        {
-            world.skip(SECONDS.toNanos(5));
-            world.pass(MILLISECONDS.toNanos(30));
-        }
-    }
-
     /** The senders lack their answers, and the next start may lack the index of the timers. */
     private void killAfterAppend()
     {

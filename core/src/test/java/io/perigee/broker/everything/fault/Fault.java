@@ -13,6 +13,7 @@ import java.util.random.RandomGenerator;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 /** A fault or an operation, over one run. It is created before the brokers start. */
 public abstract class Fault
@@ -53,6 +54,16 @@ public abstract class Fault
         final long durationNs = random.nextLong(1, MAX_DURATION_NS >> random.nextInt(4));
         world.note(() -> "for " + NANOSECONDS.toMillis(durationNs) + " ms");
         return durationNs;
+    }
+
+    /** In two steps, because later messages overtake a damaged one only after a wait. */
+    void advanceTimers()
+    {
+        for (int i = 0; i < 2; i++)
+        {
+            world.skip(SECONDS.toNanos(5));
+            world.pass(MILLISECONDS.toNanos(30));
+        }
     }
 
     /** Prefers masters and leaders. */

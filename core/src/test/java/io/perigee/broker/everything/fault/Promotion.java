@@ -62,6 +62,11 @@ final class Promotion extends Fault
                 slaves.stream().allMatch((slave) -> slave.isReady() && slave.logId() == chosen.logId());
         }, 5 * TIMEOUT_NS);
         world.checker.require(isDone, Verdict.STUCK, () -> "the promotion does not end: " + replicas);
+        if (chosen.hasBadDisk)
+        {
+            // Damaged messages become due while the old master is away.
+            advanceTimers();
+        }
         // The NameServers must have seen it before the old master returns.
         world.pass(MAX_DURATION_NS / 3);
     }

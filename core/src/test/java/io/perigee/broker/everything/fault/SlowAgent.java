@@ -1,5 +1,6 @@
 package io.perigee.broker.everything.fault;
 
+import io.perigee.broker.everything.workload.Workload;
 import io.perigee.broker.simulation.RaftSet;
 import io.perigee.broker.simulation.SimulatedReplica;
 
@@ -9,6 +10,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 final class SlowAgent extends Fault
 {
     private static final long MAX_RUN_NS = MILLISECONDS.toNanos(1);
+    private static final long BURST_NS = MILLISECONDS.toNanos(20);
 
     SlowAgent(final Scene scene)
     {
@@ -19,6 +21,12 @@ final class SlowAgent extends Fault
     public boolean inject()
     {
         final SimulatedReplica replica = drawReplica();
+        if (replica.isReady() && 0 == random.nextInt(3))
+        {
+            fillWindow(replica);
+            return true;
+        }
+
         // Housekeeping has the most duties.
         final int agent = random.nextBoolean() ? RaftSet.HOUSEKEEPING : random.nextInt(10);
         final long stallNs = MILLISECONDS.toNanos(random.nextInt(2, 20));
@@ -29,5 +37,24 @@ final class SlowAgent extends Fault
             world.simulation.queue().schedule(atNs + stallNs, replica.actor()::wake);
         }
         return replica.isReady();
+    }
+
+    /** The disk hangs until the tail window is full. Housekeeping then reads records that no segment has yet. */
+    private void fillWindow(final SimulatedReplica replica)
+    {
+        world.note(() -> "of the flusher and housekeeping");
+        replica.heldAgents.set(RaftSet.FLUSHER);
+        replica.heldAgents.set(RaftSet.HOUSEKEEPING);
+        final long endPosition = replica.endPosition() + cluster.swarm.segmentLength();
+        long position = -1;
+        while (replica.isReady() && replica.endPosition() > position && replica.endPosition() < endPosition)
+        {
+            position = replica.endPosition();
+            scene.workloads().forEach(Workload::burst);
+            world.pass(BURST_NS);
+        }
+        replica.heldAgents.clear(RaftSet.HOUSEKEEPING);
+        world.pass(BURST_NS);
+        replica.heldAgents.clear();
     }
 }

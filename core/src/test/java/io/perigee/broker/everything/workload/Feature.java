@@ -1,6 +1,7 @@
 package io.perigee.broker.everything.workload;
 
 import io.perigee.broker.everything.world.World;
+import io.perigee.remoting.protocol.heartbeat.MessageModel;
 
 import java.util.List;
 import java.util.Locale;
@@ -44,7 +45,8 @@ public enum Feature
     ORDERLY((world) -> members(world, () -> new OrderlyPushing(world))),
     RETRIES((world) -> members(world, () -> new Retrying(world, 16))),
     DEAD_LETTERS((world) -> members(world, () -> new Retrying(world, 1))),
-    NEW_GROUP((world) -> List.of(new LateJoining(world))),
+    NEW_GROUP((world) -> List.of(new LateJoining(world, MessageModel.CLUSTERING))),
+    NEW_BROADCAST((world) -> List.of(new LateJoining(world, MessageModel.BROADCASTING))),
     BROADCAST((world) -> List.of(new Broadcasting(world))),
     LITE_PULL((world) -> members(world, () -> new LitePulling(world, false))),
     MANUAL_COMMIT((world) -> members(world, () -> new LitePulling(world, true))),

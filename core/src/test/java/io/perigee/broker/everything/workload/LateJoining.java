@@ -1,10 +1,12 @@
 package io.perigee.broker.everything.workload;
 
+import io.perigee.broker.everything.check.Reading;
 import io.perigee.broker.everything.world.World;
 import io.perigee.client.consumer.AllocateMessageQueueStrategy;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.remoting.protocol.heartbeat.MessageModel;
 
 import java.util.List;
 
@@ -12,38 +14,61 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
  * A new group that starts at the latest message, among the faults. Its first member reaches one broker late, or leaves
- * some queues to its successor.
+ * some queues or a whole broker to its successor.
  */
 final class LateJoining extends ConcurrentPushing implements AllocateMessageQueueStrategy
 {
+    private final MessageModel model;
     private boolean leavesQueues;
 
-    LateJoining(final World world)
+    /** Whether the successor depends on the stored start, which faults can still remove. */
+    private boolean hasInherited;
+
+    LateJoining(final World world, final MessageModel model)
     {
         super(world, Selection.ALL);
-        leavesQueues = 0 == random.nextInt(3);
+        this.model = model;
+        leavesQueues = MessageModel.CLUSTERING == model && random.nextBoolean();
+        if (MessageModel.BROADCASTING == model)
+        {
+            reading = new Reading(checker, "new_broadcast", World.ORDERS, Selection.ALL);
+        }
     }
 
     @Override
     public void attend()
     {
-        if (null == process && (world.isHealed || 0 == random.nextInt(4)))
+        if (null == process && (world.isHealed || 0 == random.nextInt(6)))
         {
-            leavesQueues &= !world.isHealed;
-            super.attend();
-            reading.startNow();
+            start();
         }
-        else if (leavesQueues && world.isHealed)
+        else if (leavesQueues && (world.isHealed || progress > 0 && checker.risks.isEmpty()))
         {
-            process.exit();
             leavesQueues = false;
-            super.attend();
-            // The stored start goes with its topic, or with the end of its log.
-            if (0 == progress || checker.mayChangeQueues())
+            process.exit();
+            hasInherited = progress > 0;
+            super.start();
+            if (!hasInherited)
             {
                 reading.startNow();
             }
         }
+        if (hasInherited && world.isHealed)
+        {
+            hasInherited = false;
+            if (checker.mayLoseQueues())
+            {
+                reading.startNow();
+            }
+        }
+    }
+
+    @Override
+    public void start()
+    {
+        leavesQueues &= !world.isHealed;
+        super.start();
+        reading.startNow();
     }
 
     /** A start that no broker has stored ends with its process. */
@@ -71,11 +96,12 @@ final class LateJoining extends ConcurrentPushing implements AllocateMessageQueu
     {
         super.configure(consumer);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET);
+        consumer.setMessageModel(model);
         consumer.setAllocateMessageQueueStrategy(this);
         if (!world.isHealed && random.nextBoolean())
         {
             world.network.partition(process.address, world.any(world.cluster.set.replicas).address(),
-                SECONDS.toNanos(1));
+                SECONDS.toNanos(leavesQueues && world.cluster.brokers.size() > 1 ? 600 : 1));
         }
     }
 }

@@ -16,15 +16,27 @@ import io.perigee.common.message.MessageQueue;
 import io.perigee.remoting.exception.RemotingException;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/** A {@link DefaultMQPullConsumer}, whose application keeps the offsets. After a restore it reads everything again. */
+/**
+ * A {@link DefaultMQPullConsumer}, whose application keeps the offsets. After a restore it rereads the queues that the
+ * client was not reading. In some runs it is a short job that restarts often.
+ */
 final class Pulling extends Workload
 {
+    private enum Restart
+    {
+        NEVER, BEFORE_PULLS, AFTER_PULLS
+    }
+
     private final Map<MessageQueue, Long> offsets = new HashMap<>();
     private final Map<MessageQueue, Integer> takeBackCounts = new HashMap<>();
+    private final Set<MessageQueue> readQueues = new HashSet<>();
+    private final Restart restart;
     private final Reading reading;
     private DefaultMQPullConsumer consumer;
     private ReaderCursor cursor;
@@ -34,6 +46,7 @@ final class Pulling extends Workload
     Pulling(final World world)
     {
         super(world);
+        restart = world.any(List.of(Restart.values()));
         reading = new Reading(checker, "pull", World.ORDERS, Selection.ALL);
     }
 
@@ -46,16 +59,43 @@ final class Pulling extends Workload
     @Override
     void open()
     {
-        fetchesFirst = random.nextBoolean();
+        fetchesFirst = Restart.AFTER_PULLS == restart || Restart.NEVER == restart && random.nextBoolean();
         offsets.clear();
+        readQueues.clear();
         takeBackCounts.clear();
-        cursor = new ReaderCursor(reading, process.name, ReaderCursor.Order.ANY);
+        cursor = new ReaderCursor(reading, process.name, ReaderCursor.Order.ASCENDING);
         consumer = new DefaultMQPullConsumer(name);
         process.start(consumer, consumer::start, consumer::shutdown);
     }
 
     @Override
     void act()
+    {
+        if (Restart.BEFORE_PULLS == restart && !world.isHealed && world.cluster.brokers.stream()
+            .allMatch((broker) -> checker.log(broker).queue(World.ORDERS, 0).isEmpty()))
+        {
+            return;
+        }
+        tryRestart(Restart.BEFORE_PULLS == restart);
+        pullQueues();
+        if (tryRestart(Restart.AFTER_PULLS == restart))
+        {
+            pullQueues();
+        }
+    }
+
+    private boolean tryRestart(final boolean isWanted)
+    {
+        final boolean restarts = isWanted && !readQueues.isEmpty() && !world.isHealed && random.nextInt(4) > 0;
+        if (restarts)
+        {
+            process.exit();
+            start();
+        }
+        return restarts;
+    }
+
+    private void pullQueues()
     {
         for (final String broker : world.isHealed ? world.cluster.brokers : List.of(world.any(world.cluster.brokers)))
         {
@@ -80,7 +120,10 @@ final class Pulling extends Workload
         if (takeBackCount != takeBackCounts.getOrDefault(queue, 0))
         {
             takeBackCounts.put(queue, takeBackCount);
-            offsets.put(queue, 0L);
+            if (!readQueues.contains(queue))
+            {
+                offsets.put(queue, 0L);
+            }
         }
         final long offset =
             offsets.containsKey(queue) ? offsets.get(queue) : Math.max(0, consumer.fetchConsumeOffset(queue, true));
@@ -90,8 +133,17 @@ final class Pulling extends Workload
         }
         final PullResult result = consumer.pull(queue, "*", offset, world.isHealed ? 1_000 : 32, 200);
         world.note(() -> process.name + " pulls " + Place.of(queue) + "#" + offset + ": " + result);
+        if (!readQueues.contains(queue) && takeBackCount != checker.log(queue.getBrokerName()).takeBackCount)
+        {
+            return;
+        }
+        if (PullStatus.OFFSET_ILLEGAL == result.getPullStatus())
+        {
+            readQueues.remove(queue);
+        }
         if (PullStatus.FOUND == result.getPullStatus())
         {
+            readQueues.add(queue);
             for (final MessageExt message : result.getMsgFoundList())
             {
                 final Sent sent = checker.sends.identify(message.getFlag(), message.getBody());

@@ -33,14 +33,20 @@ public abstract class Workload
     {
         if (null == process || !process.isAlive())
         {
-            process = world.launch(name);
-            world.note(() -> process.name + " starts");
-            open();
+            start();
         }
         else if (process.isRunning())
         {
             act();
         }
+    }
+
+    /** Start a new process. */
+    public void start()
+    {
+        process = world.launch(name);
+        world.note(() -> process.name + " starts");
+        open();
     }
 
     /** Start work that the next fault can meet on its way. Never waits. */
