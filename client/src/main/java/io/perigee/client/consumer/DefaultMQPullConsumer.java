@@ -457,7 +457,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             });
             final Map<String, SubscriptionExpression> expressions = new HashMap<>();
             filters.forEach((topic, filter) -> expressions.put(topic, filter.expression));
-            running().assign(pulled, expressions, queue, messages.topicId(queue), offset);
+            running().assign(pulled, expressions, queue, messages.topicId(queue), messages.positionOf(queue, offset));
         }
     }
 

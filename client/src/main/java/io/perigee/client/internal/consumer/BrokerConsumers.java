@@ -170,10 +170,9 @@ final class BrokerConsumers
     /**
      * Continue at another offset of a queue, as soon as it is known. A task.
      *
-     * @param topicId to which the offset belongs; 0 for the topic that the broker has.
      * @return false if the queue is another member's: this one will continue where the group is.
      */
-    boolean seek(final MessageQueue queue, final int topicId, final long queueOffset)
+    boolean seek(final MessageQueue queue, final TopicPosition position)
     {
         final BrokerConsumer broker = brokers.get(queue.getBrokerName());
         if (!assigned.contains(queue) && (null == broker || !broker.positions().containsKey(queue)))
@@ -181,7 +180,6 @@ final class BrokerConsumers
             return false;
         }
         seeks.remove(queue);
-        final TopicPosition position = new TopicPosition(topicId, TopicPosition.of(queueOffset).position());
         if (!trySeek(queue, position))
         {
             seeks.put(queue, position);

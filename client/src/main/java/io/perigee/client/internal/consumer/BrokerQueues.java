@@ -288,6 +288,10 @@ final class BrokerQueues implements MessageHandler
         {
             if (!run.isEmpty())
             {
+                if (dispatcher.needsPositions())
+                {
+                    window.readPosition(subscriber.position(window.topicId(), window.queue().getQueueId()));
+                }
                 dispatcher.submitRun(window, run, batchMaxSize);
             }
         }

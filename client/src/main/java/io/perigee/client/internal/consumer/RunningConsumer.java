@@ -246,14 +246,14 @@ public final class RunningConsumer implements Agent, AutoCloseable
         final Map<String, SubscriptionExpression> expressions,
         final MessageQueue sought,
         final int topicId,
-        final long queueOffset)
+        final Subscriber.Position position)
     {
         final Runnable task = assignTask(queues, expressions);
         call(() ->
         {
             // One task: otherwise the group could start elsewhere in the queue.
             task.run();
-            consumers.seek(sought, topicId, queueOffset);
+            consumers.seek(sought, new TopicPosition(topicId, position));
             return null;
         });
     }
@@ -319,7 +319,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
      */
     public boolean seek(final MessageQueue queue, final long queueOffset)
     {
-        return call(() -> consumers.seek(queue, 0, queueOffset));
+        return call(() -> consumers.seek(queue, TopicPosition.of(queueOffset)));
     }
 
     /**

@@ -102,8 +102,8 @@ class BrokerConsumersTest
         consumers.execute(() ->
         {
             consumers.assign(Set.of(queue, unknown), Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.ALL_MESSAGES));
-            consumers.seek(queue, 0, 42);
-            consumers.seek(unknown, 0, 43);
+            consumers.seek(queue, TopicPosition.of(42));
+            consumers.seek(unknown, TopicPosition.of(43));
             consumers.assign(Set.of(queue), Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.ALL_MESSAGES, "Other",
                 SubscriptionExpression.ALL_MESSAGES));
         });
@@ -136,12 +136,12 @@ class BrokerConsumersTest
         final BrokerConsumers consumers = started();
         final FakeSubscriber subscriber = subscribers.get("b0");
         final MessageQueue queue = new MessageQueue(FakeSubscriber.TOPIC, "b0", 2);
-        assertFalse(consumers.seek(queue, 0, 42));
+        assertFalse(consumers.seek(queue, TopicPosition.of(42)));
         consumers.doWork();
         assertEquals(Map.of(), subscriber.sought);
         subscriber.records.add(TestRecords.record(2, 5, "x"));
         consumers.doWork();
-        assertTrue(consumers.seek(queue, 0, 42));
+        assertTrue(consumers.seek(queue, TopicPosition.of(42)));
 
         assertEquals(Map.of(2, 42L), subscriber.nextOffsets);
     }

@@ -131,6 +131,12 @@ public interface MessageDispatcher
     {
     }
 
+    /** Whether the application names offsets, so that windows need their read position. */
+    default boolean needsPositions()
+    {
+        return false;
+    }
+
     /**
      * A crash or restore has removed the messages of a queue from an offset on: other messages get their offsets.
      */

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.consumer.dispatch;
 
+import io.perigee.client.Subscriber;
 import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
@@ -43,6 +44,8 @@ public final class PollDispatcher implements MessageDispatcher
     private final Map<MessageQueue, Long> validOffsets = new ConcurrentHashMap<>();
     /** The topics to which the offsets of the application belong. */
     private final Map<MessageQueue, Integer> topicIds = new ConcurrentHashMap<>();
+    /** The logs to which they belong, up to these positions. */
+    private final Map<MessageQueue, Subscriber.Position> readPositions = new ConcurrentHashMap<>();
     /** Queue of the last poll, whose messages the application is consuming; null if none. */
     private QueueWindow polled;
     private boolean isClosed;
@@ -136,6 +139,7 @@ public final class PollDispatcher implements MessageDispatcher
         try
         {
             validOffsets.put(queue, 0L);
+            readPositions.remove(queue);
             exactOffsets.remove(queue);
             uncommitted.remove(queue);
         }
@@ -165,6 +169,21 @@ public final class PollDispatcher implements MessageDispatcher
     public int topicId(final MessageQueue queue)
     {
         return topicIds.getOrDefault(queue, 0);
+    }
+
+    @Override
+    public boolean needsPositions()
+    {
+        return true;
+    }
+
+    /** An offset with the log of the last messages, so that the broker reports those that were removed since. */
+    public Subscriber.Position positionOf(final MessageQueue queue, final long queueOffset)
+    {
+        final Subscriber.Position read = readPositions.get(queue);
+        return null == read || 0 == queueOffset || queueOffset > read.queueOffset() ?
+            new Subscriber.Position(queueOffset, 0, 0) :
+            new Subscriber.Position(queueOffset, read.logId(), read.term());
     }
 
     /** Lower an offset that has become invalid since this was last called, or messages were taken. */
@@ -400,6 +419,7 @@ public final class PollDispatcher implements MessageDispatcher
         polled = window;
         validOffsets.remove(window.queue());
         topicIds.replace(window.queue(), window.topicId());
+        readPositions.compute(window.queue(), (queue, earlier) -> window.readPosition());
         uncommitted.merge(window.queue(), taken.get(0).queueOffset(), Math::min);
         window.done(taken);
         whenConsumed.run();

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.consumer.dispatch;
 
+import io.perigee.client.Subscriber;
 import io.perigee.common.message.MessageQueue;
 
 import java.util.Collection;
@@ -25,6 +26,7 @@ public final class QueueWindow
     private final int topicId;
     private final BooleanSupplier hasLease;
     private final Consumer<FailedMessage> failedMessages;
+    private volatile Subscriber.Position readPosition;
     /** A list without the messages that are done: one slow message must not keep their bodies in the heap. */
     private final AtomicReference<CachedMessage> first = new AtomicReference<>();
     // Written with the lock, and read without it.
@@ -59,6 +61,17 @@ public final class QueueWindow
     public MessageQueue queue()
     {
         return queue;
+    }
+
+    /** A position after its messages, which names their log; null if there is none. */
+    Subscriber.Position readPosition()
+    {
+        return readPosition;
+    }
+
+    public void readPosition(final Subscriber.Position position)
+    {
+        readPosition = position;
     }
 
     public int topicId()
