@@ -48,7 +48,7 @@ public interface Admin extends AutoCloseable
      * @param requiredSlaves       that a master waits for.
      * @param peerCount            slaves that a master counts; 1 for a slave that follows its master.
      * @param storage              of its log; null if its version does not report that.
-     * @param obstacles            for which it refuses sends.
+     * @param obstacles            for which it refuses sends or holds up readers.
      * @param formatVersion        of the records in its log.
      * @param supportedVersion     highest version of the records that it supports.
      */

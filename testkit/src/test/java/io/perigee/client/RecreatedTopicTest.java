@@ -6,6 +6,7 @@ import io.perigee.client.consumer.MessageSelector;
 import io.perigee.client.consumer.PullResult;
 import io.perigee.client.consumer.PullStatus;
 import io.perigee.client.consumer.SnapshotListener;
+import io.perigee.client.exception.MQClientException;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 @PerigeeSimulation(replicas = 1)
 class RecreatedTopicTest extends ConsumerFixture
@@ -94,6 +96,17 @@ class RecreatedTopicTest extends ConsumerFixture
         cluster.advance(Duration.ofSeconds(3));
 
         assertEquals(List.of("2 queues", "0 queues", "2 queues"), calls);
+    }
+
+    @Test
+    void shouldSendToATopicThatWasMissingAMomentAgo() throws Exception
+    {
+        final Message message = new Message("late", new byte[1]);
+        assertThrows(MQClientException.class, () -> producer.send(message));
+
+        admin((admin) -> admin.createTopic("late", 1));
+
+        assertEquals(0, producer.send(message).getQueueOffset());
     }
 
     @Test

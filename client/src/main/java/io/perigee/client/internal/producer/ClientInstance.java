@@ -161,6 +161,10 @@ public final class ClientInstance
         final TopicRoute known = routes.get(topic);
         if (null != known)
         {
+            if (known.forgetAbsence())
+            {
+                submit(known);
+            }
             return known;
         }
         final TopicRoute route = new TopicRoute(topic, Namespace.of(client.context()));

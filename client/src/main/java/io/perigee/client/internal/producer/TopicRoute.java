@@ -316,6 +316,27 @@ final class TopicRoute implements ProducerCommand
         replace(newTargets, isComplete, isComplete ? ErrorCode.OK : ErrorCode.ROUTE_INCOMPLETE);
     }
 
+    /** Returns true if the topic was missing, and must be queried again: it may exist by now. Called by any thread. */
+    boolean forgetAbsence()
+    {
+        final KnownQueues last = known;
+        if (ErrorCode.TOPIC_NOT_FOUND != last.fault() || !last.list().isEmpty())
+        {
+            return false;
+        }
+        lock.lock();
+        try
+        {
+            final boolean isFirst = last == known && !last.isOutdated();
+            known = isFirst ? new KnownQueues(last.list(), false, last.fault(), true) : known;
+            return isFirst;
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
     /** There is no new route. The last one stays, unless its brokers confirm that the topic is deleted. */
     void onNoRoute(final ErrorCode code, final String details)
     {
