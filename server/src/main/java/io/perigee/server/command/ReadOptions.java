@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -43,6 +44,7 @@ final class ReadOptions
     private static final long LAST_ATTEMPT_NS = Duration.ofSeconds(1).toNanos();
 
     private Set<String> brokerNames;
+    private final List<SubscriptionReporter> reporters = new ArrayList<>();
     private boolean isBrokerMissing;
     private boolean readsLastValues;
     private boolean conflates;
@@ -84,6 +86,11 @@ final class ReadOptions
     boolean isBrokerMissing()
     {
         return isBrokerMissing;
+    }
+
+    boolean hasMetDamage()
+    {
+        return reporters.stream().anyMatch(SubscriptionReporter::hasMetDamage);
     }
 
     boolean areBrokersNamed()
@@ -144,9 +151,14 @@ final class ReadOptions
             }
             limit(reader, perigee, brokers);
             isBrokerMissing = ExitCode.OK != brokers.report(terminal);
-            brokerNames.forEach((broker) -> subscribers.put(broker, perigee.addSubscriber(settings.apply(
-                subscription().broker(broker)
-                .listener(new SubscriptionReporter(terminal.err(), areBrokersNamed() ? broker + ": " : ""))))));
+            for (final String broker : brokerNames)
+            {
+                final SubscriptionReporter reporter =
+                    new SubscriptionReporter(terminal.err(), areBrokersNamed() ? broker + ": " : "");
+                reporters.add(reporter);
+                subscribers.put(
+                    broker, perigee.addSubscriber(settings.apply(subscription().broker(broker).listener(reporter))));
+            }
             connect(perigee, subscribers.values());
             starts.forEach(reader::seek);
             return reader;

@@ -63,6 +63,9 @@ final class SubCommand implements Callable<Integer>
         description = "Exit after this time, such as 10s. Default: never.")
     private Duration timeout;
 
+    @Option(names = "--fail-on-damage", description = "Exit with 3 instead of 0 if a damaged message was skipped.")
+    private boolean failsOnDamage;
+
     @Option(names = "--raw", description = "Print only the bodies, each with a newline.")
     private boolean isRaw;
 
@@ -110,7 +113,8 @@ final class SubCommand implements Callable<Integer>
             final MessagePrinter printer = new MessagePrinter(terminal.out(), read.topic(), read.areBrokersNamed(),
                 isRaw ? new MessageFormat("%v\n") : format, client.isJson());
             consume(reader, printer, startNs);
-            return exitCode(printer);
+            final int code = exitCode(printer);
+            return ExitCode.OK == code && failsOnDamage && read.hasMetDamage() ? ExitCode.PARTIAL : code;
         }
     }
 

@@ -14,6 +14,7 @@ public final class SubscriptionReporter implements SubscriptionListener
     private final PrintStream err;
     private final String prefix;
     private boolean wasConnected;
+    private boolean hasMetDamage;
     private ErrorCode lastEnd = ErrorCode.OK;
 
     /**
@@ -23,6 +24,11 @@ public final class SubscriptionReporter implements SubscriptionListener
     {
         this.err = err;
         this.prefix = prefix;
+    }
+
+    public boolean hasMetDamage()
+    {
+        return hasMetDamage;
     }
 
     @Override
@@ -66,6 +72,7 @@ public final class SubscriptionReporter implements SubscriptionListener
     public void onMessageDamaged(
         final String name, final int queueId, final long queueOffset, final long position, final String file)
     {
+        hasMetDamage = true;
         report(name + "/" + queueId + " skips offset " + queueOffset + ": " + ErrorCode.CORRUPT.label() +
             " the message is damaged at position " + position + " in " + file + "; restore that file from a backup");
     }

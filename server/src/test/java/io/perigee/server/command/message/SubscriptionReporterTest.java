@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class SubscriptionReporterTest
 {
@@ -21,6 +22,7 @@ class SubscriptionReporterTest
 
         assertEquals("b1: orders/2 skips offset 7: PG-2106 the message is damaged at position 976 in commitlog/0; " +
             "restore that file from a backup", err.toString().strip());
+        assertTrue(reporter.hasMetDamage());
     }
 
     @Test
