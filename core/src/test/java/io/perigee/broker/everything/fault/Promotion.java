@@ -64,8 +64,9 @@ final class Promotion extends Fault
         world.checker.require(isDone, Verdict.STUCK, () -> "the promotion does not end: " + replicas);
         if (chosen.hasBadDisk)
         {
-            // Damaged messages become due while the old master is away.
+            // Damaged messages become due while the old master is away for longer than slaves need to connect.
             advanceTimers();
+            world.pass(MAX_DURATION_NS);
         }
         // The NameServers must have seen it before the old master returns.
         world.pass(MAX_DURATION_NS / 3);

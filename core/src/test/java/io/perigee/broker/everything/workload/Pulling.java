@@ -71,8 +71,7 @@ final class Pulling extends Workload
     @Override
     void act()
     {
-        if (Restart.BEFORE_PULLS == restart && !world.isHealed && world.cluster.brokers.stream()
-            .allMatch((broker) -> checker.log(broker).queue(World.ORDERS, 0).isEmpty()))
+        if (Restart.BEFORE_PULLS == restart && !world.isHealed && !offsets.isEmpty() && !hasNewMessages())
         {
             return;
         }
@@ -82,6 +81,12 @@ final class Pulling extends Workload
         {
             pullQueues();
         }
+    }
+
+    private boolean hasNewMessages()
+    {
+        return offsets.keySet().stream().anyMatch((queue) ->
+            checker.log(queue.getBrokerName()).queue(World.ORDERS, queue.getQueueId()).size() > offsets.get(queue));
     }
 
     private boolean tryRestart(final boolean isWanted)
