@@ -3,7 +3,7 @@ package io.perigee.protocol;
 import java.util.Arrays;
 import java.util.List;
 
-/** The reasons for which a running broker refuses sends. Frames have one bit for each, in this order. */
+/** The reasons for which a running broker refuses sends or holds up readers. Frames have a bit for each, in order. */
 public enum Obstacle
 {
     /** Its own disk. */
@@ -19,7 +19,11 @@ public enum Obstacle
     LACKS_SLAVES("lacks slaves", "the required slaves are missing or too slow", ErrorCode.SLAVE_NOT_AVAILABLE),
     /** Only further clients are refused. */
     SESSIONS_FULL("sessions full", "further clients would exceed perigee.broker.max.sessions",
-        ErrorCode.TOO_MANY_SESSIONS);
+        ErrorCode.TOO_MANY_SESSIONS),
+
+    /** Sends continue. */
+    REPAIRING("repairing", "a damaged record waits for an intact copy; the broker's log names the fix",
+        ErrorCode.CORRUPT);
 
     private final String label;
     private final String sentence;

@@ -111,6 +111,7 @@ public final class DamageRepairs implements LogRepairs, Duty
     @Override
     public void onClose()
     {
+        ctx.replica().awaitsRepair = false;
         CloseHelper.close(repair);
     }
 
@@ -134,6 +135,8 @@ public final class DamageRepairs implements LogRepairs, Duty
         resultCount += removed.size();
         removed.clear();
         damages.values().removeIf((known) -> !known.isRequested && nowNs - known.dueNs >= 0);
+        ctx.replica().awaitsRepair = damages.values().stream()
+            .anyMatch((known) -> known.isRequested && null != known.reportedState && !isLost(known.position));
         damage = damages.values().stream().filter((known) -> nowNs - known.dueNs >= 0)
             .min((one, other) -> Long.signum(one.dueNs - other.dueNs)).orElse(null);
         if (null == damage)

@@ -1,5 +1,6 @@
 package io.perigee.broker.state;
 
+import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.ReplicaRole;
 
 import java.util.List;
@@ -45,6 +46,9 @@ public final class ReplicaState
     public volatile long leaderTerm;
     /** Why sends are refused, as bits of {@link io.perigee.protocol.Obstacle}. The sequencer. */
     public volatile int obstacles;
+
+    /** Whether a damaged record is neither repaired nor lost after a first attempt. The agent of the repairs. */
+    public volatile boolean awaitsRepair;
     public final ReplicaDisks followerDisks = new ReplicaDisks();
     /** Those of mirrors, too. */
     public final ReplicaDisks slaveDisks = new ReplicaDisks();
@@ -74,6 +78,12 @@ public final class ReplicaState
     public boolean isSlave()
     {
         return ReplicaRole.MASTER != role;
+    }
+
+    /** For operators. An open repair does not make the broker unready. */
+    public int reportedObstacles()
+    {
+        return obstacles | Obstacle.REPAIRING.bit(awaitsRepair);
     }
 
     /** Whether the broker belongs to a Raft group. */

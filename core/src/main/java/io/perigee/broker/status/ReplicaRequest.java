@@ -96,7 +96,7 @@ public final class ReplicaRequest extends Request
             .diskFreeBytes(log.retention().diskFreeBytes())
             .retentionTimeMs(TimeUnit.NANOSECONDS.toMillis(ctx.journal().get(JournalContext.RETENTION_TIME)))
             .retentionLengthBytes(ctx.journal().get(JournalContext.RETENTION_LENGTH))
-            .obstacles(ctx.replica().obstacles)
+            .obstacles(ctx.replica().reportedObstacles())
             .formatVersion(ctx.versions().committed())
             .supportedVersion(ctx.versions().format().version())
             .delayedMessages(delayedMessages.getAsLong())

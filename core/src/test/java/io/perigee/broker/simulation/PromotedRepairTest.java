@@ -1,8 +1,12 @@
 package io.perigee.broker.simulation;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.protocol.Obstacle;
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Damage in the log of a promoted slave. */
@@ -40,8 +44,11 @@ class PromotedRepairTest extends WaitingFixture
         promoteWithDamage(position);
 
         awaitNotice(other, "the old master");
+        assertEquals(List.of(Obstacle.REPAIRING), client.admin().describeReplica().obstacles());
+        assertEquals(List.of(), other.context().obstacles());
         expect("next");
         awaitNotice(other, "no other replica has it");
+        assertEquals(List.of(), client.admin().describeReplica().obstacles());
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.perigee.gateway.request.Caller;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestTable;
+import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.access.Right;
 import io.perigee.protocol.access.SystemTopics;
 
@@ -66,7 +67,7 @@ public final class ClusterAdmin
         WAITS.forEach((name) -> table.put(name, 0));
         table.put("brokerVersion", Command.VERSION);
         table.put("brokerVersionDesc", "V5_3_3");
-        table.put("brokerActive", replica.obstacles().isEmpty());
+        table.put("brokerActive", replica.obstacles().stream().allMatch(Obstacle.REPAIRING::equals));
         table.put("commitLogMaxOffset", replica.appendPosition());
         table.put("dispatchBehindBytes", replica.appendPosition() - replica.dispatchPosition());
 
