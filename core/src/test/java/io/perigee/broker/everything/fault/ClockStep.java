@@ -6,12 +6,16 @@ import io.perigee.sim.SimulatedClock;
 
 import java.util.List;
 
-/** The wall clock of a broker jumps, also while it is down, and just before or after the first start of a client. */
+/** The wall clock of a broker jumps, also while it is down, and just before the first start of a client. */
 final class ClockStep extends Fault
 {
+    /** A step forward would make up for the time that a restart with an earlier clock hides. */
+    private final boolean isAlwaysBack;
+
     ClockStep(final Scene scene)
     {
         super(scene);
+        isAlwaysBack = scene.has(FaultKind.CRASH) && random.nextBoolean();
     }
 
     @Override
@@ -21,13 +25,8 @@ final class ClockStep extends Fault
         final List<Workload> late = scene.workloads().stream().filter((each) -> null == each.process).toList();
         // Store times stand still after a small step back.
         final long stepMs = !late.isEmpty() && random.nextBoolean() ? -random.nextLong(500, 2_500) :
-            (random.nextBoolean() ? 1 : -1) * random.nextLong(100, 200 << random.nextInt(9));
-        final boolean startsBefore = random.nextBoolean();
-        if (startsBefore)
-        {
-            start(late);
-        }
-        if (scene.has(FaultKind.CRASH) && random.nextBoolean())
+            (!isAlwaysBack && random.nextBoolean() ? 1 : -1) * random.nextLong(100, 200 << random.nextInt(9));
+        if (scene.has(FaultKind.CRASH) && (isAlwaysBack || random.nextBoolean()))
         {
             world.checker.risks.addAll(FaultKind.CRASH.risks());
             replica.die(false, drawDurationNs());
@@ -35,19 +34,11 @@ final class ClockStep extends Fault
         world.note(() -> "by " + stepMs + " ms");
         ((SimulatedClock)replica.context().epochClock()).stepEpochMs(stepMs);
         world.checker.log(cluster.nameOf(replica)).onClockStep(stepMs);
-        if (!startsBefore)
-        {
-            start(late);
-        }
-        return true;
-    }
-
-    private void start(final List<Workload> late)
-    {
         for (final Workload workload : late)
         {
             workload.start();
             scene.workloads().forEach(Workload::burst);
         }
+        return true;
     }
 }

@@ -70,8 +70,8 @@ final class Damage extends Fault
         }
         if (null == victim || cluster.set instanceof BrokerSet)
         {
-            victim =
-                cluster.set instanceof ReplicaSet pair && mayLoseCopies() ? world.any(pair.slaves()) : drawReplica();
+            final boolean isSlave = mayLoseCopies() || scene.has(FaultKind.PROMOTION) && random.nextBoolean();
+            victim = cluster.set instanceof ReplicaSet pair && isSlave ? world.any(pair.slaves()) : drawReplica();
         }
         return 0 == random.nextInt(3) && tryFlipInWindow() || tryFlipInSegments();
     }

@@ -1,6 +1,8 @@
 package io.perigee.broker.everything.fault;
 
 import io.perigee.broker.everything.check.Verdict;
+import io.perigee.broker.everything.workload.Feature;
+import io.perigee.broker.everything.workload.Workload;
 import io.perigee.broker.simulation.ReplicaSet;
 import io.perigee.broker.simulation.SimulatedReplica;
 import io.perigee.sim.server.SimulatedServer;
@@ -64,9 +66,12 @@ final class Promotion extends Fault
         world.checker.require(isDone, Verdict.STUCK, () -> "the promotion does not end: " + replicas);
         if (chosen.hasBadDisk)
         {
-            // Damaged messages become due while the old master is away for longer than slaves need to connect.
+            // Readers meet the damage while the old master is away for longer than slaves need to connect.
+            final Workload reader = Feature.SUBSCRIBE.create(world).get(0);
+            reader.start();
             advanceTimers();
             world.pass(MAX_DURATION_NS);
+            reader.process.kill();
         }
         // The NameServers must have seen it before the old master returns.
         world.pass(MAX_DURATION_NS / 3);

@@ -2,6 +2,8 @@ package io.perigee.broker.everything.workload;
 
 import io.perigee.broker.everything.check.Reading;
 import io.perigee.broker.everything.world.World;
+import io.perigee.broker.simulation.RaftSet;
+import io.perigee.broker.simulation.SimulatedReplica;
 import io.perigee.client.consumer.AllocateMessageQueueStrategy;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.common.consumer.ConsumeFromWhere;
@@ -10,11 +12,11 @@ import io.perigee.remoting.protocol.heartbeat.MessageModel;
 
 import java.util.List;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 /**
- * A new group that starts at the latest message, among the faults. Its first member reaches one broker late, or leaves
- * some queues or a whole broker to its successor.
+ * A new group that starts at the latest message, among the faults. Its first member reaches brokers late, or leaves
+ * some queues or brokers to its successor.
  */
 final class LateJoining extends ConcurrentPushing implements AllocateMessageQueueStrategy
 {
@@ -28,7 +30,7 @@ final class LateJoining extends ConcurrentPushing implements AllocateMessageQueu
     {
         super(world, Selection.ALL);
         this.model = model;
-        leavesQueues = MessageModel.CLUSTERING == model && random.nextBoolean();
+        leavesQueues = MessageModel.CLUSTERING == model && random.nextInt(3) > 0;
         if (MessageModel.BROADCASTING == model)
         {
             reading = new Reading(checker, "new_broadcast", World.ORDERS, Selection.ALL);
@@ -100,8 +102,16 @@ final class LateJoining extends ConcurrentPushing implements AllocateMessageQueu
         consumer.setAllocateMessageQueueStrategy(this);
         if (!world.isHealed && random.nextBoolean())
         {
-            world.network.partition(process.address, world.any(world.cluster.set.replicas).address(),
-                SECONDS.toNanos(leavesQueues && world.cluster.brokers.size() > 1 ? 600 : 1));
+            final SimulatedReplica first = world.any(world.cluster.set.replicas);
+            final long firstMs = leavesQueues ? 0 : random.nextLong(300, 1_000);
+            final long othersMs = leavesQueues && world.cluster.brokers.size() > 1 ? 600_000 : 1_500;
+            world.cluster.set.replicas.forEach((replica) -> world.network.partition(
+                process.address, replica.address(), MILLISECONDS.toNanos(first == replica ? firstMs : othersMs)));
+            if (MessageModel.BROADCASTING == model)
+            {
+                // Its search for the start meets the next faults.
+                first.stall(RaftSet.HOUSEKEEPING, MILLISECONDS.toNanos(firstMs + othersMs));
+            }
         }
     }
 }

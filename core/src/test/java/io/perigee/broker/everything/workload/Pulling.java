@@ -42,6 +42,7 @@ final class Pulling extends Workload
     private ReaderCursor cursor;
     /** Whether a turn passes between the fetch of a stored offset and the first pull. */
     private boolean fetchesFirst;
+    private boolean isLastLife;
 
     Pulling(final World world)
     {
@@ -60,6 +61,7 @@ final class Pulling extends Workload
     void open()
     {
         fetchesFirst = Restart.AFTER_PULLS == restart || Restart.NEVER == restart && random.nextBoolean();
+        isLastLife = world.isHealed;
         offsets.clear();
         readQueues.clear();
         takeBackCounts.clear();
@@ -91,7 +93,7 @@ final class Pulling extends Workload
 
     private boolean tryRestart(final boolean isWanted)
     {
-        final boolean restarts = isWanted && !readQueues.isEmpty() && !world.isHealed && random.nextInt(4) > 0;
+        final boolean restarts = isWanted && !readQueues.isEmpty() && !isLastLife;
         if (restarts)
         {
             process.exit();
