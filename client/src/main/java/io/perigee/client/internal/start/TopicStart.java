@@ -25,6 +25,7 @@ public final class TopicStart
     private final Set<String> expectedBrokers = new HashSet<>();
     private final Set<String> answeredBrokers = new HashSet<>();
     private final Map<Integer, StartPoint> storedById = new HashMap<>();
+    private final Map<String, Set<Integer>> coveredIds = new HashMap<>();
     private StartPoint own;
     private StartPoint stored;
     private boolean isGroupOlder;
@@ -72,6 +73,12 @@ public final class TopicStart
     public Collection<StartPoint> allStored()
     {
         return storedById.values();
+    }
+
+    /** Of the starts that were found not to precede the one at a broker. Later gaps would distort a new comparison. */
+    public Set<Integer> coveredIds(final String broker)
+    {
+        return coveredIds.computeIfAbsent(broker, (name) -> new HashSet<>());
     }
 
     /** A broker has offsets of the group, and no start. */

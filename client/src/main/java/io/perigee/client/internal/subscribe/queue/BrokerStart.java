@@ -11,7 +11,6 @@ import io.perigee.protocol.GroupStartReplyDecoder;
 import io.perigee.transport.Transitions;
 
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -63,9 +62,6 @@ public final class BrokerStart
     private final TopicSubscription topic;
     private final TopicStart start;
     private final OffsetScan endScan;
-
-    /** Of the starts that do not precede the one at this broker. */
-    private final Set<Integer> coveredIds = new HashSet<>();
     private State state = State.IDLE;
     private long requestSequence;
     private long sentNs;
@@ -384,6 +380,7 @@ public final class BrokerStart
      */
     private boolean compareStarts()
     {
+        final Set<Integer> coveredIds = start.coveredIds(connection.broker().name());
         comparedCount = start.allStored().size();
         if (StartPoint.NONE == storedId)
         {
@@ -400,6 +397,8 @@ public final class BrokerStart
     /** The store time that misses no message of any start. */
     private long earliestMs()
     {
+        final Set<Integer> coveredIds = start.coveredIds(connection.broker().name());
+
         return start.allStored().stream().filter((other) -> !coveredIds.contains(other.id()))
             .mapToLong(this::toStoreTime)
             .reduce(Math.min(toStoreTime(chosen), StartPoint.NONE == storedId ? Long.MAX_VALUE : storedMs), Math::min);
