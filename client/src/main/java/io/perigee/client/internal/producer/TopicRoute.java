@@ -370,7 +370,9 @@ final class TopicRoute implements ProducerCommand
         lock.lockInterruptibly();
         try
         {
-            while (!known.sufficeFor(destination) && remainingNs > 0 && !(endsWithFault && known.isHopeless()))
+            while (!known.sufficeFor(destination) && remainingNs > 0 &&
+                // Another sender may have outdated the answer that this one has waited for.
+                !(endsWithFault && (known.isHopeless() || known.isOutdated() && known != current)))
             {
                 remainingNs = ClientRuntime.current().awaitNanos(changed, remainingNs);
             }
