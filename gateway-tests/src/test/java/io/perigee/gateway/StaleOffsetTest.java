@@ -4,10 +4,6 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.journal.JournalContext;
-import io.perigee.testkit.process.Await;
-import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
-import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -111,33 +108,23 @@ class StaleOffsetTest
         }
     }
 
-    @Test
-    void shouldReturnALitePullConsumerAndLetItSeek() throws Exception
+    @ParameterizedTest
+    @CsvSource({ "true, 0", "false, 2" })
+    void shouldReturnALitePullConsumerThatCommitsAutomatically(final String autoCommit, final long next)
     {
-        try (RawConsumer probe = new RawConsumer(fixture))
+        try (RawConsumer member = new RawConsumer(fixture); RawClient raw = fixture.rawBroker())
         {
-            sendTwo(probe);
-            final MessageQueue queue = new MessageQueue(probe.topic, fixture.brokerName(), 0);
-            final DefaultLitePullConsumer consumer = fixture.configure(new DefaultLitePullConsumer(probe.group));
-            consumer.start();
-            try
-            {
-                consumer.getOffsetStore().updateOffset(queue, 1, false);
-                probe.join("CONSUME_ACTIVELY");
-                consumer.assign(List.of(queue));
-                awaitOffset(consumer, 0);
+            sendTwo(member);
+            member.join("CONSUME_ACTIVELY");
+            raw.send(member.pull(1));
+            raw.send(Command.success().json(Map.of("properties", Map.of("autoCommit", autoCommit)))
+                .answering(raw.nextRequest()));
+            assertEquals(next, raw.nextResponse().longValue("nextBeginOffset"));
 
-                consumer.pause(List.of(queue));
-                sendTwo(probe);
-                sendTwo(probe);
-                consumer.seek(queue, 5);
-                consumer.resume(List.of(queue));
-                assertEquals(5, consumer.poll(30_000).get(0).getQueueOffset());
-            }
-            finally
-            {
-                consumer.shutdown();
-            }
+            raw.call(member.pull(next));
+            sendTwo(member);
+            raw.call(member.request(RequestCode.GET_MIN_OFFSET));
+            assertEquals(4, next(raw, member.pull(3)), "a seek stays");
         }
     }
 
@@ -212,11 +199,6 @@ class StaleOffsetTest
             assertEquals(2, next(other, consumer.pull(1)));
             assertEquals(1, NOTICES.stream().filter((notice) -> notice.contains("'" + consumer.group + "'")).count());
         }
-    }
-
-    private static void awaitOffset(final DefaultLitePullConsumer consumer, final long offset)
-    {
-        Await.until(() -> consumer.poll(10).stream().map(MessageExt::getQueueOffset).toList().contains(offset));
     }
 
     private static long next(final RawClient raw, final Command pull)

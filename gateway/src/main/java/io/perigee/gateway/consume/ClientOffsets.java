@@ -13,6 +13,9 @@ final class ClientOffsets
     /** Where its group was before an offset that is stale if the client turns out to be a push consumer. */
     long returnOffset = NONE;
 
+    /** Of its last query for an offset of the queue itself. */
+    long queueQueryNs;
+
     private boolean hasQueried;
     private long queriedOffset;
     private long startOffset = NONE;

@@ -172,11 +172,11 @@ final class Pull
         {
             await(groupQueue.onCut(movedOffset));
         }
-        else if (!hasGroup && client.isOfFormerTopic(reader.queue(), offset) && offset > reader.minOffset())
+        else if (!hasGroup && isInFormerTopic())
         {
             moveTo(reader.minOffset());
         }
-        else if (resetOffset < 0 && movedOffset >= 0 && !reader.isCut() && isPastRemovedMessages())
+        else if (resetOffset < 0 && isPastRemovedMessages())
         {
             returnFromEnd();
         }
@@ -190,10 +190,16 @@ final class Pull
         }
     }
 
+    private boolean isInFormerTopic()
+    {
+        return client.isOfFormerTopic(reader.queue(), offset) && offset > reader.minOffset();
+    }
+
     /** Push and lite pull consumers cannot choose an offset past the end, so the queue was once longer. */
     private boolean isPastRemovedMessages()
     {
-        return offset > reader.maxOffset() && (has(LITE) || groups.hasPushConsumer(key.group()));
+        return reader.movedOffset() >= 0 && !reader.isCut() && offset > reader.maxOffset() &&
+            (has(LITE) || groups.hasPushConsumer(key.group()));
     }
 
     /** Any message that the group has not committed may be a new one. */

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import static io.perigee.gateway.session.GroupOffset.NONE;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -30,6 +31,7 @@ final class StaleOffsets
     private static final int MAX_CLIENT_QUEUES = 16 * 1024;
     private static final int MAX_REPORTS = 256;
     private static final long REPORT_INTERVAL_MS = 600_000;
+    private static final long CHOICE_NS = TimeUnit.SECONDS.toNanos(1);
 
     /** Queries for the offsets of a queue name no group. */
     private static final String NO_GROUP = "";
@@ -64,7 +66,9 @@ final class StaleOffsets
     /** @param isStart whether the client has queried the start of the queue, as each seek does. */
     void onQueueQuery(final Connection connection, final QueueName name, final boolean isStart)
     {
-        of(connection, NO_GROUP, name).isChoosing |= isStart;
+        final ClientOffsets client = of(connection, NO_GROUP, name);
+        client.isChoosing |= isStart;
+        client.queueQueryNs = loop.nowNs();
     }
 
     boolean hasSought(final Connection connection, final QueueName name)
@@ -75,8 +79,9 @@ final class StaleOffsets
     /** Log an offset that may be stale, and stays. */
     void report(final Connection connection, final String group, final QueueName name, final long offset)
     {
-        if (!hasQueriedQueue(connection, name) && reported.size() < MAX_REPORTS &&
-            reported.add(group + ' ' + name.topic()))
+        final boolean isJustChosen = hasQueriedQueue(connection, name) &&
+            loop.nowNs() - of(connection, NO_GROUP, name).queueQueryNs < CHOICE_NS;
+        if (!isJustChosen && reported.size() < MAX_REPORTS && reported.add(group + ' ' + name.topic()))
         {
             loop.notice(("group '" + group + "' at " + connection.source() + " continues in " + name +
                 " at its own offset " + offset + ", which cannot be checked. If the topic was recreated or restored " +
