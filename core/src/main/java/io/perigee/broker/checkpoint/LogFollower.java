@@ -66,7 +66,7 @@ public final class LogFollower
         this.plainMessages = positions.plainMessages();
         this.metadata = metadata;
         this.keyIndex = keyIndex;
-        this.unforcedLength = log.segments().segmentLength() / UNFORCED_DIVISOR;
+        this.unforcedLength = log.identity().segmentLength() / UNFORCED_DIVISOR;
     }
 
     /**
