@@ -70,7 +70,7 @@ final class ProductionCode
      * RunningConsumer, TaskThreads, TransactionMQProducer, CheckCalls;</li>
      * <li>the user's threads meet ours there: InFlightLimit, OrderlyDispatcher, PendingRequest, PollDispatcher,
      * QueueWindow, ReplyAgent, SendOperation, TopicRoute, MessageReturn;</li>
-     * <li>the clients of a process share them: ClientThreads, IoThreads, SharedAdmins, SharedAgent,
+     * <li>the clients of a process share them: ClientThreads, IoThreads, SharedAdmins, SharedRunner,
      * SharedTable, SharedTransport, and the runtimes;</li>
      * <li>its static methods look as RocketMQ's do: MessageClientIDSetter.</li>
      * </ul>
@@ -83,7 +83,7 @@ final class ProductionCode
         "io.perigee.client.internal.thread.ClientThreads",
         "io.perigee.client.internal.thread.IoThreads",
         "io.perigee.client.internal.thread.SharedAdmins",
-        "io.perigee.client.internal.thread.SharedAgent",
+        "io.perigee.client.internal.thread.SharedRunner",
         "io.perigee.client.internal.thread.SharedTable",
         "io.perigee.client.internal.thread.SharedTransport",
         "io.perigee.client.internal.thread.TaskThreads",

@@ -13,7 +13,7 @@ import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
 import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.thread.PollingTurn;
-import io.perigee.client.internal.thread.SharedAgent;
+import io.perigee.client.internal.thread.SharedRunner;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
@@ -63,7 +63,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
     private final SubscribedRoutes routes;
     private final BrokerConsumers consumers;
     private final PeriodicTasks periodic = new PeriodicTasks();
-    private final SharedAgent runner;
+    private final SharedRunner runner;
     /** Why the consumer can never work, or null, when the start is over. */
     private final CompletableFuture<PerigeeException> started = new CompletableFuture<>();
     /** Whether queues are still held, when the consumer has left its group during an orderly call. */
@@ -105,7 +105,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
         this.routes = new SubscribedRoutes((listener) -> client.followOrCreateRoutes(group.before(listener)), clock);
         this.consumers =
             new BrokerConsumers(routes, this::consume, client.context().get(ClientContext.CLOSE_TIMEOUT));
-        this.runner = new SharedAgent(this, client.context(), () -> false).spread();
+        this.runner = new SharedRunner(this, client.context(), () -> false).spread();
         this.lastWorkNs = clock.nanoTime();
         this.startDeadlineNs = lastWorkNs + TimeUnit.MILLISECONDS.toNanos(settings.getMqClientApiTimeout());
 

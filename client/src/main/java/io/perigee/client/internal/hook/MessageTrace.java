@@ -10,7 +10,7 @@ import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.TopicCreation;
-import io.perigee.client.internal.thread.SharedAgent;
+import io.perigee.client.internal.thread.SharedRunner;
 import io.perigee.common.message.MessageConst;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
@@ -58,7 +58,7 @@ public final class MessageTrace implements Agent
     private final NanoClock clock;
     private final String topic;
     private final TopicCreation creation;
-    private final SharedAgent runner;
+    private final SharedRunner runner;
     /** Null until the first record. */
     private Publisher publisher;
     /** Waits for room in the publisher; null for none. */
@@ -74,7 +74,7 @@ public final class MessageTrace implements Agent
         this.clock = client.context().nanoClock();
         this.topic = Namespace.of(client.context()).qualify(topic);
         this.creation = new TopicCreation(this.topic, client::admin, clock);
-        this.runner = new SharedAgent(this, owner.context(), () -> false);
+        this.runner = new SharedRunner(this, owner.context(), () -> false);
         this.flushNs = clock.nanoTime();
         this.nextWarningNs = flushNs;
     }

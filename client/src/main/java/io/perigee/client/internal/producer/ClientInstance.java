@@ -5,7 +5,7 @@ import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.thread.PollingTurn;
-import io.perigee.client.internal.thread.SharedAgent;
+import io.perigee.client.internal.thread.SharedRunner;
 import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
@@ -25,7 +25,7 @@ public final class ClientInstance
     private final ConcurrentHashMap<String, TopicRoute> routes = new ConcurrentHashMap<>();
     private final PerigeeClient client;
     private final ProducerAgent agent;
-    private final SharedAgent runner;
+    private final SharedRunner runner;
     private final ToIntFunction<SendOperation> offer;
     /** Whether a thread polls for the answer to its send; one at a time, so that many do not take all cores. */
     private final AtomicBoolean isPolled = new AtomicBoolean();
@@ -44,7 +44,7 @@ public final class ClientInstance
         this.client = client;
         this.agent = agent;
         this.offer = agent::offer;
-        this.runner = new SharedAgent(agent, client.context(), agent::isExpecting);
+        this.runner = new SharedRunner(agent, client.context(), agent::isExpecting);
         runner.start();
     }
 
@@ -140,7 +140,7 @@ public final class ClientInstance
 
     private void offer(final SendOperation send)
     {
-        if (SharedAgent.NOT_STEPPED == runner.tryStep(offer, send))
+        if (SharedRunner.NOT_STEPPED == runner.tryStep(offer, send))
         {
             agent.submit(send);
         }

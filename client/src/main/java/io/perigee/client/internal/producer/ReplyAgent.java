@@ -8,7 +8,7 @@ import io.perigee.client.internal.message.MessageReader;
 import io.perigee.client.internal.reply.Replies;
 import io.perigee.client.internal.reply.ReplyInbox;
 import io.perigee.client.internal.thread.ClientRuntime;
-import io.perigee.client.internal.thread.SharedAgent;
+import io.perigee.client.internal.thread.SharedRunner;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageAccessor;
 import io.perigee.common.message.MessageConst;
@@ -47,7 +47,7 @@ final class ReplyAgent implements Agent
     private final PerigeeClient client;
     private final NanoClock clock;
     private final String tag;
-    private final SharedAgent runner;
+    private final SharedRunner runner;
     private volatile boolean isAwaited;
 
     /**
@@ -62,7 +62,7 @@ final class ReplyAgent implements Agent
         this.byDeadline = new ConcurrentSkipListSet<>(Comparator
             .<PendingRequest>comparingLong((request) -> request.deadlineNs - startNs)
             .thenComparingLong((request) -> request.id));
-        this.runner = new SharedAgent(this, owner.context(), () -> isAwaited);
+        this.runner = new SharedRunner(this, owner.context(), () -> isAwaited);
         runner.start();
     }
 

@@ -8,7 +8,7 @@ import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.TopicRoutes;
 import io.perigee.client.internal.TransactionSession;
-import io.perigee.client.internal.thread.SharedAgent;
+import io.perigee.client.internal.thread.SharedRunner;
 import io.perigee.client.producer.LocalTransactionState;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
@@ -37,7 +37,7 @@ final class TransactionAgent implements Agent, TopicRoutes.Listener
     private final String group;
     private final TransactionSender sender;
     private final TopicRoutes routes;
-    private final SharedAgent runner;
+    private final SharedRunner runner;
     private volatile boolean isExpecting;
     private volatile boolean isClosing;
 
@@ -55,7 +55,7 @@ final class TransactionAgent implements Agent, TopicRoutes.Listener
         this.sender = sender;
         routes = client.followRoutes(this);
         routes.add(ALL_BROKERS);
-        runner = new SharedAgent(this, client.context(), () -> isExpecting);
+        runner = new SharedRunner(this, client.context(), () -> isExpecting);
     }
 
     void start()

@@ -2,7 +2,7 @@ package io.perigee.client.internal.testing;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.internal.thread.ClientRuntime;
-import io.perigee.client.internal.thread.SharedAgent;
+import io.perigee.client.internal.thread.SharedRunner;
 import io.perigee.client.internal.thread.TaskThreads;
 import org.agrona.concurrent.NanoClock;
 
@@ -81,7 +81,7 @@ public abstract class SimulatorThread extends Thread implements ClientRuntime
     }
 
     @Override
-    public void startAgent(final NanoClock clock, final SharedAgent agent)
+    public void startAgent(final NanoClock clock, final SharedRunner agent)
     {
         ((SimulatedProcess)clock).add(() -> agent.doWork(0, false), agent::wantsCycle);
     }

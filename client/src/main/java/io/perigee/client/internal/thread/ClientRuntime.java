@@ -67,7 +67,7 @@ public interface ClientRuntime
     boolean unshare(Object shared);
 
     /** Step an agent until it closes. */
-    void startAgent(NanoClock clock, SharedAgent agent);
+    void startAgent(NanoClock clock, SharedRunner agent);
 
     /** Add a worker to the threads of callbacks or listeners. */
     void startWorker(NanoClock clock, TaskThreads threads);

@@ -36,7 +36,7 @@ final class IoThreads
         this.maxLoops = maxLoops;
     }
 
-    synchronized void add(final SharedAgent agent)
+    synchronized void add(final SharedRunner agent)
     {
         if (0 == agentCount)
         {
@@ -67,7 +67,7 @@ final class IoThreads
     }
 
     /** After the last agent, waits for the end of the threads. Not called by one of them. */
-    void remove(final SharedAgent agent)
+    void remove(final SharedRunner agent)
     {
         final List<Thread> ending;
         synchronized (this)
@@ -106,7 +106,7 @@ final class IoThreads
 
     private final class Loop
     {
-        private final List<SharedAgent> agents = new CopyOnWriteArrayList<>();
+        private final List<SharedRunner> agents = new CopyOnWriteArrayList<>();
         private final Waiter waiter = new Waiter(WaitPlan.CLIENT);
         /** Odd during a round. The thread that ends the round has the loop. */
         private final AtomicLong step = new AtomicLong();
@@ -162,7 +162,7 @@ final class IoThreads
             int workCount = 0 == index ? SharedTransport.pollAll() : 0;
             boolean isAnyDue = false;
             boolean isExpecting = false;
-            for (final SharedAgent agent : agents)
+            for (final SharedRunner agent : agents)
             {
                 if (agent.isDue(nowNs))
                 {
@@ -193,9 +193,9 @@ final class IoThreads
             final boolean wasArmed = waiter.isArmed();
             final boolean isAttempt = 0 == index && 0 == workCount && WaitPlan.EXPECTING != plan &&
                 (QUIET == plan ? nowNs - nextQuietArmNs >= 0 : waiter.idleNs() >= plan.pollNs());
-            final boolean mayArm = isAttempt && agents.stream().allMatch(SharedAgent::maySleep);
+            final boolean mayArm = isAttempt && agents.stream().allMatch(SharedRunner::maySleep);
             waiter.idle(workCount, plan, mayArm ? SharedTransport.doorbell() : Doorbell.NONE,
-                SharedAgent.REST_NS - Math.floorMod(nowNs, SharedAgent.REST_NS));
+                SharedRunner.REST_NS - Math.floorMod(nowNs, SharedRunner.REST_NS));
             if (isAttempt && QUIET == plan && (!mayArm || !wasArmed && !waiter.isArmed()))
             {
                 // An attempt visits all links, and the keep-alives of many agents make it fail.

@@ -23,11 +23,11 @@ public final class PollingTurn
     private final AtomicLong polledNs = new AtomicLong();
     /** Has lost its turn, and has not returned from its call. */
     private final AtomicReference<Thread> absent = new AtomicReference<>();
-    private final SharedAgent agent;
+    private final SharedRunner agent;
     private long absentSinceNs;
     private boolean isReported;
 
-    PollingTurn(final SharedAgent agent)
+    PollingTurn(final SharedRunner agent)
     {
         this.agent = agent;
     }

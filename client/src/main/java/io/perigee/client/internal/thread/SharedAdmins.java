@@ -33,14 +33,14 @@ public final class SharedAdmins implements Agent
     private final Map<String, Broker> brokers = new HashMap<>();
     private final PerigeeClient client;
     private final NanoClock clock;
-    private final SharedAgent runner;
+    private final SharedRunner runner;
     private boolean isClosed;
 
     private SharedAdmins(final PerigeeClient client)
     {
         this.client = client;
         this.clock = client.context().nanoClock();
-        this.runner = new SharedAgent(this, client.context(), () -> false);
+        this.runner = new SharedRunner(this, client.context(), () -> false);
         client.onClose(() -> runner.close(() -> {}));
     }
 

@@ -104,7 +104,7 @@ final class SystemRuntime implements ClientRuntime
     }
 
     @Override
-    public void startAgent(final NanoClock clock, final SharedAgent agent)
+    public void startAgent(final NanoClock clock, final SharedRunner agent)
     {
         ioThreads.add(agent);
     }

@@ -26,7 +26,7 @@ class PollingTurnTest implements Agent
 {
     private final PerigeeClient client =
         PerigeeClient.connect(new ClientContext().transportLauncher(() -> SharedTransport.lease(null)));
-    private final SharedAgent runner = new SharedAgent(this, client.context(), () -> false);
+    private final SharedRunner runner = new SharedRunner(this, client.context(), () -> false);
     private final TaskThreads threads = new TaskThreads(2, PollingTurnTest::quietThread, SystemNanoClock.INSTANCE);
     private final Queue<Runnable> arriving = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Void> gate = new CompletableFuture<>();
@@ -78,7 +78,7 @@ class PollingTurnTest implements Agent
             await(() -> !reports.isEmpty());
             runInTurn(gate::join);
             final long startNs = System.nanoTime();
-            await(() -> System.nanoTime() - startNs > 6 * SharedAgent.REST_NS);
+            await(() -> System.nanoTime() - startNs > 6 * SharedRunner.REST_NS);
 
             assertEquals(1, reports.size());
         }

@@ -17,7 +17,7 @@ import java.util.function.ToIntFunction;
  * be in different threads. An idle agent has a cycle every {@link #REST_NS}, when frames arrive for it, and after
  * {@link #wake()}.
  */
-public final class SharedAgent
+public final class SharedRunner
 {
     public static final int NOT_STEPPED = -1;
 
@@ -64,7 +64,7 @@ public final class SharedAgent
      * @param context     of the client whose links the agent polls.
      * @param isExpecting whether the agent expects an answer soon, and needs frequent cycles. Called by any thread.
      */
-    public SharedAgent(final Agent agent, final ClientContext context, final BooleanSupplier isExpecting)
+    public SharedRunner(final Agent agent, final ClientContext context, final BooleanSupplier isExpecting)
     {
         this.agent = agent;
         this.isExpecting = isExpecting;
@@ -85,7 +85,7 @@ public final class SharedAgent
     }
 
     /** Allow any I/O thread. Agents that publish need the first one, because only the doorbell reports their frames. */
-    public SharedAgent spread()
+    public SharedRunner spread()
     {
         isSpread = true;
         return this;
@@ -232,7 +232,7 @@ public final class SharedAgent
 
     int tryCycle()
     {
-        return tryStep(SharedAgent::cycle, this);
+        return tryStep(SharedRunner::cycle, this);
     }
 
     /** Whether work comes often enough to poll for more. */

@@ -21,7 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class SharedAgentTest
+class SharedRunnerTest
 {
     private final PerigeeClient client =
         PerigeeClient.connect(new ClientContext().transportLauncher(() -> SharedTransport.lease(null)));
@@ -41,7 +41,7 @@ class SharedAgentTest
         Stream.generate(() -> start(() -> 0)).limit(100).toList()
             .forEach((probe) -> await(() -> probe.cycles.get() >= 4));
 
-        assertTrue(System.nanoTime() - startNs > SharedAgent.REST_NS);
+        assertTrue(System.nanoTime() - startNs > SharedRunner.REST_NS);
         assertTrue(probes.stream().map((probe) -> probe.thread).distinct().count() < 4);
         final Thread thread = probes.get(0).thread;
         probes.forEach(Probe::close);
@@ -60,7 +60,7 @@ class SharedAgentTest
         await(() -> null != probe.thread);
 
         assertFalse(probe.thread.isDaemon());
-        assertSame(SharedAgent.class.getClassLoader(), probe.thread.getContextClassLoader());
+        assertSame(SharedRunner.class.getClassLoader(), probe.thread.getContextClassLoader());
     }
 
     @Test
@@ -90,23 +90,23 @@ class SharedAgentTest
             return 0;
         });
         final long startNs = System.nanoTime();
-        await(() -> System.nanoTime() - startNs > SharedAgent.REST_NS);
+        await(() -> System.nanoTime() - startNs > SharedRunner.REST_NS);
         final long countedNs = System.nanoTime();
         final int cycles = probe.cycles.get();
         await(() -> probe.cycles.get() > cycles + 100);
 
-        assertTrue(System.nanoTime() - countedNs > SharedAgent.REST_NS);
+        assertTrue(System.nanoTime() - countedNs > SharedRunner.REST_NS);
     }
 
     @Test
     void shouldRefuseAStepWithinAStepAndAfterTheEnd()
     {
-        final SharedAgent runner = new Probe(() -> 0).runner;
+        final SharedRunner runner = new Probe(() -> 0).runner;
 
         assertEquals(7, runner.tryStep(Integer::intValue, 7));
-        assertEquals(SharedAgent.NOT_STEPPED, runner.tryStep((it) -> runner.tryStep(Integer::intValue, it), 7));
+        assertEquals(SharedRunner.NOT_STEPPED, runner.tryStep((it) -> runner.tryStep(Integer::intValue, it), 7));
         runner.close(() -> {});
-        assertEquals(SharedAgent.NOT_STEPPED, runner.tryStep(Integer::intValue, 7));
+        assertEquals(SharedRunner.NOT_STEPPED, runner.tryStep(Integer::intValue, 7));
     }
 
     @Test
@@ -184,7 +184,7 @@ class SharedAgentTest
 
     private final class Probe implements Agent
     {
-        private final SharedAgent runner = new SharedAgent(this, client.context(), () -> false);
+        private final SharedRunner runner = new SharedRunner(this, client.context(), () -> false);
         private final AtomicInteger cycles = new AtomicInteger();
         private final List<String> ends = new ArrayList<>();
         private final IntSupplier work;
