@@ -81,6 +81,12 @@ public abstract class SimulatorThread extends Thread implements ClientRuntime
     }
 
     @Override
+    public boolean mayPollFor(final ClientContext context)
+    {
+        return context.nanoClock() instanceof SimulatedProcess;
+    }
+
+    @Override
     public void startAgent(final NanoClock clock, final SharedRunner agent)
     {
         ((SimulatedProcess)clock).add(() -> agent.doWork(0, false), agent::wantsCycle);

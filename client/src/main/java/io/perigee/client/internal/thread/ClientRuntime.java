@@ -66,6 +66,9 @@ public interface ClientRuntime
     /** End one use of a shared object; returns true after the last one, when the caller must close it. */
     boolean unshare(Object shared);
 
+    /** Whether an agent may poll links of a client beside its caller. An application's transport has one thread. */
+    boolean mayPollFor(ClientContext context);
+
     /** Step an agent until it closes. */
     void startAgent(NanoClock clock, SharedRunner agent);
 

@@ -59,7 +59,10 @@ public final class SharedAdmins implements Agent
     public <T> T ask(final String brokerName, final long timeoutNs, final Function<Admin, T> question)
     {
         final long deadlineNs = clock.nanoTime() + timeoutNs;
-        runner.start();
+        if (ClientRuntime.current().mayPollFor(client.context()))
+        {
+            runner.start();
+        }
         final Turn turn = awaitTurn(brokerName, deadlineNs);
         try
         {

@@ -104,6 +104,12 @@ final class SystemRuntime implements ClientRuntime
     }
 
     @Override
+    public boolean mayPollFor(final ClientContext context)
+    {
+        return context.transport() instanceof SharedTransport.Lease;
+    }
+
+    @Override
     public void startAgent(final NanoClock clock, final SharedRunner agent)
     {
         ioThreads.add(agent);
