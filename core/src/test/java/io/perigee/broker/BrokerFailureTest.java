@@ -209,7 +209,7 @@ class BrokerFailureTest
             {
                 client.commitOffset(groupId, generation, ++commits, true);
                 status = ErrorCode.of(new OffsetReplyDecoder()
-                    .wrapAndApplyHeader(client.reply(), 0, client.replyHeader()).status());
+                    .wrapAndApplyHeader(client.awaitReply(), 0, client.replyHeader()).status());
             }
             assertEquals(ErrorCode.STORAGE_FULL, status);
             assertTrue(commits > 100, "only " + commits);

@@ -462,6 +462,19 @@ class TestClient
         return frame;
     }
 
+    /** As {@link #reply()}, but time may pass: the appender waits briefly for a background reader that pauses. */
+    MutableDirectBuffer awaitReply()
+    {
+        final MutableDirectBuffer frame = reply();
+        if (null != frame)
+        {
+            return frame;
+        }
+
+        fixture.pause(1_000_000);
+        return reply();
+    }
+
     /** Step the broker and expect an acknowledgement. */
     int ackStatus()
     {

@@ -155,7 +155,7 @@ final class TestTransactions
     private static UnsafeBuffer ask(final TestClient client, final int length)
     {
         client.deliver(length);
-        final UnsafeBuffer reply = new UnsafeBuffer(client.reply());
+        final UnsafeBuffer reply = new UnsafeBuffer(client.awaitReply());
         client.link().close();
 
         return reply;

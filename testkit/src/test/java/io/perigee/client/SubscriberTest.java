@@ -263,6 +263,9 @@ class SubscriberTest extends SubscriberFixture
         broker.store(0, "a", "b", "c");
         broker.store(1, Collections.nCopies(6, "x".repeat(MAX_MESSAGE_LENGTH)).toArray(String[]::new));
         passMs(5_000);
+        // The log since the older of two snapshots always stays.
+        broker.store(1, "x".repeat(MAX_MESSAGE_LENGTH));
+        passMs(5_000);
         connect(queue0().fromOffset(0));
         pollMs(10);
 
