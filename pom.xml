@@ -62,6 +62,7 @@
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>3.2.4</jackson.version>
     <config.version>1.4.9</config.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <checkstyle.version>12.3.1</checkstyle.version>
 
     <root.dir>${maven.multiModuleProjectDirectory}</root.dir>
@@ -208,6 +209,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>
