@@ -79,7 +79,7 @@ public final class MessageSearch
 
     private static List<StoredMessage> byId(final Admin admin, final String topic, final String id)
     {
-        final StoredMessage stored = byPlace(admin, id);
+        final StoredMessage stored = byPlace(admin, id, null != topic);
         if (null != stored && (null == topic || topic.equals(stored.topic())))
         {
             return List.of(stored);
@@ -87,8 +87,8 @@ public final class MessageSearch
         return null == topic ? List.of() : admin.queryByUniqueId(topic, id).messages();
     }
 
-    /** The message of an id that contains its place, or null. */
-    private static StoredMessage byPlace(final Admin admin, final String id)
+    /** The message of an id that contains its place, or null. A unique id can look like a place that is denied. */
+    private static StoredMessage byPlace(final Admin admin, final String id, final boolean mayBeUniqueId)
     {
         try
         {
@@ -96,7 +96,8 @@ public final class MessageSearch
         }
         catch (final PerigeeException ex)
         {
-            if (ErrorCode.MESSAGE_NOT_FOUND != ex.code() && ErrorCode.REQUEST_INVALID != ex.code())
+            if (ErrorCode.MESSAGE_NOT_FOUND != ex.code() && ErrorCode.REQUEST_INVALID != ex.code() &&
+                !(mayBeUniqueId && ErrorCode.ACCESS_DENIED == ex.code()))
             {
                 throw ex;
             }
