@@ -2,11 +2,14 @@ package io.perigee.gateway;
 
 import io.perigee.gateway.access.AccessControl;
 import io.perigee.gateway.admin.Assignments;
+import io.perigee.gateway.admin.BrokerCalls;
 import io.perigee.gateway.admin.ClientAdmin;
 import io.perigee.gateway.admin.ClusterAdmin;
 import io.perigee.gateway.admin.GroupAdmin;
+import io.perigee.gateway.admin.KeyValueAdmin;
 import io.perigee.gateway.admin.MessageAdmin;
 import io.perigee.gateway.admin.OffsetAdmin;
+import io.perigee.gateway.admin.OffsetReports;
 import io.perigee.gateway.admin.StoredSettings;
 import io.perigee.gateway.admin.TopicAdmin;
 import io.perigee.gateway.client.ClientTable;
@@ -21,6 +24,8 @@ import io.perigee.gateway.route.Routes;
 import io.perigee.gateway.session.ReadAhead;
 import io.perigee.gateway.standby.GatewayMode;
 import io.perigee.gateway.standby.Standby;
+import io.perigee.gateway.stats.BrokerStatus;
+import io.perigee.gateway.stats.Traffic;
 
 /**
  * Wires the features of the gateway to their requests, on the thread of the loop.
@@ -53,11 +58,19 @@ final class Features
         new Producing(loop, cluster, clients, consuming.retries()::route, (broker) -> consuming.at(broker).session(),
             context.get(GatewayContext.LAST_VALUE_QUEUE)).addRequests(requests);
 
-        new GroupAdmin(settings, clients, consuming::release).addRequests(requests);
+        final Traffic traffic = new Traffic(loop, cluster);
+        traffic.addRequests(requests);
+        new BrokerStatus(loop, traffic).addRequests(requests);
+
+        final BrokerCalls brokerCalls = new BrokerCalls(cluster, access);
+        final GroupAdmin groups = new GroupAdmin(settings, clients, consuming);
+        groups.addRequests(requests);
         new Assignments(cluster, clients, settings).addRequests(requests);
-        new ClusterAdmin(cluster, access).addRequests(requests);
+        new ClusterAdmin(loop, cluster, brokerCalls, clients).addRequests(requests);
+        new KeyValueAdmin(brokerCalls, settings).addRequests(requests);
         new TopicAdmin(loop, cluster, settings).addRequests(requests);
-        new OffsetAdmin(loop).addRequests(requests);
+        new OffsetReports(loop, clients, settings).addRequests(requests);
+        new OffsetAdmin(groups).addRequests(requests);
         new ClientAdmin(clients).addRequests(requests);
         MessageAdmin.addRequests(requests);
     }

@@ -13,15 +13,20 @@ import io.perigee.gateway.request.RequestTable;
 import io.perigee.protocol.access.Right;
 
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Lists the connected producers and consumers, and fetches the status of a consumer. */
+/** Lists the connected producers and consumers, and passes the requests of tools on to a consumer. */
 public final class ClientAdmin
 {
-    private static final long STATUS_TIMEOUT_MS = 10_000;
+    private static final long CONSUMER_TIMEOUT_MS = 10_000;
+    /** An IPv4 or IPv6 address, a port, and the position. */
+    private static final Pattern OFFSET_ID = Pattern.compile("(?:\\p{XDigit}{16}|\\p{XDigit}{40})(\\p{XDigit}{16})");
 
     private final ClientTable clients;
 
@@ -36,6 +41,17 @@ public final class ClientAdmin
         requests.atBroker(RequestCode.GET_CONSUMER_CONNECTION_LIST, Needs.seeGroup("consumerGroup"), this::onConsumers);
         requests.atBroker(
             RequestCode.GET_CONSUMER_RUNNING_INFO, Need.right(Right.MANAGE, "consumerGroup"), this::onStatus);
+        requests.atBroker(
+            RequestCode.CONSUME_MESSAGE_DIRECTLY, Need.right(Right.MANAGE, "consumerGroup"), this::onResend);
+        requests.atBroker(RequestCode.GET_ALL_PRODUCER_INFO, Need.right(Right.MONITOR), this::onAllProducers);
+    }
+
+    private void onAllProducers(final Request request)
+    {
+        final Map<String, Object> groups = new TreeMap<>();
+        clients.producerGroups(request.broker()).forEach(
+            (group) -> groups.put(group, connections(clients.producers(request.broker(), group), "remoteIP")));
+        request.reply(Command.success().json(Map.of("data", groups)));
     }
 
     private void onProducers(final Request request)
@@ -45,7 +61,7 @@ public final class ClientAdmin
         {
             throw new Refusal(ResultCode.SYSTEM_ERROR, "No producer of this group is connected to the gateway");
         }
-        request.reply(Command.success().json(Map.of("connectionSet", connections(members))));
+        request.reply(Command.success().json(Map.of("connectionSet", connections(members, "clientAddr"))));
     }
 
     private void onConsumers(final Request request)
@@ -58,26 +74,54 @@ public final class ClientAdmin
         subscriptions.keySet().removeIf((topic) -> !request.caller().seesTopic(topic));
 
         request.reply(Command.success().json(Map.of(
-            "connectionSet", connections(members),
+            "connectionSet", connections(members, "clientAddr"),
             "subscriptionTable", subscriptions,
             "consumeType", first.consumeType(),
             "messageModel", first.messageModel(),
             "consumeFromWhere", first.consumeFromWhere())));
     }
 
-    /** The consumer gets a new request, because it could replay the operator's signature. */
     private void onStatus(final Request request)
     {
         final Command command = request.command();
-        final String clientId = command.text("clientId");
-        final Member member = consumers(request).stream().filter((one) -> clientId.equals(one.clientId()))
-            .findAny().orElseThrow(ClientAdmin::notOnline);
-        final Command query = Command.request(command.code()).with("consumerGroup", command.text("consumerGroup"))
-            .with("clientId", clientId).with("jstackEnable", command.isTrue("jstackEnable"));
+        passOn(request, Command.request(command.code()).with("jstackEnable", command.isTrue("jstackEnable")));
+    }
 
-        member.connection().call(query, STATUS_TIMEOUT_MS, (status) -> request.reply(null == status ?
+    /** Both the operator and the consumer need the right to the record's topic. */
+    private void onResend(final Request request)
+    {
+        final Matcher id = OFFSET_ID.matcher(request.command().text("msgId"));
+        if (!id.matches())
+        {
+            throw Refusal.invalid("msgId is not an offset message id");
+        }
+
+        request.admin((admin) -> admin.messageAt(HexFormat.fromHexDigitsToLong(id.group(1))), (message) ->
+        {
+            request.caller().require(Right.READ, message.topic());
+            namedConsumer(request).caller().require(Right.READ, message.topic());
+            passOn(request, Command.request(request.command().code()).with("msgId", id.group())
+                .with("brokerName", request.broker().name()).with("topic", message.topic())
+                .body(MessageAdmin.encode(request, message)));
+        });
+    }
+
+    /** The consumer gets a new request, because it could replay the operator's signature. */
+    private void passOn(final Request request, final Command command)
+    {
+        final Member member = namedConsumer(request);
+        command.with("consumerGroup", request.command().text("consumerGroup")).with("clientId", member.clientId());
+        member.connection().call(command, CONSUMER_TIMEOUT_MS, (answer) -> request.reply(null == answer ?
             Command.response(ResultCode.SYSTEM_ERROR, "The consumer has not answered") :
-            Command.response(status.code(), status.remark()).body(status.body())));
+            Command.response(answer.code(), answer.remark()).body(answer.body())));
+    }
+
+    private Member namedConsumer(final Request request)
+    {
+        final String clientId = request.command().text("clientId");
+
+        return consumers(request).stream().filter((one) -> clientId.equals(one.clientId()))
+            .findAny().orElseThrow(ClientAdmin::notOnline);
     }
 
     private Collection<Member> consumers(final Request request)
@@ -95,11 +139,11 @@ public final class ClientAdmin
             "subVersion", selector.version(), "tagsSet", tags);
     }
 
-    private static List<?> connections(final Collection<Member> members)
+    private static List<?> connections(final Collection<Member> members, final String addressField)
     {
         return members.stream().map((member) -> Map.of(
             "clientId", member.clientId(),
-            "clientAddr", member.connection().source(),
+            addressField, member.connection().source(),
             "language", member.language(),
             "version", member.version())).toList();
     }

@@ -3,42 +3,36 @@ package io.perigee.gateway.admin;
 import io.perigee.client.Admin;
 import io.perigee.client.internal.Names;
 import io.perigee.gateway.client.ClientTable;
-import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.consume.Consuming;
+import io.perigee.gateway.consume.Requests;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.JsonObject;
-import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
-import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestTable;
+import io.perigee.gateway.session.GroupSession;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Configures, lists and deletes consumer groups. A group needs no creation: it starts with the default settings. */
+/** Creates, configures, lists and deletes consumer groups. A consumer also creates its group, with the defaults. */
 public final class GroupAdmin
 {
     private final StoredSettings tables;
     private final ClientTable clients;
-    private final Memberships memberships;
+    private final Consuming consuming;
 
-    /** The gateway's own memberships, which keep a broker from deleting a group. */
-    @FunctionalInterface
-    public interface Memberships
-    {
-        void release(Broker broker, String group, Runnable then);
-    }
-
-    public GroupAdmin(final StoredSettings tables, final ClientTable clients, final Memberships memberships)
+    public GroupAdmin(final StoredSettings tables, final ClientTable clients, final Consuming consuming)
     {
         this.tables = tables;
         this.clients = clients;
-        this.memberships = memberships;
+        this.consuming = consuming;
     }
 
     public void addRequests(final RequestTable requests)
@@ -52,24 +46,67 @@ public final class GroupAdmin
         requests.atBroker(RequestCode.QUERY_TOPIC_CONSUME_BY_WHO, Needs.SEE_TOPIC, this::onGroupsOfTopic);
     }
 
+    /** A group with only settings or heartbeats is listed, but the broker does not have it yet. */
+    void createIfListed(final Request request, final String group, final Runnable then)
+    {
+        request.admin(tables.at(request.broker())::refresh, (table) ->
+        {
+            if (table.groups().anyMatch(group::equals) || !clients.consumers(request.broker(), group).isEmpty())
+            {
+                create(request, group, then);
+            }
+            else
+            {
+                then.run();
+            }
+        });
+    }
+
     private void onUpdate(final Request request)
     {
         final JsonObject config = request.command().json();
-        if ("false".equals(config.text("consumeEnable", "")))
+        final String group = Names.checkGroup(config.text("groupName"));
+        GroupSettings.checkSupported(config);
+        store(request, group, GroupSettings.of(config),
+            () -> create(request, group, () -> request.reply(Command.success())));
+    }
+
+    /** A broker creates a group for its first member. */
+    private void create(final Request request, final String group, final Runnable then)
+    {
+        request.admin((admin) -> find(admin, group), (found) ->
         {
-            throw new Refusal(ResultCode.REQUEST_CODE_NOT_SUPPORTED,
-                "Perigee cannot disable a group: stop its consumers, or take the group out of the policy");
-        }
-        store(request, Names.checkGroup(config.text("groupName")), GroupSettings.of(config));
+            if (null != found)
+            {
+                then.run();
+                return;
+            }
+
+            final GroupSession session = consuming.at(request.broker()).session();
+            Requests.then(request, session.join(group).thenCompose((member) -> session.leave(group)), (left) ->
+            {
+                request.caller().onChange("group-create", "group " + group);
+                then.run();
+            });
+        });
     }
 
     /** As in RocketMQ, the offsets stay unless the request has {@code cleanOffset}, formerly {@code removeOffset}. */
     private void onDelete(final Request request)
     {
         final String group = request.command().text("groupName");
+        final Consumer<Boolean> removeSettings = (isDeleted) ->
+        {
+            if (isDeleted)
+            {
+                request.caller().onChange("group-delete", "group " + group);
+            }
+            store(request, group, GroupSettings.DEFAULT, () -> request.reply(Command.success()));
+        };
+
         if (!request.command().isTrue("cleanOffset") && !request.command().isTrue("removeOffset"))
         {
-            store(request, group, GroupSettings.DEFAULT);
+            request.admin((admin) -> isUnused(find(admin, group)) && delete(admin, group), removeSettings);
             return;
         }
         if (!clients.consumers(request.broker(), group).isEmpty())
@@ -77,26 +114,39 @@ public final class GroupAdmin
             throw Refusals.of(ErrorCode.GROUP_IN_USE, group);
         }
 
-        memberships.release(request.broker(), group, () -> request.admin(
-            (admin) -> Errors.ignore(ErrorCode.GROUP_NOT_FOUND, () -> admin.deleteGroup(group)),
-            (existed) ->
-            {
-                request.caller().onChange("group-delete", "group " + group);
-                store(request, group, GroupSettings.DEFAULT);
-            }));
+        consuming.release(
+            request.broker(), group, () -> request.admin((admin) -> delete(admin, group), removeSettings));
     }
 
-    private void store(final Request request, final String group, final GroupSettings settings)
+    private static Admin.Group find(final Admin admin, final String group)
+    {
+        return Errors.orElse(ErrorCode.GROUP_NOT_FOUND, () -> admin.describeGroup(group), null);
+    }
+
+    private static boolean isUnused(final Admin.Group group)
+    {
+        return null != group && group.members().isEmpty() && group.queues().isEmpty() && 0 == group.waitingRetries();
+    }
+
+    private static boolean delete(final Admin admin, final String group)
+    {
+        return Errors.ignore(ErrorCode.GROUP_NOT_FOUND, () -> admin.deleteGroup(group));
+    }
+
+    private void store(final Request request, final String group, final GroupSettings settings, final Runnable then)
     {
         final SettingsTable table = tables.at(request.broker());
-        request.admin((admin) -> table.putGroup(admin, group, settings), (hasChanged) ->
-        {
-            if (hasChanged)
+        final boolean isDefault = GroupSettings.DEFAULT.equals(settings);
+        request.admin(
+            (admin) -> isDefault ? table.removeGroup(admin, group) : table.putGroup(admin, group, settings),
+            (hasChanged) ->
             {
-                request.caller().onChange("group-alter", "group " + group);
-            }
-            request.reply(Command.success());
-        });
+                if (hasChanged)
+                {
+                    request.caller().onChange("group-alter", "group " + group);
+                }
+                then.run();
+            });
     }
 
     private void onDescribe(final Request request)
@@ -113,7 +163,9 @@ public final class GroupAdmin
             (admin) -> Stream.concat(table.refresh(admin).groups(), admin.listGroups().stream().map(Admin.Group::name)),
             (groups) ->
             {
-                final Map<String, Object> configs = groups.distinct().filter(request.caller()::seesGroup)
+                final Stream<String> connected = clients.consumerGroups(request.broker()).stream();
+                final Map<String, Object> configs = Stream.concat(groups, connected)
+                    .distinct().filter(request.caller()::seesGroup)
                     .collect(Collectors.toMap((group) -> group, (group) -> table.group(group).toJson(group)));
                 request.reply(Command.success().json(Map.of("subscriptionGroupTable", configs)));
             });

@@ -72,7 +72,7 @@ public final class MessageAdmin
         });
     }
 
-    private static byte[] encode(final Request request, final StoredMessage message)
+    static byte[] encode(final Request request, final StoredMessage message)
     {
         return StoredFormat.encode(
             message.record(), message.topic(), request.broker().address(), Compression.of(request.command()));

@@ -11,6 +11,7 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.session.Deadline;
 import io.perigee.gateway.remoting.Json;
+import io.perigee.gateway.remoting.Refusal;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.SystemTopics;
 import org.agrona.collections.MutableInteger;
@@ -19,6 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -33,12 +35,14 @@ final class SettingsTable
     static final String ANY_TYPE = "MIXED";
     /** Of {@link #popShare}: the group pulls. */
     static final int PULL = -1;
+    static final int MAX_KEYS = 4096;
 
     private static final String TOPIC = SystemTopics.GATEWAY;
     private static final String GROUP_PREFIX = "group:";
     private static final String TYPE_PREFIX = "type:";
     private static final String POP_PREFIX = "pop:";
-    private static final int MAX_KEYS = 4096;
+    private static final String ORDER_PREFIX = "order:";
+    private static final String VALUE_PREFIX = "kv:";
     private static final int MAX_VALUE_BYTES = 512;
 
     private final PerigeeClient client;
@@ -62,8 +66,7 @@ final class SettingsTable
 
     Stream<String> groups()
     {
-        return valueByKey.keySet().stream().filter((key) -> key.startsWith(GROUP_PREFIX))
-            .map((key) -> key.substring(GROUP_PREFIX.length()));
+        return withPrefix(GROUP_PREFIX).keySet().stream();
     }
 
     GroupSettings group(final String name)
@@ -76,8 +79,36 @@ final class SettingsTable
     /** Returns whether the settings have changed. */
     boolean putGroup(final Admin admin, final String name, final GroupSettings settings)
     {
-        return put(admin, GROUP_PREFIX + name,
-            GroupSettings.DEFAULT.equals(settings) ? "" : new String(Json.write(settings.toJson(name)), UTF_8));
+        return put(admin, GROUP_PREFIX + name, new String(Json.write(settings.toJson()), UTF_8));
+    }
+
+    /** Returns whether the group had settings. */
+    boolean removeGroup(final Admin admin, final String name)
+    {
+        return put(admin, GROUP_PREFIX + name, "");
+    }
+
+    /** A mark that only tools read. */
+    boolean isOrdered(final String topic)
+    {
+        return valueByKey.containsKey(ORDER_PREFIX + topic);
+    }
+
+    void putOrdered(final Admin admin, final String topic, final boolean isOrdered)
+    {
+        put(admin, ORDER_PREFIX + topic, isOrdered ? "true" : "");
+    }
+
+    /** The entries of {@link KeyValueAdmin}. */
+    Map<String, String> values(final String namespace)
+    {
+        return withPrefix(VALUE_PREFIX + namespace + ":");
+    }
+
+    /** An empty value deletes the key. Returns whether it has changed. */
+    boolean putValue(final Admin admin, final String namespace, final String key, final String value)
+    {
+        return put(admin, VALUE_PREFIX + namespace + ":" + key, value);
     }
 
     String messageType(final String topic)
@@ -116,6 +147,12 @@ final class SettingsTable
         return this;
     }
 
+    private Map<String, String> withPrefix(final String prefix)
+    {
+        return valueByKey.entrySet().stream().filter((entry) -> entry.getKey().startsWith(prefix))
+            .collect(Collectors.toMap((entry) -> entry.getKey().substring(prefix.length()), Map.Entry::getValue));
+    }
+
     /** An empty value deletes the key. */
     private boolean put(final Admin admin, final String key, final String value)
     {
@@ -123,6 +160,11 @@ final class SettingsTable
         if (value.equals(valueByKey.getOrDefault(key, "")))
         {
             return false;
+        }
+
+        if ((key + value).getBytes(UTF_8).length > MAX_VALUE_BYTES)
+        {
+            throw Refusal.invalid("a setting takes more than " + MAX_VALUE_BYTES + " bytes with its name");
         }
 
         admin.createTopic(TOPIC, 1);

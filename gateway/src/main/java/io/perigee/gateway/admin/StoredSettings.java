@@ -4,8 +4,8 @@ import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
 
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The {@link SettingsTable} of each broker. */
 public final class StoredSettings
@@ -13,7 +13,7 @@ public final class StoredSettings
     private static final long REFRESH_INTERVAL_MS = 10_000;
     private static final long RETRY_INTERVAL_MS = 1000;
 
-    private final Map<Broker, SettingsTable> tables = new HashMap<>();
+    private final Map<Broker, SettingsTable> tables = new ConcurrentHashMap<>();
     private final Loop loop;
 
     public StoredSettings(final Loop loop, final Cluster cluster)
@@ -32,6 +32,7 @@ public final class StoredSettings
         return at(broker).isRead() ? at(broker).group(group).maxRetries() : Integer.MAX_VALUE;
     }
 
+    /** Any thread. */
     SettingsTable at(final Broker broker)
     {
         return tables.get(broker);

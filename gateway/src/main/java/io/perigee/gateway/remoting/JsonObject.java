@@ -41,6 +41,27 @@ public final class JsonObject implements Fields
     }
 
     /**
+     * The integers of an array; none if it is missing.
+     */
+    public List<Long> longValues(final String name)
+    {
+        try
+        {
+            return values.get(name) instanceof final List<?> list ?
+                list.stream().map((item) -> Long.valueOf(String.valueOf(item))).toList() : List.of();
+        }
+        catch (final NumberFormatException ex)
+        {
+            throw Refusal.invalid(name + " is not a list of integers");
+        }
+    }
+
+    public boolean isEmpty()
+    {
+        return values.isEmpty();
+    }
+
+    /**
      * Drop nested objects and arrays, and return the other values.
      */
     @SuppressWarnings("unchecked")

@@ -9,6 +9,7 @@ import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.protocol.ErrorCode;
 
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -23,6 +24,9 @@ public final class Request
     private final Broker broker;
     private final OneWayRefusals oneWayRefusals;
     private final int heldBytes;
+    private final int bodyLengthBytes;
+    private final long startNs;
+    private BiConsumer<Request, Command> observer = (request, response) -> {};
     private Caller caller;
     private Runnable refund = () -> {};
     private Runnable bytesRefund = () -> {};
@@ -41,6 +45,8 @@ public final class Request
         this.command = command;
         this.broker = broker;
         this.heldBytes = command.footprintBytes();
+        this.bodyLengthBytes = command.body().length;
+        this.startNs = loop.nowNs();
         connection.hold(heldBytes);
     }
 
@@ -65,6 +71,19 @@ public final class Request
     public Caller caller()
     {
         return caller;
+    }
+
+    /**
+     * As received; the command drops its body after the dispatch.
+     */
+    public int bodyLengthBytes()
+    {
+        return bodyLengthBytes;
+    }
+
+    public long startNs()
+    {
+        return startNs;
     }
 
     /**
@@ -106,6 +125,7 @@ public final class Request
             {
                 connection.send(safe.answering(command));
             }
+            observer.accept(this, response);
         }
     }
 
@@ -188,6 +208,11 @@ public final class Request
         copy.isAnswered = true;
         connection.hold(-heldBytes);
         return copy;
+    }
+
+    void observe(final BiConsumer<Request, Command> newObserver)
+    {
+        observer = newObserver;
     }
 
     void authenticate(final Access access)

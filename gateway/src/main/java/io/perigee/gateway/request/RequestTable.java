@@ -2,6 +2,7 @@ package io.perigee.gateway.request;
 
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
@@ -11,6 +12,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * The handler of each request code, and the rights that it needs. No handler runs before they are checked.
@@ -30,6 +32,7 @@ public final class RequestTable
     private final Access access;
     private final OneWayRefusals oneWayRefusals;
     private Need commonNeed = Need.USER;
+    private BiConsumer<Request, Command> observer = (request, response) -> {};
     private long requestCount;
 
     public RequestTable(final Loop loop, final Access access)
@@ -42,6 +45,14 @@ public final class RequestTable
     public void requireOfAll(final Need need)
     {
         commonNeed = commonNeed.and(need);
+    }
+
+    /**
+     * Report each request that has reached its handler with its response, also a one-way request.
+     */
+    public void observe(final BiConsumer<Request, Command> newObserver)
+    {
+        observer = observer.andThen(newObserver);
     }
 
     public void atNameServer(final int code, final Need need, final Handler handler)
@@ -100,6 +111,7 @@ public final class RequestTable
         {
             checkBrokerName(request);
         }
+        request.observe(observer);
         entry.handler.handle(request);
     }
 

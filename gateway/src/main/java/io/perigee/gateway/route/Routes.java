@@ -141,7 +141,7 @@ public final class Routes
      * the default topic a producer sends to missing topics, so only brokers that create them have one. It would also
      * replace the route of an existing topic, and move its keys, while the NameServers have no complete answer.
      */
-    private static int impliedQueueCount(final String topic, final Broker broker, final boolean isMissing)
+    public static int impliedQueueCount(final String topic, final Broker broker, final boolean isMissing)
     {
         if (isMissing && Cluster.DEFAULT_TOPIC.equals(topic))
         {

@@ -1,0 +1,79 @@
+package io.perigee.gateway.admin;
+
+import io.perigee.client.Admin;
+import io.perigee.gateway.access.AccessControl;
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.cluster.Cluster;
+import io.perigee.gateway.request.Caller;
+import io.perigee.gateway.request.Request;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/** Serves requests to the NameServer's port at the brokers, each under its own policy. */
+public final class BrokerCalls
+{
+    private final Cluster cluster;
+    private final AccessControl access;
+
+    record Answer<T>(Broker broker, Caller caller, T value)
+    {
+    }
+
+    public BrokerCalls(final Cluster cluster, final AccessControl access)
+    {
+        this.cluster = cluster;
+        this.access = access;
+    }
+
+    /** As in RocketMQ, dead brokers are left out. If all are dead they stay, so that the client gets an error. */
+    List<Broker> reachable()
+    {
+        final List<Broker> reachable = cluster.brokers().stream().filter(access::isReachable).toList();
+
+        return reachable.isEmpty() ? List.copyOf(cluster.brokers()) : reachable;
+    }
+
+    Caller caller(final Request request, final Broker broker)
+    {
+        return access.authenticate(request.connection(), request.command(), broker);
+    }
+
+    /** Make a blocking call at one broker after the other. The first failure becomes the response. */
+    <T> void each(
+        final Request request,
+        final List<Broker> brokers,
+        final BiFunction<Broker, Admin, T> call,
+        final Consumer<List<Answer<T>>> onAnswers)
+    {
+        next(request, brokers, call, new ArrayList<>(), onAnswers);
+    }
+
+    private <T> void next(
+        final Request request,
+        final List<Broker> brokers,
+        final BiFunction<Broker, Admin, T> call,
+        final List<Answer<T>> answers,
+        final Consumer<List<Answer<T>>> onAnswers)
+    {
+        if (answers.size() == brokers.size())
+        {
+            onAnswers.accept(answers);
+            return;
+        }
+
+        final Broker broker = brokers.get(answers.size());
+        final Caller caller = caller(request, broker);
+        broker.admin(caller.owner(), (admin) -> call.apply(broker, admin), (value, failure) -> request.attempt(() ->
+        {
+            if (null != failure)
+            {
+                throw failure;
+            }
+            answers.add(new Answer<>(broker, caller, value));
+            next(request, brokers, call, answers, onAnswers);
+        }));
+    }
+}

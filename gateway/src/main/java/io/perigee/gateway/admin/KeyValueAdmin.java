@@ -1,0 +1,142 @@
+package io.perigee.gateway.admin;
+
+import io.perigee.client.internal.Names;
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.Need;
+import io.perigee.gateway.request.Refusals;
+import io.perigee.gateway.request.Request;
+import io.perigee.gateway.request.RequestTable;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Right;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The key-value store of RocketMQ's NameServer. Perigee's NameServers store nothing, so each broker keeps a copy. */
+public final class KeyValueAdmin
+{
+    /** Its keys are topics. */
+    private static final String ORDER_NAMESPACE = "ORDER_TOPIC_CONFIG";
+
+    private final BrokerCalls calls;
+    private final StoredSettings tables;
+
+    public KeyValueAdmin(final BrokerCalls calls, final StoredSettings tables)
+    {
+        this.calls = calls;
+        this.tables = tables;
+    }
+
+    public void addRequests(final RequestTable requests)
+    {
+        requests.atNameServer(RequestCode.PUT_KV_CONFIG, Need.USER, this::onPut);
+        requests.atNameServer(RequestCode.GET_KV_CONFIG, Need.USER, this::onGet);
+        requests.atNameServer(RequestCode.DELETE_KV_CONFIG, Need.USER, this::onDelete);
+        requests.atNameServer(RequestCode.GET_KVLIST_BY_NAMESPACE, Need.USER, this::onList);
+    }
+
+    private void onPut(final Request request)
+    {
+        final String value = request.command().text("value");
+        if (value.isEmpty())
+        {
+            throw Refusal.invalid("value is empty");
+        }
+        write(request, value);
+    }
+
+    private void onGet(final Request request)
+    {
+        final String key = request.command().text("key");
+        read(request, (values) ->
+            request.reply(values.containsKey(key) ? Command.success().with("value", values.get(key)) : notFound()));
+    }
+
+    private void onList(final Request request)
+    {
+        read(request, (values) ->
+            request.reply(values.isEmpty() ? notFound() : Command.success().json(Map.of("table", values))));
+    }
+
+    /** Tools send this after each deletion of a topic or group, so a missing key needs no right. */
+    private void onDelete(final Request request)
+    {
+        final String key = request.command().text("key");
+        read(request, (values) ->
+        {
+            if (values.containsKey(key))
+            {
+                write(request, "");
+            }
+            else
+            {
+                request.reply(Command.success());
+            }
+        });
+    }
+
+    private void read(final Request request, final Consumer<Map<String, String>> onValues)
+    {
+        final String namespace = namespace(request);
+        calls.each(request, brokers(), (broker, admin) -> tables.at(broker).refresh(admin), (answers) ->
+        {
+            final Map<String, String> visible = new TreeMap<>();
+            answers.forEach((answer) -> answer.value().values(namespace).forEach((key, value) ->
+            {
+                if (answer.caller().seesTopic(nameInPolicy(namespace, key)))
+                {
+                    visible.putIfAbsent(key, value);
+                }
+            }));
+            onValues.accept(visible);
+        });
+    }
+
+    private void write(final Request request, final String value)
+    {
+        final String namespace = namespace(request);
+        final String key = request.command().text("key");
+        final String name = Names.checkTopic(nameInPolicy(namespace, key));
+        final List<Broker> brokers = brokers();
+        brokers.forEach((broker) -> calls.caller(request, broker).require(Right.MANAGE, name));
+
+        calls.each(request, brokers, (broker, admin) -> tables.at(broker).putValue(admin, namespace, key, value),
+            (answers) ->
+            {
+                answers.get(0).caller().onChange("value-alter", name);
+                request.reply(Command.success());
+            });
+    }
+
+    private List<Broker> brokers()
+    {
+        final List<Broker> brokers = calls.reachable();
+        if (brokers.isEmpty())
+        {
+            throw Refusals.of(ErrorCode.NO_BROKER, "");
+        }
+
+        return brokers;
+    }
+
+    private static String namespace(final Request request)
+    {
+        return Names.checkTopic(request.command().text("namespace"));
+    }
+
+    private static String nameInPolicy(final String namespace, final String key)
+    {
+        return ORDER_NAMESPACE.equals(namespace) ? key : namespace;
+    }
+
+    private static Command notFound()
+    {
+        return Command.response(ResultCode.QUERY_NOT_FOUND, "No such value is stored");
+    }
+}
