@@ -14,6 +14,7 @@ import io.perigee.gateway.session.ReadAhead;
 import io.perigee.testkit.Node;
 import io.perigee.testkit.SimulatedCluster;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,7 +56,7 @@ class ReaderFailoverTest
         final ClientContext context = client.context();
         final Publisher publisher = client.addIdempotentPublisher(QUEUE.topic(), "b0", 0);
         final GroupSession session = new GroupSession(context, "b0", () -> {});
-        final QueueReaders readers = new QueueReaders(context, session, new ReadAhead(() -> false));
+        final QueueReaders readers = new QueueReaders(context, session, new ReadAhead(() -> false), Assertions::fail);
         final QueueReader reader = readers.open(this, QUEUE, filter, 0);
         reader.listen(() -> drain(reader));
         cluster.poll(client, () -> publisher.poll() +

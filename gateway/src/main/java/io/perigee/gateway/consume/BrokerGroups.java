@@ -43,6 +43,7 @@ public final class BrokerGroups
     private final GroupSession session;
     private final QueueReaders readers;
     private final StaleOffsets staleOffsets;
+    private final Reports losses;
     private final Map<String, Map<QueueName, GroupQueue>> groups = new HashMap<>();
     private final Budget budget = new Budget(MAX_QUEUES);
 
@@ -57,7 +58,8 @@ public final class BrokerGroups
         this.broker = broker;
         this.clients = clients;
         session = new GroupSession(context, broker.name(), this::onSessionOpen);
-        readers = new QueueReaders(context, session, memory);
+        losses = new Reports(loop);
+        readers = new QueueReaders(context, session, memory, (line) -> reportLoss(line, line));
         staleOffsets = new StaleOffsets(loop, session, readers);
         loop.add((nowNs) -> readers.poll(nowNs) + session.poll(nowNs));
         loop.every(COMMIT_INTERVAL_MS, this::commitAndLeave);
@@ -76,6 +78,12 @@ public final class BrokerGroups
     public QueueReaders readers()
     {
         return readers;
+    }
+
+    /** Log that consumers skip messages, unless the subject was logged lately. */
+    public void reportLoss(final String subject, final String line)
+    {
+        losses.add(subject, broker.name() + ": " + line);
     }
 
     public GroupQueue queue(final Object owner, final String group, final QueueName name)

@@ -11,10 +11,8 @@ import io.perigee.gateway.session.QueueReader;
 import io.perigee.gateway.session.QueueReaders;
 
 import java.net.InetSocketAddress;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -29,8 +27,6 @@ final class StaleOffsets
 {
     /** The least recently used entry makes room for another one. */
     private static final int MAX_CLIENT_QUEUES = 16 * 1024;
-    private static final int MAX_REPORTS = 256;
-    private static final long REPORT_INTERVAL_MS = 600_000;
     private static final long CHOICE_NS = TimeUnit.SECONDS.toNanos(1);
 
     /** Queries for the offsets of a queue name no group. */
@@ -39,7 +35,7 @@ final class StaleOffsets
     private static final long READ_WAIT_MS = 2000;
 
     private final Map<Key, ClientOffsets> clients = new LinkedHashMap<>(16, 0.75f, true);
-    private final Set<String> reported = new HashSet<>();
+    private final Reports reports;
     private final Loop loop;
     private final GroupSession session;
     private final QueueReaders readers;
@@ -49,7 +45,7 @@ final class StaleOffsets
         this.loop = loop;
         this.session = session;
         this.readers = readers;
-        loop.every(REPORT_INTERVAL_MS, reported::clear);
+        reports = new Reports(loop);
     }
 
     ClientOffsets of(final Connection connection, final String group, final QueueName name)
@@ -81,11 +77,12 @@ final class StaleOffsets
     {
         final boolean isJustChosen = hasQueriedQueue(connection, name) &&
             loop.nowNs() - of(connection, NO_GROUP, name).queueQueryNs < CHOICE_NS;
-        if (!isJustChosen && reported.size() < MAX_REPORTS && reported.add(group + ' ' + name.topic()))
+        if (!isJustChosen)
         {
-            loop.notice(("group '" + group + "' at " + connection.source() + " continues in " + name +
+            reports.add(group + ' ' + name.topic(),
+                "group '" + group + "' at " + connection.source() + " continues in " + name +
                 " at its own offset " + offset + ", which cannot be checked. If the topic was recreated or restored " +
-                "since it got that offset, it skips messages: move that consumer back").replaceAll("\\p{Cntrl}", "?"));
+                "since it got that offset, it skips messages: move that consumer back");
         }
     }
 
@@ -120,19 +117,19 @@ final class StaleOffsets
     {
         final CompletableFuture<Long> term = new CompletableFuture<>();
         final QueueReader reader = readers.open(owner, name, Filter.of("TAG", "*"), offset);
-        reader.listen(() -> readTerm(reader, term));
+        reader.listen(() -> readTerm(reader, offset, term));
         loop.after(READ_WAIT_MS, () -> term.complete(UNKNOWN_TERM));
         return term.whenComplete((ignored, failure) -> reader.close());
     }
 
-    private static void readTerm(final QueueReader reader, final CompletableFuture<Long> term)
+    private static void readTerm(final QueueReader reader, final long offset, final CompletableFuture<Long> term)
     {
         try
         {
             final StoredMessage message = reader.peek();
             if (null != message)
             {
-                term.complete(message.record().term());
+                term.complete(offset == message.record().queueOffset() ? message.record().term() : UNKNOWN_TERM);
             }
         }
         catch (final RuntimeException ignore)

@@ -189,6 +189,12 @@ final class PopQueue
             {
                 group.onCut(reader.movedOffset());
             }
+            else if (reader.movedOffset() > reader.offset())
+            {
+                topic.groups.reportLoss(topic.group + ' ' + name, "group '" + topic.group + "' skips the offsets " +
+                    reader.offset() + " to " + (reader.movedOffset() - 1) + " in " + name + ", which were deleted (" +
+                    ErrorCode.OFFSET_TOO_SMALL.label() + "): consume faster, or retain messages for longer");
+            }
             restartAt(reader.movedOffset());
             removeFrom(startOffset);
         }
@@ -218,7 +224,7 @@ final class PopQueue
         final long nowNs = topic.loop.nowNs();
         while (null != due && nowNs - due.visibleNs > 0 && pop.batch.hasRoom())
         {
-            if (due.count > topic.maxRetries.getAsInt() && !due.isExpired)
+            if (due.count > topic.maxRetries.getAsInt() && !due.isUnreadable)
             {
                 giveUp(due);
             }
@@ -251,9 +257,9 @@ final class PopQueue
             {
                 remove(delivered);
             }
-            else if (ErrorCode.MESSAGE_NOT_FOUND == Futures.code(failure))
+            else if (ErrorCode.MESSAGE_NOT_FOUND == Futures.code(failure) || ErrorCode.CORRUPT == Futures.code(failure))
             {
-                delivered.isExpired = true;
+                delivered.isUnreadable = true;
             }
         });
     }
@@ -306,8 +312,8 @@ final class PopQueue
         long lastPopTimeMs;
         long visibleNs;
         int count;
-        /** Retention has deleted it, so it cannot become a dead letter, and is delivered until it is acknowledged. */
-        boolean isExpired;
+        /** It is deleted or damaged, so it cannot become a dead letter, and is delivered until it is acknowledged. */
+        boolean isUnreadable;
 
         Delivered(final StoredMessage message, final long firstPopTimeMs)
         {

@@ -32,12 +32,12 @@ final class PopTopic
 
     /** Whose share of the popped topics it takes: that of the first pop. */
     final Object owner;
+    final String group;
     final Loop loop;
     final BrokerGroups groups;
     final IntSupplier maxRetries;
     final Budget invisibleBytes;
 
-    private final String group;
     private final String topic;
     private final Budget heldPops;
     private final ArrayDeque<Pop> pops = new ArrayDeque<>();

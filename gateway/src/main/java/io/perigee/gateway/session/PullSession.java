@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * A session on the delivery lane, with the replica that the {@link GroupSession} uses. It carries the pulls of
@@ -43,6 +44,7 @@ final class PullSession implements SessionFrameHandler
     final GroupSession requests;
     final BrokerSession session;
     final ConsumerProxy proxy;
+    final Consumer<String> onDamage;
     final Set<QueueReader> readers = new LinkedHashSet<>();
     /** Completes when the broker has accepted the filter for the first time, or has refused it. */
     final CompletableFuture<Void> accepted = new CompletableFuture<>();
@@ -64,8 +66,10 @@ final class PullSession implements SessionFrameHandler
     private long nextTickNs;
 
     /** @param sql empty for no filter. */
-    PullSession(final ClientContext context, final GroupSession requests, final String sql)
+    PullSession(
+        final ClientContext context, final GroupSession requests, final String sql, final Consumer<String> onDamage)
     {
+        this.onDamage = onDamage;
         this.requests = requests;
         this.sql = sql.getBytes(StandardCharsets.UTF_8);
         session = Sessions.newSession(context, Lane.DELIVERY, this);

@@ -12,6 +12,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayDeque;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -243,12 +244,22 @@ public final class QueueReader
         isCut = ErrorCode.OFFSET_MOVED == status;
         switch (status)
         {
-            case LONG_POLL_EXPIRED -> onReadTo(frame.nextQueueOffset(), maxOffset);
+            case OK, LONG_POLL_EXPIRED, PULL_STOPPED -> onReadTo(frame.nextQueueOffset(), maxOffset);
+            case CORRUPT -> skipDamage(frame);
             case OFFSET_TOO_SMALL, OFFSET_TOO_LARGE, OFFSET_MOVED, LOG_CHANGED -> movedOffset = frame.nextQueueOffset();
             case OFFSET_NOT_AVAILABLE, TERM_ENDED, NOT_LEADER, SHUTTING_DOWN -> pause(RETRY_PAUSE_NS);
             default -> failure = new PerigeeException(status, name + " at offset " + frame.nextQueueOffset());
         }
         onChange();
+    }
+
+    private void skipDamage(final PullEndDecoder frame)
+    {
+        pulls.onDamage.accept(String.format(Locale.ROOT,
+            "consumers skip offset %d in %s: the message is damaged at position %d in commitlog/%020d (%s). %s",
+            frame.nextQueueOffset() - 1, name, frame.damagedPosition(), frame.damagedFile(),
+            ErrorCode.CORRUPT.label(), ErrorCode.CORRUPT.hint()));
+        onReadTo(frame.nextQueueOffset(), maxOffset);
     }
 
     private void open(final long limitBytes)

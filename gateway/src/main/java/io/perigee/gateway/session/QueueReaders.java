@@ -8,6 +8,7 @@ import io.perigee.protocol.ErrorCode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /**
  * The readers of one broker, with sessions for each SQL filter that is in use.
@@ -21,12 +22,19 @@ public final class QueueReaders
     private final ClientContext context;
     private final GroupSession requests;
     private final ReadAhead memory;
+    private final Consumer<String> onDamage;
     private final Budget filters = new Budget(MAX_FILTERS);
     /** A listener may open a session during the poll. */
     private final List<Entry> sessions = new CopyOnWriteArrayList<>();
 
-    public QueueReaders(final ClientContext context, final GroupSession requests, final ReadAhead memory)
+    /** @param onDamage gets a line for each damaged message that a reader skips. */
+    public QueueReaders(
+        final ClientContext context,
+        final GroupSession requests,
+        final ReadAhead memory,
+        final Consumer<String> onDamage)
     {
+        this.onDamage = onDamage;
         this.context = context;
         this.requests = requests;
         this.memory = memory;
@@ -91,7 +99,7 @@ public final class QueueReaders
                 ErrorCode.TOO_MANY_FILTERS, "this client has its share of the gateway's " + MAX_FILTERS + " filters");
         }
 
-        final PullSession pulls = new PullSession(context, requests, sql);
+        final PullSession pulls = new PullSession(context, requests, sql, onDamage);
         sessions.add(new Entry(owner, sql, pulls));
         filters.take(owner, sql.isEmpty() ? 0 : 1);
         return pulls;

@@ -45,7 +45,7 @@ final class RequestSession implements ConnectionHandler
     private static final int FRAME_LIMIT = 64;
     private static final Set<ErrorCode> TRANSIENT = EnumSet.of(ErrorCode.BROKER_UNREACHABLE, ErrorCode.NOT_LEADER,
         ErrorCode.TERM_ENDED, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.NOT_A_MEMBER, ErrorCode.SEARCH_BUSY,
-        ErrorCode.TRANSACTION_LOADING);
+        ErrorCode.INDEX_NOT_READY, ErrorCode.TRANSACTION_LOADING);
 
     final Connection connection;
 
