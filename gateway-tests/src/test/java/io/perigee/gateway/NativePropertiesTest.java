@@ -41,6 +41,7 @@ class NativePropertiesTest
                 publisher.awaitAnswers(TIMEOUT);
                 expected.entrySet().removeIf((entry) -> entry.getValue().isEmpty() || entry.toString().contains("\1"));
                 expected.put("CLUSTER", "DefaultCluster");
+                expected.putAll(Map.of("MSG_REGION", "DefaultRegion", "TRACE_ON", "true", "WAIT", "true"));
 
                 assertEquals(expected, fixture.pull(topic, seed).getProperties(), "seed " + seed);
             }

@@ -36,6 +36,18 @@ public class MessageClientExt extends MessageExt
     }
 
     /**
+     * Id of the transaction in which the message was sent.
+     *
+     * @return the id that its TransactionListener got; null for a plain message.
+     */
+    @Override
+    public String getTransactionId()
+    {
+        final String id = super.getTransactionId();
+        return null == id && null != getProperty(MessageConst.PROPERTY_PRODUCER_GROUP) ? getMsgId() : id;
+    }
+
+    /**
      * Has no effect: the id is a property of the message.
      */
     @Override

@@ -1,6 +1,7 @@
 package io.perigee.gateway.consume;
 
 import io.perigee.client.StoredMessage;
+import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.message.Compression;
 import io.perigee.gateway.message.StoredFormat;
 import io.perigee.gateway.remoting.Command;
@@ -55,11 +56,22 @@ public final class Batch
         return isEmpty() || messages.size() < maxCount && lengthBytes < maxBytes && !compression.hasFailed();
     }
 
+    public void add(final StoredMessage message)
+    {
+        add(message, 0, addedProperties);
+    }
+
     /** @param redeliveries that the record does not count. */
-    public void add(final StoredMessage message, final int redeliveries)
+    public void addPopped(final StoredMessage message, final int redeliveries, final long firstPopTimeMs)
+    {
+        add(message, redeliveries, 0 == redeliveries ? addedProperties : StoredFormat.join(List.of(addedProperties,
+            StoredFormat.text(Map.of(MessageConst.PROPERTY_FIRST_POP_TIME, Long.toString(firstPopTimeMs))))));
+    }
+
+    private void add(final StoredMessage message, final int redeliveries, final byte[] added)
     {
         final RecordView record = message.record();
-        final byte[] encoded = StoredFormat.encode(record, message.topic(), host, compression, addedProperties, 0,
+        final byte[] encoded = StoredFormat.encode(record, message.topic(), host, compression, added, 0,
             StoredFormat.reconsumeTimes(record, message.topic()) + redeliveries);
         if (lacksLibrary())
         {
@@ -84,7 +96,7 @@ public final class Batch
         return compression.lacksLibrary();
     }
 
-    int maxCount()
+    public int maxCount()
     {
         return maxCount;
     }

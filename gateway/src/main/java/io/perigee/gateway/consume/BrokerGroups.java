@@ -44,6 +44,7 @@ public final class BrokerGroups
     private final QueueReaders readers;
     private final StaleOffsets staleOffsets;
     private final Reports losses;
+    private final RetryCounts retryCounts = new RetryCounts();
     private final Map<String, Map<QueueName, GroupQueue>> groups = new HashMap<>();
     private final Budget budget = new Budget(MAX_QUEUES);
 
@@ -137,6 +138,11 @@ public final class BrokerGroups
     StaleOffsets staleOffsets()
     {
         return staleOffsets;
+    }
+
+    RetryCounts retryCounts()
+    {
+        return retryCounts;
     }
 
     boolean hasPushConsumer(final String group)

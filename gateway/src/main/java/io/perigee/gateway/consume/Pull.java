@@ -233,7 +233,8 @@ final class Pull
             Consuming.CONSUME.check(request);
             for (StoredMessage message = reader.peek(); null != message && batch.hasRoom(); message = reader.advance())
             {
-                batch.add(message, 0);
+                batch.add(message);
+                groups.retryCounts().onDelivery(message);
             }
             reply(batch.toResponse(), reader.offset());
         }

@@ -30,7 +30,7 @@ public final class Retries
     /** RocketMQ's default. */
     public static final int MAX_RETRIES = 16;
     /** Of a first retry. The broker does not report the level that it chooses for a later one. */
-    private static final int FIRST_LEVEL = 3;
+    static final int FIRST_LEVEL = 3;
 
     private final Function<Broker, BrokerGroups> brokers;
     private final QueueLocks locks;
@@ -47,6 +47,7 @@ public final class Retries
      */
     public void route(final Request request, final IncomingMessage message, final Consumer<IncomingMessage> send)
     {
+        message.properties().put(StoredFormat.RECONSUME_TIME, Integer.toString(message.reconsumeTimes()));
         if (!message.topic().startsWith(SystemTopics.RETRY_PREFIX))
         {
             send.accept(message);
@@ -57,7 +58,6 @@ public final class Retries
         final boolean isDead = message.reconsumeTimes() > message.maxReconsumeTimes() || locks.hasLocks(group);
         final String topic = isDead ? SystemTopics.DEAD_LETTER_PREFIX + group : message.topic();
         request.caller().require(Right.GROUPS, group);
-        message.properties().put(StoredFormat.RECONSUME_TIME, Integer.toString(message.reconsumeTimes()));
         // The copy has the properties of the first delivery, which may have been delayed too.
         message.properties().keySet()
             .removeIf((name) -> name.startsWith("TIMER_DEL") || isDead && "DELAY".equals(name));
@@ -74,8 +74,9 @@ public final class Retries
         final Command command = request.command();
         final BrokerGroups groups = brokers.apply(request.broker());
         final String group = Names.checkGroup(command.text("group"));
-        final int delayLevel = command.intValue("delayLevel", 0);
         final int maxRetries = command.intValue("maxReconsumeTimes", MAX_RETRIES);
+        final int delayLevel =
+            groups.retryCounts().level(command.longValue("offset"), command.intValue("delayLevel", 0), maxRetries);
         final int waitLevel = 0 == delayLevel ? FIRST_LEVEL : delayLevel;
         if (delayLevel >= 0)
         {

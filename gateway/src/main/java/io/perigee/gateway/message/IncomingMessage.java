@@ -57,7 +57,8 @@ public final class IncomingMessage
 
     public static IncomingMessage of(final Command send)
     {
-        final Map<String, String> properties = parse(send.text(field(send, "i", "properties"), ""));
+        final Map<String, String> properties =
+            parse(send.text(field(send, "i", "properties"), ""), send.text(field(send, "a", "producerGroup"), null));
         Compression.inwards(properties, send.intValue(field(send, "f", "sysFlag"), 0));
         return new IncomingMessage(
             send, send.body(), properties, topicOf(send), send.intValue(field(send, "e", "queueId")));
@@ -215,7 +216,7 @@ public final class IncomingMessage
             final int bodyLength = entries.readInt();
             final int bodyOffset = entries.readerIndex();
             final String text = entries.skipBytes(bodyLength).readSlice(entries.readShort()).toString(UTF_8);
-            return encode(parse(text), flag, null).body(new UnsafeBuffer(body), bodyOffset, bodyLength);
+            return encode(parse(text, null), flag, null).body(new UnsafeBuffer(body), bodyOffset, bodyLength);
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException ex)
         {
@@ -239,13 +240,15 @@ public final class IncomingMessage
         }
     }
 
-    private static Map<String, String> parse(final String text)
+    private static Map<String, String> parse(final String text, final String producerGroup)
     {
         if (text.length() > Short.MAX_VALUE)
         {
             throw illegal("The properties of the message take more than " + Short.MAX_VALUE + " bytes");
         }
-        return PropertyText.parse(text);
+        final Map<String, String> properties = PropertyText.parse(text);
+        BrokerProperties.inwards(properties, producerGroup);
+        return properties;
     }
 
     /**

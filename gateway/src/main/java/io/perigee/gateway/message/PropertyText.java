@@ -9,6 +9,7 @@ import org.agrona.DirectBuffer;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -20,7 +21,10 @@ public final class PropertyText
     private static final char NAME_END = 1;
     private static final char VALUE_END = 2;
     private static final byte[] KEYS = (MessageConst.PROPERTY_KEYS + NAME_END).getBytes(UTF_8);
-    private static final byte[] COMPRESSED = MessageConst.PROPERTY_COMPRESSED.getBytes(UTF_8);
+    private static final byte[] DEFAULTS = format(BrokerProperties.DEFAULTS).getBytes(UTF_8);
+    private static final byte[][] CONVERTED =
+        Stream.concat(Stream.of(MessageConst.PROPERTY_COMPRESSED), BrokerProperties.CAUSES.stream())
+        .map((name) -> name.getBytes(UTF_8)).toArray(byte[][]::new);
 
     private PropertyText()
     {
@@ -68,22 +72,21 @@ public final class PropertyText
      * counts, for RocketMQ's clients too.
      *
      * @param added properties in this form.
-     * @return null if the record is a copy or compressed, or if some property must be left out.
+     * @return null if the record is a copy, compressed or deferred, or if some property must be left out.
      */
     static byte[] tryFormat(final RecordView record, final byte[] added)
     {
         final DirectBuffer buffer = record.buffer();
         final int start = record.propertiesOffset();
         final int length = record.propertiesLength();
-        final int maxLength = length + KEYS.length + record.keysLength() + 1 + added.length;
+        final int maxLength = DEFAULTS.length + length + KEYS.length + record.keysLength() + 1 + added.length;
         if (maxLength > Short.MAX_VALUE || record.originLength() > 0 ||
-            !PropertiesCodec.isValid(buffer, start, length) ||
-            PropertiesCodec.NOT_FOUND != PropertiesCodec.find(buffer, start, length, COMPRESSED))
+            !PropertiesCodec.isValid(buffer, start, length) || needsConversion(buffer, start, length))
         {
             return null;
         }
 
-        final ByteBuffer text = ByteBuffer.allocate(maxLength);
+        final ByteBuffer text = ByteBuffer.allocate(maxLength).put(DEFAULTS);
         boolean isPlain = true;
         int offset = start + Short.BYTES;
         for (int i = 0; offset <= start + length; i++)
@@ -97,6 +100,18 @@ public final class PropertyText
             isPlain &= copy(buffer, record.keysOffset(), record.keysLength(), text.put(KEYS), VALUE_END);
         }
         return isPlain ? Arrays.copyOf(text.put(added).array(), text.position()) : null;
+    }
+
+    private static boolean needsConversion(final DirectBuffer buffer, final int start, final int length)
+    {
+        for (final byte[] name : CONVERTED)
+        {
+            if (PropertiesCodec.NOT_FOUND != PropertiesCodec.find(buffer, start, length, name))
+            {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns false if there are no bytes, or a separator is among them. */

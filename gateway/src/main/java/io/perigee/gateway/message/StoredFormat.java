@@ -31,6 +31,7 @@ public final class StoredFormat
     private static final int LONG_TOPIC_MAGIC = 0xDAA320AB;
     /** Without the two IP addresses. */
     private static final int FIXED_LENGTH = 83;
+    private static final int COMMITTED = 8;
     private static final int IPV6_HOSTS = 16 | 32;
     private static final byte[] NO_PROPERTIES = {};
 
@@ -60,12 +61,16 @@ public final class StoredFormat
         final byte[] storedBody = new byte[record.bodyLength()];
         record.buffer().getBytes(record.bodyOffset(), storedBody);
         Compression.Body body = new Compression.Body(0, storedBody);
+        int flags = sysFlag;
         byte[] text = PropertyText.tryFormat(record, added);
         if (null == text)
         {
             final Map<String, String> properties = properties(record, added);
             body = compression.outwards(properties, storedBody);
-            text = text(properties);
+            flags = 0 == sysFlag && BrokerProperties.isTransactional(properties) ? COMMITTED : sysFlag;
+            final byte[] all = PropertyText.format(BrokerProperties.outwards(properties, record, topic))
+                .getBytes(StandardCharsets.UTF_8);
+            text = all.length <= Short.MAX_VALUE ? all : text(properties);
         }
         final CRC32 crc = new CRC32();
         crc.update(body.bytes());
@@ -78,7 +83,7 @@ public final class StoredFormat
         out.putInt(out.capacity()).putInt(isLong ? LONG_TOPIC_MAGIC : MAGIC)
             .putInt((int)crc.getValue() & Integer.MAX_VALUE)
             .putInt(record.queueId()).putInt(record.userFlag()).putLong(record.queueOffset()).putLong(record.position())
-            .putInt(sysFlag | body.sysFlag() | (Integer.BYTES == ip.length ? 0 : IPV6_HOSTS))
+            .putInt(flags | body.sysFlag() | (Integer.BYTES == ip.length ? 0 : IPV6_HOSTS))
             .putLong(record.bornTimestampMs()).put(ip).putInt(0)
             .putLong(record.storeTimestampMs()).put(ip).putInt(host.getPort())
             .putInt(reconsumeTimes).putLong(0)
@@ -99,12 +104,11 @@ public final class StoredFormat
         return out.array();
     }
 
-    /** A retry or dead letter that a client has sent itself has the count in a property. */
+    /** A retry or dead letter that a client has sent itself has its count in a property; later ones add to it. */
     public static int reconsumeTimes(final RecordView record, final String topic)
     {
-        final String sent =
-            0 == record.reconsumeCount() && SystemTopics.groupStart(topic) > 0 ? record.property(RECONSUME_TIME) : null;
-        return null != sent && sent.matches("\\d{1,9}") ? Integer.parseInt(sent) : record.reconsumeCount();
+        final String sent = SystemTopics.groupStart(topic) > 0 ? record.property(RECONSUME_TIME) : null;
+        return record.reconsumeCount() + (null != sent && sent.matches("\\d{1,9}") ? Integer.parseInt(sent) : 0);
     }
 
     /** A record can have more properties than this format. Then the shortest are kept. */

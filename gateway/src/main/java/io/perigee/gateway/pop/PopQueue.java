@@ -239,7 +239,7 @@ final class PopQueue
 
     private void deliver(final Delivered delivered, final Pop pop)
     {
-        pop.batch.add(delivered.message, delivered.count);
+        pop.batch.addPopped(delivered.message, delivered.count, delivered.firstPopTimeMs);
         delivered.count++;
         delivered.lastPopTimeMs = topic.loop.epochMs();
         hide(delivered, pop.invisibleMs);
