@@ -3,6 +3,7 @@ package io.perigee.gateway;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.testkit.process.Await;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -47,6 +48,17 @@ class SharesTest
         }
 
         assertEquals(List.of("b"), RawConsumer.tags(other.raw.call(other.pull(0))));
+    }
+
+    @Test
+    void shouldLetPullsBeyondTheShareTakeTurns()
+    {
+        final Command held = greedy.pull(0).with("sysFlag", 6).with("suspendTimeoutMillis", 60_000);
+        IntStream.range(0, 8000).forEach((i) -> greedy.raw.send(held));
+        assertEquals(ResultCode.SUCCESS, greedy.raw.call(greedy.request(RequestCode.GET_TOPIC_CONFIG)).code());
+
+        IntStream.range(8000, 8192).forEach((i) -> greedy.raw.send(held));
+        Await.until(() -> ResultCode.TOPIC_NOT_EXIST == greedy.raw.call(held.with("topic", "missing")).code());
     }
 
     @Test

@@ -33,6 +33,8 @@ final class Pull
     private static final long SKIP_WAIT_MS = 1000;
     /** For the broker, in a pull that does not wait for new messages. */
     private static final long BROKER_WAIT_MS = 5000;
+    /** Until it makes room for another pull, if its client has too many. */
+    private static final long TURN_MS = 1000;
     private static final long MAX_WAIT_MS = 60_000;
 
     private final Pulls pulls;
@@ -93,6 +95,17 @@ final class Pull
         {
             fail(ex);
         }
+    }
+
+    /** Returns false if the pull has not had its time. */
+    boolean tryEndTurn(final Refusal refusal)
+    {
+        final boolean isDue = !awaitsBroker && hasWaited(TURN_MS);
+        if (isDue)
+        {
+            fail(refusal);
+        }
+        return isDue;
     }
 
     private boolean begin()

@@ -18,7 +18,7 @@ import io.perigee.gateway.session.QueueReader;
 import io.perigee.protocol.access.Right;
 
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -32,13 +32,13 @@ final class Pulls
     private static final long SCAN_INTERVAL_MS = 50;
     private static final long IDLE_READER_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int MAX_HELD = 16 * 1024;
-    private static final int MAX_HELD_PER_CONNECTION = 2048;
 
     final Loop loop;
     final Cluster cluster;
 
     private final Function<Broker, BrokerGroups> brokers;
-    private final Map<Connection, Set<Pull>> held = new HashMap<>();
+    /** By owner, the oldest first. */
+    private final Map<Object, Set<Pull>> held = new HashMap<>();
     private final Map<Key, IdleReader> idle = new HashMap<>();
     private final Budget budget = new Budget(MAX_HELD);
     private boolean isLibraryReported;
@@ -78,7 +78,7 @@ final class Pulls
 
     void onEnd(final Request request, final Pull pull)
     {
-        held.get(request.connection()).remove(pull);
+        held.get(request.caller().owner()).remove(pull);
         budget.take(request.caller().owner(), -1);
     }
 
@@ -93,16 +93,21 @@ final class Pulls
 
     private void pull(final Request request)
     {
-        final Set<Pull> ofConnection = held.computeIfAbsent(request.connection(), (ignored) -> new HashSet<>());
-        if (!budget.hasRoom(request.caller().owner()) || ofConnection.size() >= MAX_HELD_PER_CONNECTION)
-        {
-            throw new Refusal(ResultCode.SYSTEM_BUSY, "the gateway holds " + MAX_HELD +
-                " pulls, at most half of them for one user, and " + MAX_HELD_PER_CONNECTION + " of one connection");
-        }
-
+        final Object owner = request.caller().owner();
+        final Set<Pull> ofOwner = held.computeIfAbsent(owner, (ignored) -> new LinkedHashSet<>());
         final Pull pull = new Pull(this, brokers.apply(request.broker()), request);
-        ofConnection.add(pull);
-        budget.take(request.caller().owner(), 1);
+        if (!budget.hasRoom(owner))
+        {
+            // A client pauses after a refusal, so its queues take turns.
+            final Refusal busy = new Refusal(ResultCode.SYSTEM_BUSY,
+                "this client has its share of the " + MAX_HELD + " pulls that the gateway holds: use fewer queues");
+            if (ofOwner.isEmpty() || !ofOwner.iterator().next().tryEndTurn(busy))
+            {
+                throw busy;
+            }
+        }
+        ofOwner.add(pull);
+        budget.take(owner, 1);
         pull.serve();
     }
 
