@@ -10,9 +10,11 @@ import io.perigee.testkit.process.Await;
 import io.perigee.testkit.process.ChildProcess;
 import io.perigee.testkit.process.JavaCommand;
 import org.agrona.CloseHelper;
-import org.apache.rocketmq.client.exception.MQBrokerException;
+import org.apache.rocketmq.client.producer.SendCallback;
+import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.remoting.exception.RemotingSendRequestException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -78,15 +81,21 @@ class SilentBrokerTest
         fixture.producer().send(message);
         fixture.producer().send(message);
 
+        final int connectionCount = fixture.gateway().status().connectionCount();
         second.suspend(true);
         raw.send(send(OWN_TOPIC));
         for (int i = 0; i < 10; i++)
         {
             assertNotEquals(SECOND, fixture.producer().send(message, 3_000).getMessageQueue().getBrokerName());
         }
+        for (int i = 0; i < 10; i++)
+        {
+            assertNotEquals(SECOND, sendAsynchronously(message).get().getMessageQueue().getBrokerName());
+        }
+        Await.until(() -> fixture.gateway().status().connectionCount() <= connectionCount);
         fixture.producer().sendOneway(new Message(sharedTopic, "", "one-way", new byte[1]), queue);
         // It follows on the same connection, so the one-way send has arrived.
-        assertThrows(MQBrokerException.class, () -> fixture.producer().send(message, queue));
+        assertThrows(RemotingSendRequestException.class, () -> fixture.producer().send(message, queue));
         second.suspend(false);
 
         assertEquals(1, raw.nextResponse().intValue("queueOffset"));
@@ -104,13 +113,13 @@ class SilentBrokerTest
         second.suspend(true);
         raw.send(send(OWN_TOPIC));
         raw.send(send(sharedTopic));
-        assertEquals(ResultCode.SYSTEM_ERROR, raw.nextResponse().code());
+        assertEquals(ResultCode.GO_AWAY, raw.nextResponse().code());
         try (Admin admin = fixture.client().admin("b0"))
         {
             admin.createTopic(OWN_TOPIC, 1);
         }
 
-        assertEquals(ResultCode.SYSTEM_ERROR, raw.nextResponse().code());
+        assertEquals(ResultCode.GO_AWAY, raw.nextResponse().code());
         assertEquals(2, route(sharedTopic).size(), "the send has waited until its broker left the routes");
     }
 
@@ -139,7 +148,7 @@ class SilentBrokerTest
         fixture.producer().send(message, queue);
         second.suspend(true);
         fixture.producer().sendOneway(message, queue);
-        assertThrows(MQBrokerException.class, () -> fixture.producer().send(message, queue));
+        assertThrows(RemotingSendRequestException.class, () -> fixture.producer().send(message, queue));
 
         final Thread closer = new Thread(fixture.gateway()::close);
         closer.start();
@@ -148,6 +157,26 @@ class SilentBrokerTest
         assertEquals(ResultCode.SERVICE_NOT_AVAILABLE, raw.call(send(OWN_TOPIC)).code());
         second.suspend(false);
         closer.join();
+    }
+
+    private CompletableFuture<SendResult> sendAsynchronously(final Message message) throws Exception
+    {
+        final CompletableFuture<SendResult> result = new CompletableFuture<>();
+        fixture.producer().send(message, new SendCallback()
+        {
+            @Override
+            public void onSuccess(final SendResult sent)
+            {
+                result.complete(sent);
+            }
+
+            @Override
+            public void onException(final Throwable failure)
+            {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
     }
 
     private List<JsonObject> route(final String topic)

@@ -86,9 +86,10 @@ final class BrokerSends implements Duty, AckHandler
 
     void add(final Send send)
     {
+        send.broker = broker;
         if (silence.shouldMove(send))
         {
-            send.request.refuse(ErrorCode.BROKER_UNREACHABLE, broker.name());
+            silence.fail(send, ErrorCode.BROKER_UNREACHABLE);
             return;
         }
         if (pendingBytes > MAX_PENDING_BYTES)
@@ -97,7 +98,6 @@ final class BrokerSends implements Duty, AckHandler
             return;
         }
 
-        send.broker = broker;
         send.startNs = loop.nowNs();
         send.number = sendCount++;
         pendingBytes += send.request.command().footprintBytes();
@@ -252,7 +252,8 @@ final class BrokerSends implements Duty, AckHandler
                 final boolean isOver = nowNs - send.startNs >= maxWaitNs || silence.shouldMove(send);
                 if (isOver)
                 {
-                    release(send).fail(Refusals.of(ErrorCode.BROKER_UNREACHABLE, broker.name()));
+                    release(send);
+                    silence.fail(send, ErrorCode.BROKER_UNREACHABLE);
                 }
                 return isOver;
             });
@@ -274,7 +275,9 @@ final class BrokerSends implements Duty, AckHandler
     private void giveUp(final long sequence)
     {
         publisher.giveUp(sequence);
-        release(inFlight.remove(sequence)).fail(Refusals.of(ErrorCode.OUTCOME_UNKNOWN, broker.name()));
+        final Send send = inFlight.remove(sequence);
+        release(send);
+        silence.fail(send, ErrorCode.OUTCOME_UNKNOWN);
     }
 
     /**

@@ -5,6 +5,9 @@ import io.perigee.client.internal.publish.BrokerPublisher;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.request.Refusals;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 
 import java.util.HashMap;
@@ -29,11 +32,13 @@ final class SilentBrokers
     private final Map<String, Silence> silenceByBroker = new HashMap<>();
     private final Loop loop;
     private final Cluster cluster;
+    private final Redirects redirects;
 
     SilentBrokers(final Loop loop, final Cluster cluster)
     {
         this.loop = loop;
         this.cluster = cluster;
+        this.redirects = new Redirects(loop);
     }
 
     Silence watch(final Broker broker, final BrokerPublisher publisher)
@@ -73,6 +78,19 @@ final class SilentBrokers
         {
             return isLasting && send.request.awaitsResponse() && !(send instanceof Recall) &&
                 hasTaker(route(send.topic));
+        }
+
+        void fail(final Send send, final ErrorCode code)
+        {
+            final Refusal refusal = Refusals.of(code, send.broker.name());
+            if (shouldMove(send))
+            {
+                redirects.fail(send.request, refusal);
+            }
+            else
+            {
+                send.request.fail(refusal);
+            }
         }
 
         private List<BrokerInfo> route(final String topic)

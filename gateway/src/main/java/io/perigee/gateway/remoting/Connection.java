@@ -203,6 +203,18 @@ public final class Connection
         }
     }
 
+    /**
+     * Close unless a request, a response or a member depends on the connection. Returns whether it is closed.
+     */
+    public boolean closeIfIdle(final long idleNs)
+    {
+        if (0 == heldBytes && loop.nowNs() - lastActiveNs >= idleNs)
+        {
+            close();
+        }
+        return !isOpen;
+    }
+
     long heldBytes()
     {
         return heldBytes;

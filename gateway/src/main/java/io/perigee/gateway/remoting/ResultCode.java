@@ -26,6 +26,7 @@ public final class ResultCode
     public static final int NO_MESSAGE = 208;
     public static final int POLLING_FULL = 209;
     public static final int POLLING_TIMEOUT = 210;
+    public static final int GO_AWAY = 1500;
 
     private ResultCode()
     {
