@@ -5,17 +5,23 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.testkit.process.Await;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.remoting.protocol.body.BatchAck;
+import org.apache.rocketmq.remoting.protocol.body.BatchAckMessageRequestBody;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 import static io.perigee.gateway.RawConsumer.messages;
 import static io.perigee.gateway.RawConsumer.tags;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("system")
 @Timeout(60)
@@ -127,6 +133,140 @@ class PopTest
         assertEquals(ResultCode.MESSAGE_ILLEGAL,
             raw.call(consumer.request(RequestCode.ACK_MESSAGE).with("offset", 0).with("extraInfo", "x")).code());
         assertEquals(List.of("a"), tags(raw.call(pop())));
+    }
+
+    @Test
+    void shouldPopFromNewOffsetOnceResetIsAnswered() throws Exception
+    {
+        consumer.produce("a", "b", "c", "d", "e", "f");
+        raw.call(pop());
+        for (final int offset : new int[]{ 3, 1, 4, 0 })
+        {
+            resetAtGateway(offset);
+            assertEquals(offset, messages(raw.call(pop())).get(0).getQueueOffset());
+        }
+    }
+
+    @Test
+    void shouldLeaveResetToPullsOfGroupThatHasPopped() throws Exception
+    {
+        consumer.produce("a", "b", "c");
+        acknowledge(raw.call(pop()), 0);
+        acknowledge(raw.call(pop()), 1);
+        consumer.join("CONSUME_PASSIVELY");
+        Await.until(() -> 2 == consumer.committed());
+        assertEquals(List.of("c"), tags(raw.call(consumer.pull(2))));
+
+        resetAtGateway(0);
+        assertNothingVisible(pop().with("consumerGroup", consumer.topic).with("exp", "none"));
+        assertEquals(0, raw.call(consumer.pull(3)).longValue("nextBeginOffset"));
+        assertEquals(List.of("a", "b", "c"), tags(raw.call(consumer.pull(0))));
+        assertEquals(List.of("a"), tags(raw.call(pop())));
+    }
+
+    @Test
+    void shouldRepeatOrderlyPopOfSameAttemptWithoutCountingIt() throws Exception
+    {
+        consumer.produce("a", "b");
+        final Command orderly = pop().with("order", true).with("attemptId", "one").with("pollTime", 5000);
+        raw.call(orderly);
+        final MessageExt again = messages(raw.call(orderly)).get(0);
+
+        assertEquals("a", again.getTags());
+        assertEquals(0, again.getReconsumeTimes());
+        assertNothingVisible(orderly.with("attemptId", "two"));
+        assertEquals(ResultCode.SYSTEM_ERROR, raw.call(orderly.with("attemptId", "x".repeat(256))).code());
+    }
+
+    @Test
+    void shouldRepeatOrderlyBatchFromItsFirstOpenMessage() throws Exception
+    {
+        consumer.produce("a", "b", "c", "d", "e");
+        final Command first = raw.call(pop().with("order", true).with("maxMsgNums", 4));
+        assertEquals(List.of("a", "b", "c", "d"), tags(first));
+        acknowledge(first, 0);
+        acknowledge(first, 2);
+        reveal(first, 1);
+        assertNothingVisible(pop().with("order", true));
+        reveal(first, 3);
+
+        final Command second = raw.call(pop().with("order", true));
+        assertEquals(List.of("b"), tags(second));
+        acknowledge(second, 1);
+        final Command third = raw.call(pop().with("order", true).with("maxMsgNums", 4));
+        assertEquals(List.of("c", "d", "e"), tags(third));
+        List.of(4, 3, 2).forEach((offset) -> acknowledge(third, offset));
+        Await.until(() -> 5 == consumer.committed());
+    }
+
+    @Test
+    void shouldContinueInOrderAfterDeadLetter() throws Exception
+    {
+        consumer.produce("a", "b");
+        for (int retries = 0; retries <= 16; retries++)
+        {
+            assertEquals(List.of("a"), tags(raw.call(pop().with("order", true).with("invisibleTime", 0))));
+        }
+        assertEquals(List.of("b"), tags(raw.call(pop().with("order", true))));
+        assertEquals("a", consumer.awaitDeadLetter().getTags());
+    }
+
+    @Test
+    void shouldAcknowledgeBatchesAndRepeatTheRestByOffset() throws Exception
+    {
+        consumer.produce("a", "b", "c", "d");
+        final Command first = raw.call(pop().with("maxMsgNums", 4));
+        assertEquals(ResultCode.SUCCESS, acknowledgeBatch(first, 0, 0b0101));
+        reveal(first, 3);
+        reveal(first, 1);
+
+        final Command second = raw.call(pop().with("maxMsgNums", 4));
+        assertEquals(List.of("b", "d"), tags(second));
+        assertTrue(Long.parseLong(messages(second).get(0).getProperty("1ST_POP_TIME")) <= first.longValue("popTime"));
+        assertEquals(ResultCode.SUCCESS, acknowledgeBatch(second, 1, 0b101));
+        assertEquals(ResultCode.NO_MESSAGE, acknowledgeBatch(second, 4, 1));
+        assertEquals(ResultCode.SYSTEM_ERROR,
+            acknowledgeBatch(second, 0, LongStream.generate(() -> -1).limit(65).toArray()));
+        Await.until(() -> 4 == consumer.committed());
+    }
+
+    @Test
+    void shouldNotifyOfMessagesWithoutTakingThem() throws Exception
+    {
+        final Command notification = consumer.request(RequestCode.NOTIFICATION).with("pollTime", 20_000);
+        consumer.produce("a");
+        assertTrue(raw.call(notification).isTrue("hasMsg"));
+        assertEquals(-1, consumer.committed());
+        assertEquals(List.of("a"), tags(raw.call(pop())));
+
+        raw.send(notification);
+        assertEquals(0, raw.call(consumer.request(RequestCode.POLLING_INFO)).intValue("pollingNum"));
+        consumer.produce("b");
+        assertTrue(raw.nextResponse().isTrue("hasMsg"));
+        assertEquals("false", raw.call(notification.with("order", true).with("pollTime", 0)).text("hasMsg"));
+        assertEquals(List.of("b"), tags(raw.call(pop())));
+
+        raw.send(pop().with("queueId", 0));
+        assertEquals(1, raw.call(consumer.request(RequestCode.POLLING_INFO)).intValue("pollingNum"));
+    }
+
+    private int acknowledgeBatch(final Command popped, final long startOffset, final long... bits)
+    {
+        final BatchAck ack = new BatchAck();
+        ack.setConsumerGroup(consumer.group);
+        ack.setTopic(consumer.topic);
+        ack.setStartOffset(startOffset);
+        ack.setPopTime(popped.longValue("popTime"));
+        ack.setBitSet(BitSet.valueOf(bits));
+        final BatchAckMessageRequestBody body = new BatchAckMessageRequestBody();
+        body.setAcks(List.of(ack));
+        return raw.call(Command.request(RequestCode.BATCH_ACK_MESSAGE).body(body.encode())).code();
+    }
+
+    private void resetAtGateway(final long offset)
+    {
+        assertEquals(ResultCode.SUCCESS, raw.call(consumer.request(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET)
+            .with("group", consumer.group).with("timestamp", -1).with("offset", offset)).code());
     }
 
     private Command pop()

@@ -179,6 +179,12 @@ public final class BrokerGroups
         return false;
     }
 
+    CompletableFuture<?> reload(final String group)
+    {
+        return CompletableFuture.allOf(groups.getOrDefault(group, Map.of()).values().stream()
+            .map(GroupQueue::reload).toArray(CompletableFuture<?>[]::new));
+    }
+
     CompletableFuture<?> release(final String group)
     {
         if (!groups.containsKey(group) || isClustering(group))

@@ -74,6 +74,12 @@ public final class Consuming
         at(broker).release(group).whenComplete((ignored, failure) -> loop.execute(then));
     }
 
+    /** Reread the offsets of a group after a reset, so that the next pull or pop follows it. */
+    public void followReset(final Broker broker, final String group, final Runnable then)
+    {
+        at(broker).reload(group).whenComplete((ignored, failure) -> loop.execute(then));
+    }
+
     private void listMembers(final Request request)
     {
         final String group = request.command().text(GROUP);

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 import static io.perigee.gateway.session.GroupOffset.NONE;
@@ -47,6 +48,7 @@ public final class GroupQueue
     private boolean isChecked;
     private long unsentOffset = NONE;
     private long resetOffset = NONE;
+    private LongConsumer resetListener;
 
     GroupQueue(final Object owner, final GroupSession session, final String group, final QueueName name)
     {
@@ -143,10 +145,20 @@ public final class GroupQueue
         return offset;
     }
 
+    /** The listener gets the offset of a reset that a pull follows. Null for none. */
+    public void onPulledReset(final LongConsumer listener)
+    {
+        resetListener = listener;
+    }
+
     /** Where a reader at this offset must continue because of a reset; negative if it may read on. */
     long redirect(final long queueOffset)
     {
         reachedOffset = NONE == resetOffset ? reachedOffset : resetOffset;
+        if (null != resetListener && NONE != resetOffset)
+        {
+            resetListener.accept(resetOffset);
+        }
         resetOffset = queueOffset == resetOffset ? NONE : resetOffset;
         return resetOffset;
     }
@@ -193,10 +205,10 @@ public final class GroupQueue
     }
 
     /** Rejoin and reread the offset. */
-    public void reload()
+    public CompletableFuture<?> reload()
     {
         isCurrent = false;
-        enqueue(this::fetch);
+        return enqueue(this::fetch);
     }
 
     boolean isInUse()

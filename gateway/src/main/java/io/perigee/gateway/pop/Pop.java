@@ -2,6 +2,7 @@ package io.perigee.gateway.pop;
 
 import io.perigee.gateway.consume.Batch;
 import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.session.Filter;
@@ -9,7 +10,7 @@ import io.perigee.gateway.session.Filter;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One pop of a client, and the messages that it has got.
+ * One pop of a client, and the messages that it has got. A notification waits in the same way, but takes none.
  */
 final class Pop
 {
@@ -18,9 +19,11 @@ final class Pop
     /** The first pop of a queue needs this time to reach the broker. */
     private static final long MIN_WAIT_MS = 200;
     private static final long MAX_WAIT_MS = 120_000;
+    private static final int MAX_ATTEMPT_ID_LENGTH = 255;
 
     final Request request;
     final Object owner;
+    /** Null for a notification. */
     final Batch batch;
     final Filter filter;
     final int queueId;
@@ -29,6 +32,10 @@ final class Pop
     final boolean isOrderly;
     /** Where a new group starts: at the first message, or else at the end. */
     final boolean startsAtFirst;
+    /** The same in an orderly pop that its client repeats; empty for none. */
+    final String attemptId;
+
+    private boolean isNotified;
 
     Pop(final Request request, final Batch batch, final long invisibleMs, final long nowNs)
     {
@@ -43,6 +50,11 @@ final class Pop
             Math.max(MIN_WAIT_MS, Math.min(MAX_WAIT_MS, command.longValue("pollTime", 0))));
         isOrderly = command.isTrue("order");
         startsAtFirst = 0 == command.intValue("initMode", 0);
+        attemptId = isOrderly ? command.text("attemptId", "") : "";
+        if (attemptId.length() > MAX_ATTEMPT_ID_LENGTH)
+        {
+            throw Refusal.invalid("attemptId has more than " + MAX_ATTEMPT_ID_LENGTH + " characters");
+        }
     }
 
     /** Add the fields from which the client builds the receipts. */
@@ -51,8 +63,38 @@ final class Pop
         return response.with("popTime", popTimeMs).with("invisibleTime", invisibleMs).with("reviveQid", 0);
     }
 
+    boolean isNotification()
+    {
+        return null == batch;
+    }
+
+    void notifyIf(final boolean hasMessage)
+    {
+        isNotified |= hasMessage;
+    }
+
+    boolean hasResult()
+    {
+        return isNotification() ? isNotified : !batch.isEmpty();
+    }
+
+    boolean hasRoom()
+    {
+        return isNotification() ? !isNotified : batch.hasRoom();
+    }
+
+    boolean repeats(final String earlierAttemptId)
+    {
+        return !attemptId.isEmpty() && attemptId.equals(earlierAttemptId);
+    }
+
     void reply(final long popTimeMs, final long remainingCount)
     {
+        if (isNotification())
+        {
+            request.reply(Command.success().with("hasMsg", isNotified).with("pollingFull", false));
+            return;
+        }
         final Command response =
             batch.isEmpty() ? Command.response(ResultCode.POLLING_TIMEOUT, "no new message") : batch.toResponse();
         request.reply(withReceipt(response, popTimeMs, invisibleMs).with("restNum", remainingCount));

@@ -12,8 +12,9 @@ import io.perigee.gateway.session.QueueReader;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The next message of a group in one queue, and the messages that were delivered but not acknowledged.
+ * An orderly batch is repeated from its first open message, so it keeps the acknowledged ones after that.
  */
 final class PopQueue
 {
@@ -34,10 +36,13 @@ final class PopQueue
     private final QueueName name;
     private final GroupQueue group;
     private final TreeMap<Long, Delivered> byOffset = new TreeMap<>();
+    /** Without the acknowledged ones. */
     private final TreeSet<Delivered> byTime = new TreeSet<>((a, b) ->
         a.visibleNs == b.visibleNs ? Long.compare(a.offset(), b.offset()) : Long.signum(a.visibleNs - b.visibleNs));
     /** Joins the group and finds its start; null unless that is under way. */
     private CompletableFuture<Long> joining;
+    /** Whether the group is new and the queue has messages; null unless a notification waits for that. */
+    private CompletableFuture<Boolean> backlog;
     private QueueReader reader;
     private Filter filter;
     /** Where the next reader starts. */
@@ -49,37 +54,47 @@ final class PopQueue
         this.name = name;
         this.group = group;
         group.hold();
+        group.onPulledReset(this::resetTo);
     }
 
     /** Deliver the messages whose time is over, then new ones. In order, new ones wait for all earlier ones. */
     void fill(final Pop pop, final Filter newFilter)
     {
-        if (group.isClosed() || !hasJoined(pop))
+        if (group.isClosed() || pop.isNotification() && !mayJoinFor(pop) || !hasJoined(pop))
         {
             return;
         }
         followReset();
-        redeliver(pop);
-        if (pop.isOrderly && !byOffset.isEmpty())
+        final long nowNs = topic.loop.nowNs();
+        if (pop.isOrderly && hidesAfter(nowNs) && !isRepeatedBy(pop))
         {
             return;
         }
 
-        StoredMessage message = peek(pop.owner, newFilter);
-        while (null != message && pop.batch.hasRoom() && topic.invisibleBytes.hasRoom(topic))
+        if (pop.isNotification())
         {
-            final Delivered delivered = new Delivered(message, topic.loop.epochMs());
-            deliver(delivered, pop);
-            byOffset.put(delivered.offset(), delivered);
-            topic.invisibleBytes.take(topic, delivered.lengthBytes());
-            message = reader.advance();
+            pop.notifyIf(hasMessage(pop, newFilter, nowNs));
         }
+        else if (pop.isOrderly && !byOffset.isEmpty() && isExhausted(byOffset.firstEntry().getValue(), pop))
+        {
+            giveUp(byOffset.firstEntry().getValue());
+        }
+        else
+        {
+            redeliver(pop, nowNs);
+            deliverNew(pop, newFilter);
+        }
+    }
+
+    boolean isRepeatedBy(final Pop pop)
+    {
+        return !byTime.isEmpty() && pop.repeats(byTime.last().attemptId);
     }
 
     /** Whether the group is done with a message, so that this gateway does not deliver it again. */
     boolean isDone(final long offset)
     {
-        return offset < nextOffset() && !byOffset.containsKey(offset);
+        return offset < nextOffset() && (!byOffset.containsKey(offset) || byOffset.get(offset).isAcknowledged);
     }
 
     /** The receipt of any delivery counts, unless it is from before a reset. */
@@ -88,8 +103,8 @@ final class PopQueue
         final Delivered delivered = byOffset.get(offset);
         if (null != delivered && popTimeMs >= delivered.firstPopTimeMs)
         {
-            remove(delivered);
-            if (byOffset.isEmpty())
+            finish(delivered);
+            if (!hidesAfter(topic.loop.nowNs()))
             {
                 topic.serve();
             }
@@ -100,7 +115,7 @@ final class PopQueue
     boolean hide(final long offset, final long popTimeMs, final long invisibleMs)
     {
         final Delivered delivered = byOffset.get(offset);
-        final boolean isValid = null != delivered && popTimeMs >= delivered.lastPopTimeMs;
+        final boolean isValid = null != delivered && !delivered.isAcknowledged && popTimeMs >= delivered.lastPopTimeMs;
         if (isValid)
         {
             hide(delivered, invisibleMs);
@@ -108,11 +123,11 @@ final class PopQueue
         return isValid;
     }
 
+    /** A reset is left to the next pop or pull, because the group may have changed its mode. */
     void scan()
     {
         if (group.isCurrent())
         {
-            followReset();
             group.advance(firstOpenOffset());
         }
     }
@@ -144,7 +159,22 @@ final class PopQueue
     {
         restartAt(GroupOffset.NONE);
         removeFrom(0);
+        group.onPulledReset(null);
         group.letGo();
+    }
+
+    /** A notification does not name the start of a new group, so it leaves a queue with messages to the first pop. */
+    private boolean mayJoinFor(final Pop notification)
+    {
+        if (startOffset >= 0 || null != joining)
+        {
+            return true;
+        }
+        final CompletableFuture<Boolean> query = null != backlog ? backlog : group.load().thenCombine(
+            topic.groups.session().range(name), (stored, range) -> stored < 0 && range.maxOffset() > range.minOffset());
+        backlog = query.isDone() ? null : query;
+        notification.notifyIf(query.getNow(false));
+        return query.isDone() && !query.join();
     }
 
     /** Throws the reason if the broker refuses the group. */
@@ -176,9 +206,14 @@ final class PopQueue
         final long resetOffset = group.takeReset();
         if (resetOffset >= 0)
         {
-            restartAt(resetOffset);
-            removeFrom(0);
+            resetTo(resetOffset);
         }
+    }
+
+    private void resetTo(final long offset)
+    {
+        restartAt(offset);
+        removeFrom(0);
     }
 
     private StoredMessage peek(final Object owner, final Filter newFilter)
@@ -218,29 +253,61 @@ final class PopQueue
         }
     }
 
-    private void redeliver(final Pop pop)
+    /** By offset, because a batch acknowledgement counts from the first message of a response. */
+    private void redeliver(final Pop pop, final long nowNs)
     {
-        Delivered due = byTime.isEmpty() ? null : pop.isOrderly ? byOffset.firstEntry().getValue() : byTime.first();
-        final long nowNs = topic.loop.nowNs();
-        while (null != due && nowNs - due.visibleNs > 0 && pop.batch.hasRoom())
+        final Collection<Delivered> due = pop.isOrderly ? byOffset.values() : byTime.stream()
+            .takeWhile((delivered) -> delivered.isVisible(nowNs)).limit(pop.batch.maxCount())
+            .sorted(Comparator.comparingLong(Delivered::offset)).toList();
+        for (final Delivered delivered : due)
         {
-            if (due.count > topic.maxRetries.getAsInt() && !due.isUnreadable)
+            if (!pop.isOrderly && isExhausted(delivered, pop))
             {
-                giveUp(due);
+                giveUp(delivered);
             }
-            else
+            else if (pop.hasRoom())
             {
-                deliver(due, pop);
+                deliver(delivered, pop);
             }
-            final Map.Entry<Long, Delivered> next = byOffset.higherEntry(due.offset());
-            due = !pop.isOrderly ? byTime.first() : null == next ? null : next.getValue();
+            else if (pop.isOrderly)
+            {
+                hide(delivered, 0);
+            }
         }
+    }
+
+    private boolean hasMessage(final Pop pop, final Filter newFilter, final long nowNs)
+    {
+        return isRepeatedBy(pop) || !byTime.isEmpty() && byTime.first().isVisible(nowNs) ||
+            null != peek(pop.owner, newFilter) && topic.invisibleBytes.hasRoom(topic);
+    }
+
+    private void deliverNew(final Pop pop, final Filter newFilter)
+    {
+        StoredMessage message = peek(pop.owner, newFilter);
+        while (null != message && pop.hasRoom() && topic.invisibleBytes.hasRoom(topic))
+        {
+            final Delivered delivered = new Delivered(message, topic.loop.epochMs());
+            deliver(delivered, pop);
+            byOffset.put(delivered.offset(), delivered);
+            topic.invisibleBytes.take(topic, delivered.lengthBytes());
+            message = reader.advance();
+        }
+    }
+
+    private boolean isExhausted(final Delivered delivered, final Pop pop)
+    {
+        return delivered.count > topic.maxRetries.getAsInt() && !delivered.isUnreadable &&
+            !pop.repeats(delivered.attemptId);
     }
 
     private void deliver(final Delivered delivered, final Pop pop)
     {
-        pop.batch.addPopped(delivered.message, delivered.count, delivered.firstPopTimeMs);
-        delivered.count++;
+        final int redeliveries = pop.repeats(delivered.attemptId) ? delivered.count - 1 : delivered.count;
+        pop.batch.addPopped(delivered.message, redeliveries, delivered.firstPopTimeMs);
+        delivered.count = redeliveries + 1;
+        delivered.attemptId = pop.attemptId;
+        delivered.isOrderly = pop.isOrderly;
         delivered.lastPopTimeMs = topic.loop.epochMs();
         hide(delivered, pop.invisibleMs);
     }
@@ -250,12 +317,13 @@ final class PopQueue
         final RecordView record = delivered.message.record();
         final MessageLocation location = new MessageLocation(
             record.topicId(), record.queueId(), record.queueOffset(), record.position(), record.storeTimestampMs());
+        delivered.attemptId = "";
         hide(delivered, DEAD_LETTER_RETRY_MS);
         group.sendBack(location, DEAD_LETTER, 0).whenComplete((ignored, failure) ->
         {
             if (null == failure)
             {
-                remove(delivered);
+                finish(delivered);
             }
             else if (ErrorCode.MESSAGE_NOT_FOUND == Futures.code(failure) || ErrorCode.CORRUPT == Futures.code(failure))
             {
@@ -268,7 +336,22 @@ final class PopQueue
     {
         byTime.remove(delivered);
         delivered.visibleNs = topic.loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(invisibleMs);
+        delivered.isAcknowledged = false;
         byTime.add(delivered);
+    }
+
+    private void finish(final Delivered delivered)
+    {
+        delivered.isAcknowledged = true;
+        byTime.remove(delivered);
+        if (!delivered.isOrderly)
+        {
+            remove(delivered);
+        }
+        while (!byOffset.isEmpty() && byOffset.firstEntry().getValue().isAcknowledged)
+        {
+            remove(byOffset.firstEntry().getValue());
+        }
     }
 
     private void remove(final Delivered delivered)
@@ -312,6 +395,9 @@ final class PopQueue
         long lastPopTimeMs;
         long visibleNs;
         int count;
+        String attemptId = "";
+        boolean isOrderly;
+        boolean isAcknowledged;
         /** It is deleted or damaged, so it cannot become a dead letter, and is delivered until it is acknowledged. */
         boolean isUnreadable;
 
@@ -324,6 +410,11 @@ final class PopQueue
         long offset()
         {
             return message.record().queueOffset();
+        }
+
+        boolean isVisible(final long nowNs)
+        {
+            return nowNs - visibleNs >= 0;
         }
 
         int lengthBytes()

@@ -74,7 +74,7 @@ final class PopTopic
         {
             throw new Refusal(ResultCode.POLLING_FULL, "too many pops of this client wait");
         }
-        filter = pop.filter;
+        filter = null != filter && pop.isNotification() ? filter : pop.filter;
         lastPopNs = loop.nowNs();
         if (!tryAnswer(pop))
         {
@@ -88,6 +88,11 @@ final class PopTopic
     PopQueue queue(final int queueId)
     {
         return queueId >= 0 && queueId < queues.size() ? queues.get(queueId) : null;
+    }
+
+    long waitingCount(final int queueId)
+    {
+        return pops.stream().filter((pop) -> queueId == pop.queueId && !pop.isNotification()).count();
     }
 
     void serve()
@@ -140,21 +145,22 @@ final class PopTopic
         {
             // The policy may have changed while the pop was held.
             Consuming.CONSUME.check(pop.request);
-            if (connection.isWritable() && !queues.isEmpty())
+            // A reset ends the session, so the offsets are in doubt without one.
+            if (connection.isWritable() && groups.session().isOpen() && !queues.isEmpty())
             {
                 fill(pop);
             }
         }
         catch (final RuntimeException ex)
         {
-            if (pop.batch.isEmpty())
+            if (!pop.hasResult())
             {
                 Requests.fail(pop.request, ex);
                 return true;
             }
         }
 
-        final boolean isDue = !pop.batch.isEmpty() || loop.nowNs() - pop.deadlineNs >= 0;
+        final boolean isDue = pop.hasResult() || loop.nowNs() - pop.deadlineNs >= 0;
         if (isDue)
         {
             pop.reply(loop.epochMs(), queues.stream().mapToLong(PopQueue::remainingCount).sum());
@@ -173,10 +179,14 @@ final class PopTopic
             queues.get(pop.queueId).fill(pop, filter);
             return;
         }
-        for (int i = 0; i < queues.size() && pop.batch.hasRoom(); i++)
+        final boolean isRepeated = pop.isOrderly && queues.stream().anyMatch((queue) -> queue.isRepeatedBy(pop));
+        for (int i = 0; i < queues.size() && pop.hasRoom(); i++)
         {
             turn = (turn + 1) % queues.size();
-            queues.get(turn).fill(pop, filter);
+            if (!isRepeated || queues.get(turn).isRepeatedBy(pop))
+            {
+                queues.get(turn).fill(pop, filter);
+            }
         }
     }
 

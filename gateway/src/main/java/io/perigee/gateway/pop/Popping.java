@@ -14,20 +14,23 @@ import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestTable;
-import io.perigee.gateway.session.QueueName;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntBiFunction;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 /**
- * Serves pops, acknowledgements and changes of the invisible time.
+ * Serves pops, notifications, acknowledgements and changes of the invisible time.
  */
 public final class Popping
 {
     private static final long SCAN_INTERVAL_MS = 50;
+    private static final int RECEIPT_BYTES = 160;
     private static final int MAX_TOPICS = 4096;
     private static final int MAX_HELD_POPS = 16 * 1024;
     private static final long MAX_INVISIBLE_BYTES = 64L << 20;
@@ -59,15 +62,28 @@ public final class Popping
 
     public void addRequests(final RequestTable requests)
     {
-        requests.atBroker(RequestCode.POP_MESSAGE, Consuming.CONSUME, this::pop);
-        requests.atBroker(RequestCode.ACK_MESSAGE, Consuming.CONSUME, this::acknowledge);
+        requests.atBroker(RequestCode.POP_MESSAGE, Consuming.CONSUME,
+            (request) -> add(new Pop(request, new Batch(request, cluster.name()), invisibleMs(request), loop.nowNs())));
+        requests.atBroker(RequestCode.NOTIFICATION, Consuming.CONSUME,
+            (request) -> add(new Pop(request, null, 0, loop.nowNs())));
+        requests.atBroker(RequestCode.POLLING_INFO, Consuming.CONSUME, this::countWaitingPops);
+        requests.atBroker(RequestCode.ACK_MESSAGE, Consuming.CONSUME,
+            (request) -> acknowledgeAll(request, List.of(Receipt.of(request))));
+        requests.atBroker(RequestCode.BATCH_ACK_MESSAGE, Receipt::checkRightsOfBatch,
+            (request) -> acknowledgeAll(request, Receipt.ofBatch(request)));
         requests.atBroker(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, Consuming.CONSUME, this::changeInvisibleTime);
     }
 
-    private void pop(final Request request)
+    private void countWaitingPops(final Request request)
     {
-        final Key key = Key.of(request);
-        final Pop pop = new Pop(request, new Batch(request, cluster.name()), invisibleMs(request), loop.nowNs());
+        final PopTopic topic = topics.get(Key.of(request));
+        request.reply(Command.success()
+            .with("pollingNum", null == topic ? 0 : topic.waitingCount(request.command().intValue("queueId"))));
+    }
+
+    private void add(final Pop pop)
+    {
+        final Key key = Key.of(pop.request);
         topics.computeIfAbsent(key, (ignored) -> newTopic(pop.owner, key)).add(pop);
     }
 
@@ -93,32 +109,41 @@ public final class Popping
         return isOver;
     }
 
-    /** A repeated or late acknowledgement is no error. */
-    private void acknowledge(final Request request)
+    /** A repeated or late acknowledgement is no error. Those that need the broker end at the first that fails. */
+    private void acknowledgeAll(final Request request, final List<Receipt> receipts)
     {
-        final long offset = request.command().longValue("offset");
-        final long popTimeMs = popTimeMs(request);
-        final PopQueue queue = queue(request);
-        if (null == queue)
+        CompletableFuture<Boolean> arePassed = completedFuture(true);
+        boolean areDone = true;
+        for (final Receipt receipt : receipts)
         {
-            acknowledgeAtBroker(request, offset, popTimeMs);
+            final PopQueue queue = queue(request.broker(), receipt);
+            if (null == queue)
+            {
+                arePassed = arePassed.thenCompose(
+                    (isPassed) -> isPassed ? acknowledgeAtBroker(request, receipt) : completedFuture(false));
+            }
+            else
+            {
+                queue.acknowledge(receipt.offset(), receipt.popTimeMs());
+                areDone &= queue.isDone(receipt.offset());
+            }
         }
-        else
-        {
-            queue.acknowledge(offset, popTimeMs);
-            answerAcknowledgement(request, queue.isDone(offset));
-        }
+
+        // The receipts take far more memory than their request.
+        final long heldBytes = (long)RECEIPT_BYTES * receipts.size();
+        request.connection().hold(heldBytes);
+        arePassed.whenComplete((ignored, failure) -> request.connection().hold(-heldBytes));
+        Requests.then(request, areDone ? arePassed : completedFuture(false),
+            (isTaken) -> answerAcknowledgement(request, isTaken));
     }
 
     /** The message must be older than its receipt, because the topic may have been recreated. */
-    private void acknowledgeAtBroker(final Request request, final long offset, final long popTimeMs)
+    private CompletableFuture<Boolean> acknowledgeAtBroker(final Request request, final Receipt receipt)
     {
         final BrokerGroups groups = consuming.at(request.broker());
-        final QueueName name = Requests.queue(request);
-        final CompletableFuture<Boolean> passed = groups.session().offsetAt(name, popTimeMs + 1).thenCompose((end) ->
-            offset < 0 || offset >= end ? CompletableFuture.completedFuture(false) :
-            groups.queue(request.caller().owner(), Requests.group(request), name).pass(offset));
-        Requests.then(request, passed, (isPassed) -> answerAcknowledgement(request, isPassed));
+        return groups.session().offsetAt(receipt.queue(), receipt.popTimeMs() + 1).thenCompose((end) ->
+            receipt.offset() < 0 || receipt.offset() >= end ? completedFuture(false) :
+            groups.queue(request.caller().owner(), receipt.group(), receipt.queue()).pass(receipt.offset()));
     }
 
     private static void answerAcknowledgement(final Request request, final boolean isTaken)
@@ -133,38 +158,25 @@ public final class Popping
 
     private void changeInvisibleTime(final Request request)
     {
-        final PopQueue queue = queue(request);
+        final Receipt receipt = Receipt.of(request);
+        final PopQueue queue = queue(request.broker(), receipt);
         final long invisibleMs = invisibleMs(request);
-        if (null == queue || !queue.hide(request.command().longValue("offset"), popTimeMs(request), invisibleMs))
+        if (null == queue || !queue.hide(receipt.offset(), receipt.popTimeMs(), invisibleMs))
         {
             throw new Refusal(ResultCode.NO_MESSAGE, "the message was acknowledged, or its receipt has expired");
         }
         request.reply(Pop.withReceipt(Command.success(), loop.epochMs(), invisibleMs));
     }
 
-    private PopQueue queue(final Request request)
+    private PopQueue queue(final Broker broker, final Receipt receipt)
     {
-        final PopTopic topic = topics.get(Key.of(request));
-        return null == topic ? null : topic.queue(request.command().intValue("queueId"));
+        final PopTopic topic = topics.get(new Key(broker, receipt.group(), receipt.queue().topic()));
+        return null == topic ? null : topic.queue(receipt.queue().queueId());
     }
 
     private static long invisibleMs(final Request request)
     {
         return Math.max(0, Math.min(MAX_INVISIBLE_MS, request.command().longValue("invisibleTime")));
-    }
-
-    /** The second word of the receipt. */
-    private static long popTimeMs(final Request request)
-    {
-        final String[] words = request.command().text("extraInfo").split(" ", 3);
-        try
-        {
-            return Long.parseLong(words.length > 1 ? words[1] : "");
-        }
-        catch (final NumberFormatException ex)
-        {
-            throw new Refusal(ResultCode.MESSAGE_ILLEGAL, "the field extraInfo is not the receipt of a pop");
-        }
     }
 
     private record Key(Broker broker, String group, String topic)

@@ -56,6 +56,11 @@ public final class GroupSession
         return requests.poll(nowNs);
     }
 
+    public boolean isOpen()
+    {
+        return session.isOpen();
+    }
+
     public void close()
     {
         requests.connection.close();
