@@ -3,6 +3,7 @@ package io.perigee.gateway;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
+import io.perigee.gateway.access.Loopback;
 import io.perigee.gateway.access.PlainSignatures;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
@@ -250,6 +251,39 @@ class AccessTest
     }
 
     @Test
+    void shouldGiveConsumerWithoutRightToReadNeitherQueuesNorFilter()
+    {
+        final Command members = request(RequestCode.GET_CONSUMER_LIST_BY_GROUP).with("consumerGroup", "bob-2");
+        final long offset = call("ops", request(RequestCode.SEND_MESSAGE)).longValue("queueOffset");
+        try (RawClient bob = new RawClient(brokerAddress); RawClient ops = new RawClient(brokerAddress))
+        {
+            assertEquals(NO_PERMISSION, bob.call(heartbeat("bob", "other", "ann", "%RETRY%bob-2")).code());
+            assertEquals(SUCCESS, bob.call(heartbeat("bob", "other", "ann", "bob-2")).code());
+            assertEquals(SUCCESS, ops.call(heartbeat("ops", "*", "ann")).code());
+            assertEquals(NO_PERMISSION, bob.call(heartbeat("bob", "other", "ann", "bob-2")).code());
+
+            assertEquals("{\"consumerIdList\":[\"ops\"]}", new String(call("ops", members).body(), UTF_8));
+            assertEquals(SUCCESS, ops.call(sign("ops", request(RequestCode.UPDATE_CONSUMER_OFFSET)
+                .with("consumerGroup", "bob-2").with("commitOffset", offset))).code());
+            assertEquals(SUCCESS, ops.call(sign("ops", request(RequestCode.PULL_MESSAGE)
+                .with("consumerGroup", "bob-2").with("queueOffset", offset).with("maxMsgNums", 1))).code());
+        }
+    }
+
+    @Test
+    void shouldTreatUntrustedLoopbackAsAnotherHost()
+    {
+        try (GatewayFixture other = secured("optional", (gateway) -> gateway
+            .set(GatewayContext.SECRETS, secrets.toString()).set(GatewayContext.LOOPBACK, Loopback.UNTRUSTED));
+            RawClient raw = other.rawBroker())
+        {
+            assertEquals(NO_PERMISSION, raw.call(request(RequestCode.DELETE_TOPIC_IN_BROKER)).code());
+            assertEquals(SUCCESS, raw.call(request(RequestCode.SEND_MESSAGE)).code());
+            assertTrue(raw.call(sign("ann", request(RequestCode.SEND_MESSAGE))).remark().contains("needs TLS"));
+        }
+    }
+
+    @Test
     void shouldFollowSecretsFile()
     {
         TestAuthority.write(secrets, SECRETS.replace("ann-secret", "new-secret"));
@@ -371,6 +405,13 @@ class AccessTest
             assertThrows(PerigeeException.class, () -> launch(file, AUDIT::add).close()).code());
     }
 
+    private static Command heartbeat(final String user, final String tags, final String... topics)
+    {
+        return sign(user, Command.request(RequestCode.HEART_BEAT).json(Map.of("clientID", user, "consumerDataSet",
+            List.of(Map.of("groupName", "bob-2", "subscriptionDataSet",
+            Stream.of(topics).map((topic) -> Map.of("topic", topic, "subString", tags)).toList())))));
+    }
+
     private static Gateway launch(final Path credentials, final Consumer<String> notices)
     {
         final ClientContext client = new ClientContext().nameServers(fixture.nameServer())
@@ -429,7 +470,7 @@ class AccessTest
         Stream.of("queueId", "sysFlag", "flag", "bornTimestamp").forEach((name) -> request.with(name, 0));
 
         return request.json(Map.of("topic", "ann", "group", "ann", "groupName", "ann", "consumerGroup", "ann",
-            "subscriptionData", Map.of("topic", "ann"),
+            "subscriptionData", Map.of("topic", "ann"), "acks", List.of(Map.of("c", "ann", "t", "ann")),
             "clientID", "one", "consumerDataSet", List.of(Map.of("groupName", "ann"))));
     }
 

@@ -39,7 +39,7 @@ final class Features
     Features(final GatewayContext context, final Loop loop, final Cluster cluster, final Server server)
     {
         access = new AccessControl(loop, cluster, context.get(GatewayContext.SECRETS),
-            context.get(GatewayContext.PLAIN_SIGNATURES), context.auditHandler());
+            context.get(GatewayContext.PLAIN_SIGNATURES), context.get(GatewayContext.LOOPBACK), context.auditHandler());
         requests = new RequestTable(loop, access);
 
         clients = new ClientTable(loop);

@@ -2,11 +2,12 @@ package io.perigee.gateway;
 
 import io.perigee.client.ClientContext;
 import io.perigee.gateway.access.AuditHandler;
+import io.perigee.gateway.access.Loopback;
 import io.perigee.gateway.access.PlainSignatures;
 import io.perigee.gateway.admin.MessageAdmin;
 import io.perigee.gateway.cluster.Ports;
-import io.perigee.gateway.standby.GatewayMode;
 import io.perigee.gateway.produce.LastValueQueue;
+import io.perigee.gateway.standby.GatewayMode;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.HostNames;
@@ -51,6 +52,9 @@ public final class GatewayContext extends Settings<GatewayContext>
     public static final Setting<PlainSignatures> PLAIN_SIGNATURES = Setting.choice(
         "perigee.gateway.plain.signatures", PlainSignatures.LOOPBACK,
         "Clients that may sign without TLS; an eavesdropper can replay their requests.");
+    public static final Setting<Loopback> LOOPBACK = Setting.choice(
+        "perigee.gateway.loopback", Loopback.TRUSTED,
+        "Whether clients with a loopback address count as local; choose untrusted behind a sidecar or a tunnel.");
 
     private ClientContext client;
     private InetAddress advertisedAddress;

@@ -39,6 +39,7 @@ public final class AccessControl implements Access
     private final Signatures signatures = new Signatures();
     private final Loop loop;
     private final PlainSignatures plainSignatures;
+    private final Loopback loopback;
     /** Each is null if the gateway has no such file. */
     private final CredentialsFile credentials;
     private final SecretsFile secrets;
@@ -50,10 +51,11 @@ public final class AccessControl implements Access
      */
     public AccessControl(
         final Loop loop, final Cluster cluster, final String secretsPath, final PlainSignatures plainSignatures,
-        final AuditHandler audit)
+        final Loopback loopback, final AuditHandler audit)
     {
         this.loop = loop;
         this.plainSignatures = plainSignatures;
+        this.loopback = loopback;
         this.audit = audit;
 
         final ClientContext client = cluster.client().context();
@@ -133,6 +135,11 @@ public final class AccessControl implements Access
         return caller;
     }
 
+    boolean isLocal(final Connection connection)
+    {
+        return Loopback.TRUSTED == loopback && connection.remoteAddress().getAddress().isLoopbackAddress();
+    }
+
     BrokerPolicy policyOf(final Broker broker)
     {
         final BrokerPolicy policy = policies.get(broker.name());
@@ -165,8 +172,7 @@ public final class AccessControl implements Access
             throw refuse(connection, user.isEmpty() ? "The request is not signed" : "The signature is not valid",
                 "Give the client an access key and its secret key from the gateway's secrets file.");
         }
-        if (!TlsDetector.isEncrypted(connection.channel()) &&
-            !plainSignatures.includes(connection.remoteAddress().getAddress()))
+        if (!TlsDetector.isEncrypted(connection.channel()) && !plainSignatures.includes(isLocal(connection)))
         {
             throw refuse(connection, "A signature needs TLS",
                 "Enable TLS in the client, or set perigee.gateway.plain.signatures.");

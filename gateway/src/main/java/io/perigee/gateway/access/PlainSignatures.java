@@ -1,14 +1,12 @@
 package io.perigee.gateway.access;
 
-import java.net.InetAddress;
-
 /** The clients whose signatures count without TLS. An eavesdropper can replay a signed request. */
 public enum PlainSignatures
 {
     LOOPBACK, ALL, NONE;
 
-    boolean includes(final InetAddress client)
+    boolean includes(final boolean isLocal)
     {
-        return ALL == this || LOOPBACK == this && client.isLoopbackAddress();
+        return ALL == this || LOOPBACK == this && isLocal;
     }
 }

@@ -63,7 +63,7 @@ final class PolicyCaller implements Caller
         }
         if (null == login.principal())
         {
-            return Right.MANAGE != right || connection.remoteAddress().getAddress().isLoopbackAddress();
+            return Right.MANAGE != right || access.isLocal(connection);
         }
 
         final boolean readsAllReplies = Right.READ == right && SystemTopics.REPLY.equals(name);
@@ -93,7 +93,7 @@ final class PolicyCaller implements Caller
             onRefusal(right.toString(), name, ErrorCode.ACCESS_DENIED);
             if (null == login.principal() && Right.MANAGE == right && !SystemTopics.GATEWAY.equals(name))
             {
-                throw new Refusal(ResultCode.NO_PERMISSION, "Without a user, only clients on the gateway's loopback " +
+                throw new Refusal(ResultCode.NO_PERMISSION, "Without a user, only clients on a trusted loopback " +
                     "address may manage topics and groups. Use the perigee command, or set up access control.");
             }
             throw Refusals.of(

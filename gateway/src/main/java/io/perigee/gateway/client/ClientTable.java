@@ -156,7 +156,7 @@ public final class ClientTable
             rest[0] = '{';
             try
             {
-                consumers.join(broker, group, member.withSubscriptions(Json.parse(rest).objects("subscriptionSet")));
+                admit(broker, group, member.withSubscriptions(Json.parse(rest).objects("subscriptionSet")));
             }
             catch (final Refusal ignored)
             {
@@ -183,13 +183,21 @@ public final class ClientTable
         }
         for (final JsonObject data : heartbeat.objects("consumerDataSet"))
         {
-            request.attempt(() ->
-            {
-                request.caller().require(Right.GROUPS, groupOf(data));
-                consumers.join(request.broker(), groupOf(data), Member.of(request, clientId, data));
-            });
+            request.attempt(() -> admit(request.broker(), groupOf(data), Member.of(request, clientId, data)));
         }
         request.reply(Command.success());
+    }
+
+    private void admit(final Broker broker, final String group, final Member consumer)
+    {
+        consumer.caller().require(Right.GROUPS, group);
+        final String barringTopic = consumer.barringTopic(consumers(broker, group));
+        if (null != barringTopic)
+        {
+            consumer.caller().require(Right.READ, barringTopic);
+        }
+        consumers.join(broker, group, consumer);
+        consumers.removeDenied(broker, group);
     }
 
     private void onUnregister(final Request request)

@@ -78,14 +78,22 @@ final class GroupTable
     }
 
     /**
-     * Remove the members that have lost the right to their group.
+     * Remove the consumers that lack a right that their group needs.
      */
     void removeDenied()
     {
-        heartbeatsNs.values().stream().flatMap((seats) -> seats.keySet().stream())
-            .filter((seat) ->
-                !membersByGroup.get(seat.group).get(seat.clientId).caller().may(Right.GROUPS, seat.group.name))
-            .toList().forEach(this::remove);
+        List.copyOf(membersByGroup.keySet()).forEach((group) -> removeDenied(group.broker, group.name));
+    }
+
+    void removeDenied(final Broker broker, final String group)
+    {
+        for (final Member member : List.copyOf(members(broker, group)))
+        {
+            if (!member.caller().may(Right.GROUPS, group) || null != member.barringTopic(members(broker, group)))
+            {
+                remove(new Seat(new Group(broker, group), member.clientId()));
+            }
+        }
     }
 
     private Member find(final Seat seat, final Caller caller)

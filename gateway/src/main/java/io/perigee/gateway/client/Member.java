@@ -4,7 +4,10 @@ import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.JsonObject;
 import io.perigee.gateway.request.Caller;
 import io.perigee.gateway.request.Request;
+import io.perigee.protocol.access.Right;
+import io.perigee.protocol.access.SystemTopics;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +76,26 @@ public record Member(
     public boolean isBroadcasting()
     {
         return "BROADCASTING".equals(messageModel);
+    }
+
+    /** Whether it subscribes to a topic, and has the right to. */
+    public boolean reads(final String topic)
+    {
+        return subscriptions.containsKey(topic) && caller.may(Right.READ, topic);
+    }
+
+    /**
+     * The topic that keeps a consumer out of its group; null for none. Clients divide the queues among all members, so
+     * it must be allowed to read one of its topics, and each of them that another member reads.
+     */
+    String barringTopic(final Collection<Member> members)
+    {
+        final List<String> topics =
+            subscriptions.keySet().stream().filter((topic) -> !topic.startsWith(SystemTopics.RETRY_PREFIX)).toList();
+        final List<String> denied = topics.stream().filter((topic) -> !reads(topic)).toList();
+        return denied.stream()
+            .filter((topic) -> denied.size() == topics.size() || members.stream().anyMatch((it) -> it.reads(topic)))
+            .findFirst().orElse(null);
     }
 
     /**

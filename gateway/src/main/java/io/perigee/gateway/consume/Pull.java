@@ -146,7 +146,8 @@ final class Pull
         for (final Member member : groups.members(key.group()))
         {
             final Selector selector = member.subscriptions().get(key.queue().topic());
-            newest = null != selector && (null == newest || selector.version() > newest.version()) ? selector : newest;
+            final boolean isNewer = null != selector && (null == newest || selector.version() > newest.version());
+            newest = isNewer && member.reads(key.queue().topic()) ? selector : newest;
         }
 
         if (null != newest && newest.version() >= request.command().longValue("subVersion", 0))
