@@ -27,13 +27,6 @@
       <groupId>io.perigee</groupId>
       <artifactId>perigee-client</artifactId>
       <version>${project.version}</version>
-      <!-- Its native libraries would double the distribution, whose commands show such bodies as they are stored. -->
-      <exclusions>
-        <exclusion>
-          <groupId>com.github.luben</groupId>
-          <artifactId>zstd-jni</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <!-- Named here, so that the distribution puts it into lib/: the rig reaches it on a shorter path otherwise. -->
     <dependency>

@@ -20,8 +20,8 @@ import java.util.Map;
  */
 public final class Batch
 {
-    static final String NO_ZSTD = "a consumer cannot read a message that is compressed with ZSTD: add the jar " +
-        "com.github.luben:zstd-jni to the gateway's lib directory, or use a Java client from 4.9.4 on";
+    static final String NO_ZSTD = "a consumer cannot read a message that is compressed with ZSTD: let the gateway " +
+        "load zstd-jni, which needs an executable java.io.tmpdir, or use a Java client from 4.9.4 on";
 
     private static final int MAX_BYTES = 256 * 1024;
     /** RocketMQ's longest frame, less the other messages and the header. */
