@@ -93,6 +93,7 @@ class ToolsTest
     void shouldDescribeRetryTopicAsItsRouteDoes() throws Exception
     {
         assertEquals(1, api.getTopicStatsInfo(broker, "%RETRY%" + group, WAIT_MS).getOffsetTable().size());
+        assertEquals(1, api.getConsumeStats(broker, group, "%RETRY%" + group, WAIT_MS).getOffsetTable().size());
         assertEquals(1, api.getTopicConfig(broker, "%RETRY%" + group, WAIT_MS).getReadQueueNums());
         assertEquals(ResultCode.TOPIC_NOT_EXIST,
             assertThrows(MQBrokerException.class, () -> api.getTopicStatsInfo(broker, group, WAIT_MS))
@@ -277,6 +278,8 @@ class ToolsTest
             consumer.raw.send(Command.success().answering(passed).json(Map.of("consumeResult", "CR_SUCCESS")));
 
             assertEquals(List.of("again"), RawConsumer.tags(Command.success().body(passed.body())));
+            assertEquals("DefaultCluster",
+                RawConsumer.messages(Command.success().body(passed.body())).get(0).getProperty("CLUSTER"));
             assertNull(passed.text("Signature", null));
             assertEquals("CR_SUCCESS", tool.nextResponse().json().text("consumeResult"));
         }

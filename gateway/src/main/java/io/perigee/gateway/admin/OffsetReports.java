@@ -14,6 +14,7 @@ import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.session.GroupOffset;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
+import io.perigee.protocol.access.SystemTopics;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,8 +62,7 @@ public final class OffsetReports
         final Map<Integer, Object> rows = new TreeMap<>();
         for (int queueId = 0; queueId < topic.queueCount(); queueId++)
         {
-            final QueueOffsets range = TopicAdmin.IMPLIED_ID == topic.topicId() ?
-                new QueueOffsets(topic.name(), queueId, 0, 0) : admin.queueOffsets(topic.name(), queueId);
+            final QueueOffsets range = range(admin, topic, queueId);
             rows.put(queueId, Map.of(
                 "minOffset", range.minOffset(),
                 "maxOffset", range.maxOffset(),
@@ -70,6 +70,12 @@ public final class OffsetReports
         }
 
         return rows;
+    }
+
+    private static QueueOffsets range(final Admin admin, final TopicInfo topic, final int queueId)
+    {
+        return TopicAdmin.IMPLIED_ID == topic.topicId() ?
+            new QueueOffsets(topic.name(), queueId, 0, 0) : admin.queueOffsets(topic.name(), queueId);
     }
 
     /** As in RocketMQ, the time is -1 without a message. */
@@ -109,7 +115,7 @@ public final class OffsetReports
             {
                 final List<Admin.GroupQueue> stored =
                     Errors.orElse(ErrorCode.GROUP_NOT_FOUND, () -> admin.describeGroup(group).queues(), List.of());
-                return progress(admin, stored, admin.listTopics().stream().filter(
+                return progress(admin, stored, withRetries(admin.listTopics(), group).filter(
                     named.isEmpty() ? isConsumed(stored, subscribed) : (topic) -> named.contains(topic.name())));
             },
             (rows) -> onRows.accept(rows.stream().filter((row) -> request.caller().seesTopic(row.topic)).toList()));
@@ -139,16 +145,26 @@ public final class OffsetReports
     private Map<String, List<Progress>> progressOfAll(
         final Admin admin, final Predicate<String> isWanted, final Map<String, Set<String>> subscribed)
     {
-        final List<TopicInfo> topics = admin.listTopics().stream().filter((one) -> isWanted.test(one.name())).toList();
+        final List<TopicInfo> topics = admin.listTopics();
         final Map<String, List<Admin.GroupQueue>> storedByGroup = new HashMap<>();
         subscribed.keySet().forEach((group) -> storedByGroup.put(group, List.of()));
         admin.listGroups().forEach((group) -> storedByGroup.put(group.name(), group.queues()));
 
         final Map<String, List<Progress>> groups = new TreeMap<>();
-        storedByGroup.forEach((group, stored) -> groups.put(group, progress(
-            admin, stored, topics.stream().filter(isConsumed(stored, subscribed.getOrDefault(group, Set.of()))))));
+        storedByGroup.forEach((group, stored) -> groups.put(group, progress(admin, stored, withRetries(topics, group)
+            .filter(isConsumed(stored, subscribed.getOrDefault(group, Set.of())))
+            .filter((topic) -> isWanted.test(topic.name())))));
 
         return groups;
+    }
+
+    /** Tools expect a row for the retry topic of a group before its first retry. */
+    private static Stream<TopicInfo> withRetries(final List<TopicInfo> topics, final String group)
+    {
+        final String name = SystemTopics.RETRY_PREFIX + group;
+
+        return topics.stream().map(TopicInfo::name).anyMatch(name::equals) ? topics.stream() :
+            Stream.concat(topics.stream(), Stream.of(new TopicInfo(name, TopicAdmin.IMPLIED_ID, 1)));
     }
 
     /** Broadcasting members keep their own offsets. */
@@ -175,7 +191,7 @@ public final class OffsetReports
         return topics.flatMap((topic) -> IntStream.range(0, topic.readQueueCount()).mapToObj((queueId) ->
         {
             final Admin.GroupQueue queue = queues.computeIfAbsent(
-                new QueueId(topic.topicId(), queueId), (id) -> unread(id, admin.queueOffsets(topic.name(), queueId)));
+                new QueueId(topic.topicId(), queueId), (id) -> unread(id, range(admin, topic, queueId)));
             return new Progress(
                 topic.name(), queue, storeTimeBefore(admin, topic.topicId(), queueId, queue.committedOffset()));
         })).toList();
