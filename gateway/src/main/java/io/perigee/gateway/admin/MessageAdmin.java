@@ -15,6 +15,7 @@ import io.perigee.protocol.access.Right;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Finds stored messages by key, unique id or position. */
 public final class MessageAdmin
@@ -75,6 +76,8 @@ public final class MessageAdmin
     static byte[] encode(final Request request, final StoredMessage message)
     {
         return StoredFormat.encode(
-            message.record(), message.topic(), request.broker().address(), Compression.of(request.command()));
+            message.record(), message.topic(), request.broker().address(), Compression.of(request.command()),
+            StoredFormat.text(Map.of("CLUSTER", request.broker().info().cluster())), 0,
+            StoredFormat.reconsumeTimes(message.record(), message.topic()));
     }
 }
