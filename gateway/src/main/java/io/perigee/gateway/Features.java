@@ -70,7 +70,7 @@ final class Features
         new KeyValueAdmin(brokerCalls, settings).addRequests(requests);
         new TopicAdmin(loop, cluster, settings).addRequests(requests);
         new OffsetReports(loop, clients, settings).addRequests(requests);
-        new OffsetAdmin(groups).addRequests(requests);
+        new OffsetAdmin(groups, consuming).addRequests(requests);
         new ClientAdmin(clients).addRequests(requests);
         MessageAdmin.addRequests(requests);
     }

@@ -3,6 +3,7 @@ package io.perigee.gateway.admin;
 import io.perigee.client.Admin;
 import io.perigee.client.QueueOffsets;
 import io.perigee.client.TopicInfo;
+import io.perigee.gateway.consume.Consuming;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
@@ -25,10 +26,12 @@ public final class OffsetAdmin
     private static final int UNSET = -1;
 
     private final GroupAdmin groups;
+    private final Consuming consuming;
 
-    public OffsetAdmin(final GroupAdmin groups)
+    public OffsetAdmin(final GroupAdmin groups, final Consuming consuming)
     {
         this.groups = groups;
+        this.consuming = consuming;
     }
 
     public void addRequests(final RequestTable requests)
@@ -45,7 +48,7 @@ public final class OffsetAdmin
         {
             request.caller().onChange(
                 "offset-reset", "topic " + command.text("topic") + " group " + command.text("group"));
-            QueueTables.reply(request, offsets);
+            consuming.followReset(request.broker(), command.text("group"), () -> QueueTables.reply(request, offsets));
         });
     }
 
