@@ -33,16 +33,9 @@ public final class StoredFormat
     private static final int FIXED_LENGTH = 83;
     private static final int COMMITTED = 8;
     private static final int IPV6_HOSTS = 16 | 32;
-    private static final byte[] NO_PROPERTIES = {};
 
     private StoredFormat()
     {
-    }
-
-    public static byte[] encode(
-        final RecordView record, final String topic, final InetSocketAddress host, final Compression compression)
-    {
-        return encode(record, topic, host, compression, NO_PROPERTIES, 0, reconsumeTimes(record, topic));
     }
 
     /**
