@@ -175,6 +175,24 @@ class AccessTest
     }
 
     @Test
+    void shouldApplyPolicyToChangesAtTheNameServer()
+    {
+        final IntFunction<Command> value =
+            (code) -> request(code).with("namespace", "ORDER_TOPIC_CONFIG").with("key", "ann").with("value", "b0:1");
+        try (RawClient raw = fixture.rawNameServer())
+        {
+            assertEquals(NO_PERMISSION, raw.call(value.apply(RequestCode.PUT_KV_CONFIG)).code());
+            assertEquals(NO_PERMISSION, raw.call(sign("bob", value.apply(RequestCode.PUT_KV_CONFIG))).code());
+            assertEquals(SUCCESS, raw.call(sign("ops", value.apply(RequestCode.PUT_KV_CONFIG))).code());
+            assertEquals(NO_PERMISSION, raw.call(sign("ann", value.apply(RequestCode.DELETE_KV_CONFIG))).code());
+            assertNotEquals(SUCCESS, raw.call(sign("bob", value.apply(RequestCode.GET_KV_CONFIG))).code());
+
+            final Command drain = request(RequestCode.WIPE_WRITE_PERM_OF_BROKER).with("brokerName", "b0");
+            assertTrue(raw.call(sign("ops", drain)).remark().contains("ops is not an admin"));
+        }
+    }
+
+    @Test
     void shouldRefuseAlteredRequestAndUnknownUsers()
     {
         final int send = RequestCode.SEND_MESSAGE;

@@ -102,6 +102,17 @@ final class PolicyCaller implements Caller
     }
 
     @Override
+    public void requireAdmin()
+    {
+        if (null != login.principal() && !is(Principal.Kind.ADMIN))
+        {
+            onRefusal("admin", "", ErrorCode.ACCESS_DENIED);
+            throw Refusals.of(ErrorCode.ACCESS_DENIED, name() + " is not an admin");
+        }
+        require(Right.MANAGE, "");
+    }
+
+    @Override
     public void charge(final long bytes)
     {
         if (null != rules() && !broker.tryCharge(login.principal().name(), rules(), bytes))

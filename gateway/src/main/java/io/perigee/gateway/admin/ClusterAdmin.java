@@ -11,12 +11,9 @@ import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.request.Caller;
 import io.perigee.gateway.request.Need;
-import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestTable;
-import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
-import io.perigee.protocol.access.Principal;
 import io.perigee.protocol.access.Right;
 import io.perigee.protocol.access.SystemTopics;
 
@@ -137,11 +134,7 @@ public final class ClusterAdmin
             throw Refusal.invalid("brokerName is not one of " + cluster.brokers().stream().map(Broker::name).toList());
         }
         final Caller caller = calls.caller(request, broker);
-        caller.require(Right.MANAGE, "");
-        if (caller.owner() instanceof final Principal principal && Principal.Kind.ADMIN != principal.kind())
-        {
-            throw Refusals.of(ErrorCode.ACCESS_DENIED, caller.name() + " is not an admin");
-        }
+        caller.requireAdmin();
 
         calls.each(request, List.of(broker), (same, admin) -> drain(admin, isDrain), (answers) ->
         {

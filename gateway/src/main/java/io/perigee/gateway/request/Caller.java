@@ -36,6 +36,11 @@ public interface Caller
     void require(Right right, String name);
 
     /**
+     * Throw a {@link Refusal} unless the caller may change the broker itself, which no rule allows a user.
+     */
+    void requireAdmin();
+
+    /**
      * Count a send against the user's quotas, or throw a {@link Refusal}.
      */
     void charge(long bytes);
