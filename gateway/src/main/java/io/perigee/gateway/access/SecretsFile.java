@@ -24,7 +24,7 @@ import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
  * The secret keys of users, from a file with lines of the form {@code USER = SECRET}. Messages never quote the file.
  * Thread-safe.
  */
-final class SecretsFile
+public final class SecretsFile
 {
     private static final int MAX_LENGTH_KIB = 1024;
     private static final Pattern SECRET = Pattern.compile("(?![\"'])[!-~]{8,256}");
@@ -41,6 +41,12 @@ final class SecretsFile
         this.path = path;
         this.warningHandler = warningHandler;
         load();
+    }
+
+    /** Whether the file can hold this secret. */
+    public static boolean isSecret(final String text)
+    {
+        return SECRET.matcher(text).matches();
     }
 
     /** Null if the user has none. */
@@ -110,7 +116,7 @@ final class SecretsFile
                 require(2 == parts.length && Principal.isValidName(user),
                     "has no user" + where + "; write USER = SECRET, with a name from the policy");
                 final String secret = parts[1].strip().split(" #", 2)[0].strip();
-                require(SECRET.matcher(secret).matches(),
+                require(isSecret(secret),
                     "has no valid secret" + where + "; use 8 to 256 ASCII characters without blanks or quotes");
                 require(null == parsed.put(user, secret), "repeats a user" + where + "; keep one line");
             }

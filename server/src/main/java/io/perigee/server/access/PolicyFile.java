@@ -79,7 +79,7 @@ public final class PolicyFile
         return lines;
     }
 
-    static Policy parse(final TextFile file)
+    public static Policy parse(final TextFile file)
     {
         try
         {

@@ -106,7 +106,7 @@ public final class SecretFile
             permissions.contains(PosixFilePermission.OTHERS_WRITE);
     }
 
-    static CommandException notWritten(final Path file, final IOException ex)
+    public static CommandException notWritten(final Path file, final IOException ex)
     {
         final String reason = ex instanceof NoSuchFileException ? "its directory does not exist" :
             ex instanceof AccessDeniedException ? "this user may not write there" :

@@ -29,14 +29,20 @@ public record TextFile(Path path, String text)
      */
     public static TextFile read(final Path path)
     {
+        return read(path, MAX_LENGTH);
+    }
+
+    /** The same with another limit. */
+    public static TextFile read(final Path path, final int maxBytes)
+    {
         try (InputStream in = new UnicodeInput(LineReader.open(path)))
         {
-            final byte[] bytes = in.readNBytes(MAX_LENGTH + 1);
+            final byte[] bytes = in.readNBytes(maxBytes + 1);
             final String text = new String(bytes, StandardCharsets.UTF_8);
-            if (bytes.length > MAX_LENGTH || text.indexOf(0) >= 0)
+            if (bytes.length > maxBytes || text.indexOf(0) >= 0)
             {
-                throw new IOException(bytes.length > MAX_LENGTH ?
-                    "it is longer than " + Sizes.text(MAX_LENGTH) : "it has NUL bytes, so it is no text");
+                throw new IOException(bytes.length > maxBytes ?
+                    "it is longer than " + Sizes.text(maxBytes) : "it has NUL bytes, so it is no text");
             }
             return new TextFile(path, text.replaceAll("\r\n?", "\n").replaceAll("(?m)^\ufeff", ""));
         }

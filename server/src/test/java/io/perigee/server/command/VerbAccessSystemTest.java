@@ -78,7 +78,7 @@ class VerbAccessSystemTest implements TransactionListener
         users.copier    { read = [orders], write = [copy] }
         users.requester { read = ["%REPLY%"], write = [prices] }
         users.responder { read = [prices], write = ["%REPLY%"] }
-        users.manager   { manage = [orders, copy, fresh, risk, shop] }
+        users.manager   { manage = [orders, copy, fresh, moved, risk, shop] }
         users.monitor   { monitor = true }
         users.blind     { write = [*], groups = [*], manage = [*], monitor = true }
         users.mute      { read = [*], groups = [*], manage = [*], monitor = true }
@@ -101,6 +101,7 @@ class VerbAccessSystemTest implements TransactionListener
         topics list             |                                       | stranger  | reader
         topics describe         | orders                                | responder | reader
         topics create           | fresh                                 | worker    | manager
+        import rocketmq         | EXPORT --apply                        | worker    | manager
         topics alter            | copy --queues 2                       | worker    | manager
         topics last-values      | copy --max-keys 10                    | worker    | manager
         topics delete           | copy                                  | worker    | manager
@@ -134,7 +135,7 @@ class VerbAccessSystemTest implements TransactionListener
     /** They use files or processes of this host, or are servers. */
     private static final Set<String> WITHOUT_SESSION = Set.of("access", "access init", "access issue", "broker",
         "cluster kill", "cluster start", "cluster status", "cluster stop", "completion", "demo", "dev", "help",
-        "journal", "journal backup", "journal dump", "journal index", "journal index rebuild", "journal ls",
+        "import", "journal", "journal backup", "journal dump", "journal index", "journal index rebuild", "journal ls",
         "journal upgrade", "journal verify", "nameserver", "perf", "stat");
     /** They continue after a refusal, and have tests of their own. */
     private static final Set<String> CONTINUING = Set.of("console", "gateway", "support-bundle");
@@ -187,6 +188,8 @@ class VerbAccessSystemTest implements TransactionListener
         run("access apply " + policy).expect(ExitCode.OK);
         Files.writeString(policy, POLICY);
         values.putAll(Map.of("POLICY", policy.toString(), "MEMBER", member(2), "SCRATCH", directory + "/scratch"));
+        values.put("EXPORT", Files.writeString(directory.resolve("export"),
+            "{topicConfigTable: {moved: {readQueueNums: 2, writeQueueNums: 2, perm: 6}}}").toString());
         fill();
         client = PerigeeClient.connect(ClientOptions.context(nameServer.address()));
         master = client.admin("b0");
