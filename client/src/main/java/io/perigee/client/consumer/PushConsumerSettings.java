@@ -5,6 +5,7 @@ import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.consumer.ConsumerOptions;
+import io.perigee.transport.thread.PlacementSettings;
 
 import static io.perigee.client.internal.consumer.ConsumerOptions.NO_LIMIT;
 
@@ -33,7 +34,7 @@ abstract class PushConsumerSettings extends ConsumerSettings
     private long adjustThreadPoolNumsThreshold = 100_000;
     private boolean clientRebalance = true;
     private boolean postSubscriptionWhenPull;
-    private boolean isListenerOnPollingThread;
+    private boolean isListenerOnPollingThread = PlacementSettings.isOn();
 
     PushConsumerSettings(final String consumerGroup)
     {
@@ -68,7 +69,7 @@ abstract class PushConsumerSettings extends ConsumerSettings
      * there was no message for 20 ms. A listener may block, send or shut down: after 60 ms at most, other threads poll
      * and run the other calls. It counts when the consumer is started. RocketMQ has no such setting.
      *
-     * @param listenerOnPollingThread false by default.
+     * @param listenerOnPollingThread false by default, unless {@code perigee.cores} places threads.
      */
     public void setListenerOnPollingThread(final boolean listenerOnPollingThread)
     {

@@ -8,6 +8,7 @@ import io.perigee.client.internal.producer.ClientInstance;
 import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.thread.SharedTransport;
 import io.perigee.common.compression.CompressionType;
+import io.perigee.transport.thread.PlacementSettings;
 
 import java.util.Arrays;
 import java.util.List;
@@ -39,7 +40,7 @@ abstract class ProducerSettings extends MQAdminMethods
     private boolean isEnableBackpressureForAsyncMode;
     private int defaultTopicQueueNums = 4;
     private boolean isAutoBatch;
-    private boolean isCallbackOnPollingThread;
+    private boolean isCallbackOnPollingThread = PlacementSettings.isOn();
 
     ProducerSettings(final String producerGroup)
     {
@@ -197,7 +198,7 @@ abstract class ProducerSettings extends MQAdminMethods
      * most, other threads poll and run the other callbacks. Has no effect with a callback executor. RocketMQ has no
      * such setting.
      *
-     * @param callbackOnPollingThread false by default.
+     * @param callbackOnPollingThread false by default, unless {@code perigee.cores} places threads.
      */
     public void setCallbackOnPollingThread(final boolean callbackOnPollingThread)
     {

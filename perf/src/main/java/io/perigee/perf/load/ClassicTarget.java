@@ -19,6 +19,8 @@ import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.remoting.exception.RemotingException;
 import io.perigee.testkit.process.RunException;
 import io.perigee.transport.aeron.AeronClientContext;
+import io.perigee.transport.thread.CoreLayout;
+import io.perigee.transport.thread.PlacementSettings;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -42,6 +44,10 @@ final class ClassicTarget implements LoadTarget
     {
         this.settings = settings;
         perigee = new PerigeeTarget(settings);
+        if (settings.has(LoadFlag.PLACED))
+        {
+            System.setProperty(PlacementSettings.CORES.name(), CoreLayout.AUTO);
+        }
         if (Carrier.UDP == settings.carrier())
         {
             System.setProperty(AeronClientContext.CHANNEL.name(), "udp");

@@ -17,6 +17,19 @@ public final class PlacementSettings extends Settings<PlacementSettings>
     {
     }
 
+    /** Whether the setting asks for placement. One that is not valid is reported where threads are placed. */
+    public static boolean isOn()
+    {
+        try
+        {
+            return CORES.isConfigured() && !CoreLayout.isOff(cores());
+        }
+        catch (final IllegalArgumentException ignore)
+        {
+            return false;
+        }
+    }
+
     /** @throws IllegalArgumentException if the setting is not valid. */
     public static String cores()
     {
