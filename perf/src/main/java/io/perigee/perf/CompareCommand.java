@@ -30,9 +30,9 @@ final class CompareCommand implements Callable<Integer>
     @Option(names = "--rows", paramLabel = "NAME", split = ",",
         description = "rows to measure, in this order: throughput, large, forces, forces-256, ack, subscribers, " +
         "live, mixed, mixed-sync, mixed-lasting, placed, tail, latency, sync-placed, classic-placed, cold, " +
-        "cold-archive, classic-cold, warm, warm-throughput, classic, polling, idle, sync, classic-async, " +
-        "classic-sync, raft, raft-throughput, raft-large, raft-durable, raft-cold, raft-burst, raft-merged, slave, " +
-        "loss, mirror (default: all)")
+        "cold-archive, classic-cold, warm, warm-placed, warm-throughput, classic, polling, idle, idle-baseline, " +
+        "sync, classic-async, classic-sync, raft, raft-throughput, raft-large, raft-durable, raft-cold, raft-burst, " +
+        "raft-merged, slave, loss, mirror (default: all)")
     private List<String> names;
 
     @Option(names = "--baseline", paramLabel = "DIR",

@@ -181,6 +181,8 @@ public final class Rows
     {
         final Bound level = new Bound(1, 1);
         add("warm", text(RATE_10K), RATE_10K, P50, ratedPerigee, baseline(async()), level);
+        final LoadSettings placed = async().with(LoadFlag.PLACED, true);
+        add("warm-placed", text(RATE_10K) + ", placed", RATE_10K, P99, perigee(placed), baseline(placed), level);
         add("warm-throughput", "window 4,096", FULL_LOAD, THROUGHPUT, perigee(async()), baseline(async()), level);
     }
 
@@ -198,6 +200,8 @@ public final class Rows
         add("idle", "idle broker with a client", RATE_10K, IDLE_CPU, idle, null, new Bound(5, 1));
         add("idle", "first message after " + TimeUnit.NANOSECONDS.toSeconds(silenceNs) + " s", RATE_10K,
             FIRST_MESSAGE, idle, null, new Bound(200, 200));
+        add("idle-baseline", "idle broker with a client", RATE_10K, IDLE_CPU,
+            idle, baseline(idle.settings()), new Bound(1, 1));
     }
 
     private void addWithoutBounds()
