@@ -54,6 +54,7 @@ public final class ConsumeQueueFile
     private volatile StorageFile file;
     private boolean isLoaded;
     private boolean isChanged;
+    private int unforcedLength;
 
     ConsumeQueueFile(final ConsumeQueueStorage storage, final Path directory, final long index, final int seed)
     {
@@ -149,7 +150,7 @@ public final class ConsumeQueueFile
         }
         // A block in its short form has no entries in its own space.
         final int first = page.isWhole() && ConsumeQueueBlockLoader.shortPosition(checkOf(block)) > 0 ? 0 : from;
-        file.write(position(block) + (long)first * ConsumeQueueEntry.LENGTH, page.content(first, to));
+        write(position(block) + (long)first * ConsumeQueueEntry.LENGTH, page.content(first, to));
         check(block, page.isWhole() ? check(block, page.content(0, to), 0) : NO_CHECK);
         return page.isWhole();
     }
@@ -173,7 +174,7 @@ public final class ConsumeQueueFile
         {
             bytes.put(page(queue, fromBlock + i).content(0, ConsumeQueuePage.ENTRIES));
         }
-        file.write(areShort ? shortPosition(fromBlock, length) : position(fromBlock),
+        write(areShort ? shortPosition(fromBlock, length) : position(fromBlock),
             areShort ? bytes.limit(count * length) : bytes.flip());
         for (long block = fromBlock; block < fromBlock + count; block++)
         {
@@ -205,8 +206,7 @@ public final class ConsumeQueueFile
         {
             return;
         }
-        final StorageFile opened = storage.open(this);
-        opened.force(0, opened.lengthBytes());
+        forceEntries(storage.open(this));
         final long[] known = checks;
         final ByteBuffer bytes = ByteBuffer.allocate(known.length * CHECK_LENGTH).order(LITTLE_ENDIAN);
         for (int slot = 0; slot < known.length; slot++)
@@ -228,6 +228,22 @@ public final class ConsumeQueueFile
         storage.close(this);
         storage.delete(checksPath);
         storage.delete(path);
+    }
+
+    private void write(final long position, final ByteBuffer bytes)
+    {
+        if (unforcedLength >= storage.maxUnforcedLength())
+        {
+            forceEntries(file);
+        }
+        unforcedLength += bytes.remaining();
+        file.write(position, bytes);
+    }
+
+    private void forceEntries(final StorageFile opened)
+    {
+        opened.force(0, opened.lengthBytes());
+        unforcedLength = 0;
     }
 
     /** Read the checks, and keep those of blocks that have all entries up to an offset. */

@@ -28,6 +28,9 @@ final class ConsumeQueueStorage
     static final int MAX_OPEN_FILES = 512;
     /** Most blocks of one write. */
     static final int BLOCKS_PER_WRITE = 64;
+    /** With sync flush, acknowledgements wait behind each force of the disk, so none may be long. */
+    static final int SYNC_FORCE_LENGTH = 128 * 1024;
+
     /** Open files take at most this part of the files that the process may open. */
     private static final int LIMIT_DIVISOR = 4;
 
@@ -35,6 +38,7 @@ final class ConsumeQueueStorage
     private final Path root;
     private final int fileEntries;
     private final int capacity;
+    private final int maxUnforcedLength;
     private final LinkedHashMap<ConsumeQueueFile, StorageFile> openFiles = new LinkedHashMap<>(16, 0.75f, true);
     private final ArrayDeque<ConsumeQueueFile> changedFiles = new ArrayDeque<>();
     private final LinkedHashSet<Path> changedDirectories = new LinkedHashSet<>();
@@ -48,8 +52,9 @@ final class ConsumeQueueStorage
     private ByteBuffer blocks;
     private int filesToForce = -1;
 
-    ConsumeQueueStorage(final StorageIo storageIo, final Path root, final int fileEntries)
+    ConsumeQueueStorage(final StorageIo storageIo, final Path root, final int fileEntries, final boolean isSync)
     {
+        this.maxUnforcedLength = isSync ? SYNC_FORCE_LENGTH : Integer.MAX_VALUE;
         this.storageIo = storageIo;
         this.root = root;
         this.fileEntries = fileEntries;
@@ -69,6 +74,12 @@ final class ConsumeQueueStorage
     int fileEntries()
     {
         return fileEntries;
+    }
+
+    /** Bytes of a file after which it is forced without waiting for the next round. */
+    int maxUnforcedLength()
+    {
+        return maxUnforcedLength;
     }
 
     ConsumeQueueBlockLoader loader()

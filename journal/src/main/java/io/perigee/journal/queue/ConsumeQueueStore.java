@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 
 import static io.perigee.journal.JournalContext.DIRECTORY;
+import static io.perigee.journal.JournalContext.IS_SYNC;
 import static io.perigee.journal.JournalContext.QUEUE_FILE_ENTRIES;
 import static io.perigee.journal.JournalContext.QUEUE_PAGE_POOL;
 
@@ -69,7 +70,7 @@ public final class ConsumeQueueStore implements AutoCloseable
         pool = new ConsumeQueuePagePool(context.get(QUEUE_PAGE_POOL));
         pageWriter = new ConsumeQueuePageWriter(pool);
         storage = new ConsumeQueueStorage(
-            context.storageIo(), context.get(DIRECTORY), context.get(QUEUE_FILE_ENTRIES));
+            context.storageIo(), context.get(DIRECTORY), context.get(QUEUE_FILE_ENTRIES), context.get(IS_SYNC));
     }
 
     /**

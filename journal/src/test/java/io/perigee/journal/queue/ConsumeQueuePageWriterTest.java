@@ -60,6 +60,22 @@ class ConsumeQueuePageWriterTest
     }
 
     @Test
+    void shouldForceAGrowingFileInSmallStepsWithSyncFlush()
+    {
+        open(4096, 1000 * ENTRIES);
+        final long forceCount = storageIo.forceCount();
+
+        for (int step = 0; step < 4; step++)
+        {
+            append(queues[0], (ConsumeQueueStorage.SYNC_FORCE_LENGTH / ConsumeQueuePage.LENGTH + 1) * ENTRIES);
+            nowNs += INTERVAL_NS;
+            work();
+            assertEquals(forceCount + step, storageIo.forceCount());
+        }
+        assertEntries(queues[0]);
+    }
+
+    @Test
     void shouldNotWaitForTheIntervalWhenPagesAreShort()
     {
         open(2 * QUEUES, 1000 * ENTRIES);
