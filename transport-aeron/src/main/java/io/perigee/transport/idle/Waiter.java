@@ -133,6 +133,14 @@ public final class Waiter implements IdleStrategy
         disarm();
     }
 
+    /** As {@link #reset()}, but the next sleep is half of the last one. So the sleeps follow the rate of the work. */
+    public void shorten()
+    {
+        final long lastNs = sleepNs;
+        reset();
+        sleepNs = lastNs / 4;
+    }
+
     /** Have a duty cycle begin, after its work was published. Costs a fence, and a system call during a sleep. */
     public void wake()
     {

@@ -45,6 +45,19 @@ class WaiterTest implements Blocker
     }
 
     @Test
+    void shouldHalveShortenedSleepsDownToTheFirst()
+    {
+        final WaitPlan plan = new WaitPlan(0, 100, 800);
+        assertEquals(List.of(100L, 200L, 400L, 800L), Stream.generate(() -> sleepNs(plan)).limit(4).toList());
+
+        for (final long expectedNs : List.of(400L, 200L, 100L, 100L))
+        {
+            waiter.shorten();
+            assertEquals(expectedNs, sleepNs(plan));
+        }
+    }
+
+    @Test
     void shouldSleepUntilTheDeadlineAtMostAndNotAfterAStop()
     {
         waiter.idle(0, ENDLESS, Doorbell.NONE, 7);

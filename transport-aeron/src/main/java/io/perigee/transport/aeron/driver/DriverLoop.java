@@ -172,7 +172,7 @@ final class DriverLoop implements Agent, IdleStrategy
         }
         else if (!sockets.hasLeft())
         {
-            sleep(isHurried || hasEvent || workCount > 0 && sockets.isPolled(), planBeside());
+            sleep(isHurried || hasEvent, workCount > 0 && sockets.isPolled(), planBeside());
         }
         rest.onWoken();
     }
@@ -203,7 +203,7 @@ final class DriverLoop implements Agent, IdleStrategy
         }
         else if (0 == plan.pollNs())
         {
-            sleep(workCount > 0, plan);
+            sleep(followUps > 0, workCount > 0, plan);
         }
         else
         {
@@ -212,11 +212,15 @@ final class DriverLoop implements Agent, IdleStrategy
     }
 
     /** The conductor has done all its steps, so a cycle right after its work would find none. */
-    private void sleep(final boolean isShort, final WaitPlan plan)
+    private void sleep(final boolean isUrgent, final boolean hasMovedLimits, final WaitPlan plan)
     {
-        if (isShort)
+        if (isUrgent)
         {
             waiter.reset();
+        }
+        else if (hasMovedLimits)
+        {
+            waiter.shorten();
         }
         waiter.idle(0, plan);
     }
