@@ -218,9 +218,9 @@ public class BrokerContext extends Settings<BrokerContext>
     /** Most bytes before the end of the log that are served without verification, as this process has written them. */
     public static final Setting<Long> HOT_TAIL_LENGTH = internal(1L << 40);
 
-    /** Frames of clients, or events of the ring, that an agent handles at most in one duty cycle. */
+    /** Frames for clients, or events of the ring, that an agent handles at most in one duty cycle. */
     public static final int FRAMES_PER_CYCLE = 256;
-    /** Records that an agent handles at most in one duty cycle. */
+    /** Records, or frames of clients, that an agent handles at most in one duty cycle. */
     public static final int RECORDS_PER_CYCLE = 512;
     /** Most slaves and mirrors of a master. */
     public static final int MAX_SLAVES = 8;

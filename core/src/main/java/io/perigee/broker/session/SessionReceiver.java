@@ -18,7 +18,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.ArrayList;
 
-import static io.perigee.broker.config.BrokerContext.FRAMES_PER_CYCLE;
+import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
 import static io.perigee.broker.config.BrokerContext.HANDSHAKE_TIMEOUT_NS;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -83,7 +83,8 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
     public final int poll(final long newNowNs)
     {
         nowNs = newNowNs;
-        return acceptor.poll(this, FRAMES_PER_CYCLE);
+        // Most frames join runs, and more of them give each queue longer frames in this cycle.
+        return acceptor.poll(this, RECORDS_PER_CYCLE);
     }
 
     /** Time of the cycle. */
