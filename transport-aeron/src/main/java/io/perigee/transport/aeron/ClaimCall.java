@@ -2,11 +2,10 @@ package io.perigee.transport.aeron;
 
 import io.aeron.ExclusivePublication;
 import io.aeron.logbuffer.BufferClaim;
+import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.LangUtil;
 
 import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 
 /**
  * Calls Aeron's claim in a way that HotSpot cannot inline. On Java 17, C2 compiles each method that inlines it twice
@@ -15,8 +14,8 @@ import java.lang.invoke.MethodType;
  */
 final class ClaimCall
 {
-    /** Not final: C2 inlines through a constant handle. */
-    private static MethodHandle tryClaim = find();
+    private static MethodHandle tryClaim =
+        CompileBoundary.find(ExclusivePublication.class, "tryClaim", long.class, int.class, BufferClaim.class);
 
     private ClaimCall()
     {
@@ -32,19 +31,6 @@ final class ClaimCall
         {
             LangUtil.rethrowUnchecked(failure);
             return 0;
-        }
-    }
-
-    private static MethodHandle find()
-    {
-        try
-        {
-            return MethodHandles.lookup().findVirtual(ExclusivePublication.class, "tryClaim",
-                MethodType.methodType(long.class, int.class, BufferClaim.class));
-        }
-        catch (final ReflectiveOperationException ex)
-        {
-            throw new IllegalStateException(ex);
         }
     }
 }

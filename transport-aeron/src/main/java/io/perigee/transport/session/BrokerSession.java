@@ -20,6 +20,7 @@ import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
 import io.perigee.transport.Transitions;
 import io.perigee.transport.TransportResult;
+import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -76,6 +77,9 @@ public final class BrokerSession
     private long nextInSequence;
     private long deadlineNs;
     private long pollTimeNs;
+    /** Between the last two polls. */
+    private long pauseNs;
+    private int pollLimit;
     private long lastSentNs;
     private long lastReceivedNs;
     /** Whether the owner sends messages, and should get a link of its own. */
@@ -142,14 +146,21 @@ public final class BrokerSession
             return 0;
         }
 
-        final long pauseNs = nowNs - pollTimeNs;
+        pauseNs = nowNs - pollTimeNs;
         pollTimeNs = nowNs;
+        pollLimit = frameLimit;
+
+        return CompileBoundary.call(BrokerSession::pollLink, this);
+    }
+
+    private int pollLink()
+    {
         final long before = nextInSequence;
         keepAlives = 0;
-        int workCount = link.poll(onFrame, frameLimit) - keepAlives;
+        int workCount = link.poll(onFrame, pollLimit) - keepAlives;
         if (null == endCode)
         {
-            workCount += State.OPEN == state ? keepAlive(before, nowNs, pauseNs) : open(nowNs);
+            workCount += State.OPEN == state ? keepAlive(before, pollTimeNs) : open(pollTimeNs);
         }
         if (null != endCode && !options.isReplica())
         {
@@ -416,7 +427,7 @@ public final class BrokerSession
         return null == endCode;
     }
 
-    private int keepAlive(final long nextInSequenceBefore, final long nowNs, final long pauseNs)
+    private int keepAlive(final long nextInSequenceBefore, final long nowNs)
     {
         if (nextInSequence != nextInSequenceBefore || !options.isReplica() && link.hasUnread())
         {
@@ -442,7 +453,17 @@ public final class BrokerSession
             hasSent = false;
             lastSentNs = nowNs;
         }
-        else if (nowNs - lastSentNs >= keepAliveIntervalNs && !isHeld && claim(KEEP_ALIVE_LENGTH) > 0)
+        else if (nowNs - lastSentNs >= keepAliveIntervalNs && !isHeld)
+        {
+            return CompileBoundary.call(BrokerSession::sendKeepAlive, this);
+        }
+
+        return 0;
+    }
+
+    private int sendKeepAlive()
+    {
+        if (claim(KEEP_ALIVE_LENGTH) > 0)
         {
             keepAliveEncoder
                 .wrapAndApplyHeader(buffer(), offset(), headerEncoder)
@@ -510,7 +531,7 @@ public final class BrokerSession
         }
         else
         {
-            action = handler.onSessionFrame(templateId, buffer, offset);
+            action = HandlerCall.onSessionFrame(handler, templateId, buffer, offset);
         }
 
         if (FrameAction.ABORT != action)

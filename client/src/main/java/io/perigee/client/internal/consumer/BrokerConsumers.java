@@ -1,9 +1,9 @@
 package io.perigee.client.internal.consumer;
 
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.thread.CompileBoundary;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.thread.CompileBoundary;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -6,9 +6,9 @@ import io.perigee.client.internal.consumer.dispatch.CachedMessage;
 import io.perigee.client.internal.consumer.dispatch.FailedMessage;
 import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
-import io.perigee.client.internal.thread.CompileBoundary;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.journal.record.RecordView;
+import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.collections.ArrayListUtil;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -48,7 +48,6 @@ final class BrokerQueues implements MessageHandler
     private final Map<MessageQueue, SnapshotMark> endMarks = new TreeMap<>();
     /** The queue of the last record of this poll; null if it has to be looked up. */
     private QueueIntake arriving;
-    private int pollLimit;
     private long nowNs;
 
     BrokerQueues(
@@ -79,8 +78,7 @@ final class BrokerQueues implements MessageHandler
     {
         nowNs = newNowNs;
         arriving = null;
-        pollLimit = limit;
-        return CompileBoundary.call((queues) -> queues.subscriber.poll(queues, queues.pollLimit), this);
+        return subscriber.poll(this, limit);
     }
 
     /** Give the dispatcher a run of each queue, as far as the limits allow; returns the number of messages. */

@@ -4,9 +4,9 @@ import io.perigee.client.AckHandler;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
-import io.perigee.client.internal.thread.CompileBoundary;
 import io.perigee.client.producer.SendStatus;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayDeque;
@@ -256,7 +256,7 @@ final class BrokerSends implements AckHandler
         final int workCount;
         try
         {
-            workCount = CompileBoundary.call(Publisher::poll, publisher);
+            workCount = publisher.poll();
         }
         finally
         {

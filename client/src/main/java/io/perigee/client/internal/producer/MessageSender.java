@@ -23,6 +23,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.exception.RemotingException;
 import io.perigee.remoting.exception.RemotingTimeoutException;
 import io.perigee.remoting.exception.RemotingTooMuchRequestException;
+import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.NanoClock;
 
@@ -284,7 +285,7 @@ public final class MessageSender implements AutoCloseable
     {
         if (null == hooks)
         {
-            startAsync(msg, destination, timeoutMs, callback);
+            CompileBoundary.run((sender) -> sender.startAsync(msg, destination, timeoutMs, callback), this);
             return;
         }
         try

@@ -4,8 +4,8 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.TopicRoutes;
-import io.perigee.client.internal.thread.CompileBoundary;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 

@@ -16,6 +16,7 @@ import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.HalfSend;
 import io.perigee.transport.session.BrokerSession;
+import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.DirectBuffer;
 
 import java.time.Duration;
@@ -254,7 +255,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         isPolling = true;
         try
         {
-            return sessions.poll(context.nanoClock().nanoTime());
+            return CompileBoundary.call((it) -> it.sessions.poll(it.context.nanoClock().nanoTime()), this);
         }
         finally
         {

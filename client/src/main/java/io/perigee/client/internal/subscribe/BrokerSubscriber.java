@@ -65,7 +65,7 @@ public final class BrokerSubscriber implements Subscriber
         isPolling = true;
         try
         {
-            return isClosed ? 0 : sessions.poll(context.nanoClock().nanoTime(), handler, limit);
+            return isClosed ? 0 : sessions.poll(handler, limit);
         }
         finally
         {

@@ -15,6 +15,7 @@ import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.session.BrokerSession;
+import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.DirectBuffer;
 
 import java.util.concurrent.TimeUnit;
@@ -48,7 +49,10 @@ final class SubscriberSessions implements ConnectionHandler
     private final QueueLeases leases;
     private final SubscriberStarts starts;
     private final ReplyAdapter replies;
-    private long nextRequestPollNs;
+    /** The arguments of the last poll. */
+    private MessageHandler handler;
+    private int limit;
+    private long requestPollNs;
     private boolean isConnected;
 
     SubscriberSessions(final ClientContext context, final Subscription subscription)
@@ -58,12 +62,12 @@ final class SubscriberSessions implements ConnectionHandler
         this.topics = new SubscriberTopics(subscription.topics());
         this.connection = new Connection(context, topics.topics()[0].name(), subscription.broker(), ANY_REPLICA, this);
         this.session = connection.session();
-        this.nextRequestPollNs = context.nanoClock().nanoTime();
+        this.requestPollNs = context.nanoClock().nanoTime();
         final SubscriberProxy requests = new SubscriberProxy(session, connection.namespace());
         this.membership = new GroupMembership(null != subscription.assignment() ? subscription.assignment() :
             new GroupAssignment("one broker", subscription, GroupAssignment::averagely, context.random()));
         this.commits =
-            new OffsetCommits(requests, membership, topics, context.get(COMMIT_INTERVAL), nextRequestPollNs);
+            new OffsetCommits(requests, membership, topics, context.get(COMMIT_INTERVAL), requestPollNs);
         this.refusals = new QueueRefusals(topics, subscription.listener(), connection.namespace());
         this.delivery = new DeliverySession(context, subscription, topics, membership, commits, refusals);
         this.starts = new SubscriberStarts(context, connection, requests, subscription, topics, membership);
@@ -78,12 +82,21 @@ final class SubscriberSessions implements ConnectionHandler
     }
 
     /** Returns the number of messages that were handed out. */
-    int poll(final long nowNs, final MessageHandler handler, final int limit)
+    int poll(final MessageHandler messageHandler, final int messageLimit)
     {
-        if (!isConnected || commits.isFlushing() || nowNs - nextRequestPollNs >= 0)
+        handler = messageHandler;
+        limit = messageLimit;
+
+        return CompileBoundary.call(SubscriberSessions::pollSessions, this);
+    }
+
+    private int pollSessions()
+    {
+        final long nowNs = context.nanoClock().nanoTime();
+        if (!isConnected || commits.isFlushing() || nowNs - requestPollNs >= REQUEST_POLL_INTERVAL_NS)
         {
-            nextRequestPollNs = nowNs + REQUEST_POLL_INTERVAL_NS;
-            pollRequests(nowNs);
+            requestPollNs = nowNs;
+            CompileBoundary.run(SubscriberSessions::pollRequests, this);
         }
         if (delivery.session().isIdle())
         {
@@ -153,8 +166,9 @@ final class SubscriberSessions implements ConnectionHandler
         return FrameAction.CONTINUE;
     }
 
-    private void pollRequests(final long nowNs)
+    private void pollRequests()
     {
+        final long nowNs = requestPollNs;
         starts.pollApplication();
         if (refusals.poll(nowNs))
         {

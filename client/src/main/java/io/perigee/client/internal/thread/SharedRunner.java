@@ -3,6 +3,7 @@ package io.perigee.client.internal.thread;
 import io.perigee.client.ClientContext;
 import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
+import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;

@@ -2,6 +2,7 @@ package io.perigee.client.internal.thread;
 
 import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
+import io.perigee.transport.thread.CompileBoundary;
 import io.perigee.transport.thread.ThreadPlacement;
 import org.agrona.concurrent.NanoClock;
 
@@ -220,11 +221,7 @@ public final class TaskThreads implements Executor
 
     private static void runTask(final Runnable task)
     {
-        CompileBoundary.call((next) ->
-        {
-            next.run();
-            return 1;
-        }, task);
+        CompileBoundary.run(Runnable::run, task);
         Thread.interrupted(); // an interrupt of the task must not keep the thread awake
     }
 

@@ -1,4 +1,4 @@
-package io.perigee.client.internal.thread;
+package io.perigee.transport.thread;
 
 import org.agrona.LangUtil;
 
@@ -14,11 +14,33 @@ import java.util.function.ToIntFunction;
  */
 public final class CompileBoundary
 {
-    /** Not final: C2 inlines through a constant handle. */
-    private static MethodHandle applyAsInt = find();
+    private static MethodHandle applyAsInt = find(ToIntFunction.class, "applyAsInt", int.class, Object.class);
+
+    /**
+     * A stage without a result.
+     *
+     * @param <T> of its argument.
+     */
+    @FunctionalInterface
+    public interface Stage<T> extends ToIntFunction<T>
+    {
+        void run(T argument);
+
+        @Override
+        default int applyAsInt(final T argument)
+        {
+            run(argument);
+            return 0;
+        }
+    }
 
     private CompileBoundary()
     {
+    }
+
+    public static <T> void run(final Stage<T> stage, final T argument)
+    {
+        call(stage, argument);
     }
 
     /** Returns the result of the stage, and throws what it throws. */
@@ -35,12 +57,13 @@ public final class CompileBoundary
         }
     }
 
-    private static MethodHandle find()
+    /** A boundary before a public method. Its field must not be final: C2 inlines through a constant handle. */
+    public static MethodHandle find(
+        final Class<?> owner, final String name, final Class<?> result, final Class<?>... parameters)
     {
         try
         {
-            return MethodHandles.lookup().findVirtual(
-                ToIntFunction.class, "applyAsInt", MethodType.methodType(int.class, Object.class));
+            return MethodHandles.lookup().findVirtual(owner, name, MethodType.methodType(result, parameters));
         }
         catch (final ReflectiveOperationException ex)
         {

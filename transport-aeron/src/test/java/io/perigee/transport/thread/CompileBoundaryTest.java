@@ -1,4 +1,4 @@
-package io.perigee.client.internal.thread;
+package io.perigee.transport.thread;
 
 import org.junit.jupiter.api.Test;
 
