@@ -24,7 +24,7 @@ final class BrokerSends implements AckHandler
     /** Silence of a broker with unanswered sends after which others are better. */
     static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    private static final int OFFER_LIMIT = 64;
+    private static final int OFFER_LIMIT = 256;
 
     private final String name;
     private final Publisher publisher;
