@@ -14,6 +14,7 @@ import java.util.Map;
 
 import static io.perigee.gateway.RawConsumer.messages;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The properties that RocketMQ's broker adds to a message, and their meaning when a consumer sends it on. */
 @Tag("system")
@@ -37,11 +38,18 @@ class BrokerPropertiesTest
             .with("tranStateTableOffset", half.text("queueOffset")).with("commitOrRollback", 8));
 
         final MessageExt committed = await(consumer.topic, 0);
-        assertEquals("true", committed.getProperty("TRAN_MSG"));
+        assertTrue(Boolean.parseBoolean(committed.getProperty("TRAN_MSG")));
         assertEquals(consumer.topic, committed.getProperty("REAL_TOPIC"));
         assertEquals(8, committed.getSysFlag());
         assertEquals("id", fixture.readNatively(consumer.topic, 1).get(0).getTransactionId());
         assertEquals(1, fixture.producer().send(committed).getQueueOffset());
+
+        committed.getProperties().put("PGROUP", fixture.producer().getProducerGroup());
+        assertEquals(2, fixture.producer().send(committed).getQueueOffset());
+
+        committed.getProperties().put("TRAN_MSG", "true");
+        fixture.producer().send(committed);
+        assertEquals(3, send(consumer.topic, "", 0).longValue("queueOffset"), "a new transaction waits");
     }
 
     @ParameterizedTest

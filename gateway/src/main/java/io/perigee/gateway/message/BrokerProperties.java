@@ -7,7 +7,6 @@ import io.perigee.protocol.access.SystemTopics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 import static io.perigee.common.message.MessageConst.PROPERTY_DELAY_TIME_LEVEL;
 import static io.perigee.common.message.MessageConst.PROPERTY_MSG_REGION;
@@ -42,6 +41,8 @@ final class BrokerProperties
     static final List<String> CAUSES = List.of(PROPERTY_PRODUCER_GROUP, PROPERTY_DELAY_TIME_LEVEL,
         PROPERTY_TIMER_DELAY_SEC, PROPERTY_TIMER_DELAY_MS, PROPERTY_TIMER_DELIVER_MS);
 
+    /** Clients read it as true. They write lower case to begin a transaction, so a message that is sent on differs. */
+    private static final String WAS_PREPARED = "TRUE";
     private static final List<String> TIMES =
         List.of(PROPERTY_TIMER_DELAY_SEC, PROPERTY_TIMER_DELAY_MS, PROPERTY_TIMER_DELIVER_MS);
     private static final List<String> OF_ELAPSED_TIMER = List.of(PROPERTY_TIMER_DELAY_SEC, PROPERTY_TIMER_DELAY_MS,
@@ -67,7 +68,7 @@ final class BrokerProperties
         }
         if (isTransactional(stored))
         {
-            all.put(PROPERTY_TRANSACTION_PREPARED, "true");
+            all.put(PROPERTY_TRANSACTION_PREPARED, WAS_PREPARED);
             all.put(PROPERTY_TRANSACTION_ID,
                 stored.getOrDefault(PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, Long.toString(record.position())));
         }
@@ -85,16 +86,13 @@ final class BrokerProperties
 
     /**
      * Remove the properties that describe the former delivery of a message that a consumer sends on.
-     *
-     * @param producerGroup that sends it, and can begin a transaction with it; null in a batch.
      */
-    static void inwards(final Map<String, String> properties, final String producerGroup)
+    static void inwards(final Map<String, String> properties)
     {
         properties.remove(PROPERTY_POP_CK);
-        if (null != properties.remove(PROPERTY_TRANSACTION_ID) &&
-            !Objects.equals(producerGroup, properties.get(PROPERTY_PRODUCER_GROUP)))
+        if (null != properties.remove(PROPERTY_TRANSACTION_ID))
         {
-            properties.remove(PROPERTY_TRANSACTION_PREPARED);
+            properties.remove(PROPERTY_TRANSACTION_PREPARED, WAS_PREPARED);
         }
         if (properties.containsKey(PROPERTY_TIMER_OUT_MS))
         {

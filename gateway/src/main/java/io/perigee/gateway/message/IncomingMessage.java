@@ -57,8 +57,7 @@ public final class IncomingMessage
 
     public static IncomingMessage of(final Command send)
     {
-        final Map<String, String> properties =
-            parse(send.text(field(send, "i", "properties"), ""), send.text(field(send, "a", "producerGroup"), null));
+        final Map<String, String> properties = parse(send.text(field(send, "i", "properties"), ""));
         Compression.inwards(properties, send.intValue(field(send, "f", "sysFlag"), 0));
         return new IncomingMessage(
             send, send.body(), properties, topicOf(send), send.intValue(field(send, "e", "queueId")));
@@ -216,7 +215,7 @@ public final class IncomingMessage
             final int bodyLength = entries.readInt();
             final int bodyOffset = entries.readerIndex();
             final String text = entries.skipBytes(bodyLength).readSlice(entries.readShort()).toString(UTF_8);
-            return encode(parse(text, null), flag, null).body(new UnsafeBuffer(body), bodyOffset, bodyLength);
+            return encode(parse(text), flag, null).body(new UnsafeBuffer(body), bodyOffset, bodyLength);
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException ex)
         {
@@ -240,14 +239,14 @@ public final class IncomingMessage
         }
     }
 
-    private static Map<String, String> parse(final String text, final String producerGroup)
+    private static Map<String, String> parse(final String text)
     {
         if (text.length() > Short.MAX_VALUE)
         {
             throw illegal("The properties of the message take more than " + Short.MAX_VALUE + " bytes");
         }
         final Map<String, String> properties = PropertyText.parse(text);
-        BrokerProperties.inwards(properties, producerGroup);
+        BrokerProperties.inwards(properties);
         return properties;
     }
 
