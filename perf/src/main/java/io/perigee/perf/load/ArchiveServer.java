@@ -6,6 +6,7 @@ import io.aeron.archive.client.AeronArchive;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.perigee.journal.JournalContext;
+import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.IdleStrategies;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
@@ -22,7 +23,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Aeron Archive in place of the broker, with Aeron's own media driver. Unless threads are dedicated, one thread runs
- * driver, recorder and replayer, which is fastest on two cores.
+ * recorder, replayer and {@linkplain #driverThreading usually} the driver, which is fastest on two cores.
  */
 final class ArchiveServer implements AutoCloseable
 {
@@ -46,15 +47,16 @@ final class ArchiveServer implements AutoCloseable
         final boolean isDedicated = "dedicated".equals(settings.threading());
         // From level 1 on, the Archive forces each block before it publishes the recorded position.
         final int syncLevel = "sync".equals(settings.flush()) ? 1 : 0;
+        final ThreadingMode driverThreading = driverThreading(settings);
         driver = MediaDriver.launch(RawAeron.driverContext(settings.aeronDirectory(), settings.idle())
-            .threadingMode(isDedicated ? ThreadingMode.DEDICATED : ThreadingMode.INVOKER)
+            .threadingMode(driverThreading)
             .senderIdleStrategy(IdleStrategies.byName(settings.idle()))
             .receiverIdleStrategy(IdleStrategies.byName(settings.idle())));
         try
         {
             archive = Archive.launch(changes.apply(new Archive.Context()
                 .aeronDirectoryName(driver.aeronDirectoryName())
-                .mediaDriverAgentInvoker(isDedicated ? null : driver.sharedAgentInvoker())
+                .mediaDriverAgentInvoker(ThreadingMode.INVOKER == driverThreading ? driver.sharedAgentInvoker() : null)
                 .maxConcurrentReplays(settings.subscribers())
                 .archiveDir(settings.dataDirectory().toFile())
                 .segmentFileLength(new JournalContext().get(JournalContext.SEGMENT_LENGTH))
@@ -75,6 +77,21 @@ final class ArchiveServer implements AutoCloseable
             CloseHelper.quietClose(driver);
             throw exception;
         }
+    }
+
+    /**
+     * The Archive invokes a driver three times for each block, and the driver reads one datagram of a socket each time.
+     * If each block is forced, datagrams pile up in the sockets unless the driver has its own thread.
+     */
+    private static ThreadingMode driverThreading(final LoadSettings settings)
+    {
+        if ("dedicated".equals(settings.threading()))
+        {
+            return ThreadingMode.DEDICATED;
+        }
+
+        return Carrier.UDP == settings.carrier() && "sync".equals(settings.flush()) ?
+            ThreadingMode.SHARED : ThreadingMode.INVOKER;
     }
 
     /** From now on the one thread runs this too. It does not close it. */
@@ -103,7 +120,7 @@ final class ArchiveServer implements AutoCloseable
         System.err.println("archive: " + throwable);
     }
 
-    // The conductor of the Archive invokes the driver. Both must be closed by the thread that runs them.
+    // The conductor of the Archive may invoke the driver. Both must be closed by the thread that runs them.
     private record ArchiveAgent(
         Archive archive, MediaDriver driver, CoreLayout layout, AtomicReference<AgentInvoker[]> guests) implements Agent
     {
