@@ -154,6 +154,7 @@ public final class FrameGuard
 
         grown(13, TopicCreateDecoder.TEMPLATE_ID, TopicCreateDecoder.maxAutoQueuesEncodingOffset());
         grown(13, AccessReplyDecoder.TEMPLATE_ID, AccessReplyDecoder.autoQueuesEncodingOffset());
+        grown(13, GroupInfoDecoder.TEMPLATE_ID, GroupInfoDecoder.nextGroupIdEncodingOffset());
         grown(12, GroupInfoDecoder.TEMPLATE_ID, GroupInfoDecoder.waitingRetriesEncodingOffset());
         grown(12, ReplicaReplyDecoder.TEMPLATE_ID, ReplicaReplyDecoder.logLengthBytesEncodingOffset());
         grown(12, RouteReplyDecoder.TEMPLATE_ID, RouteReplyDecoder.partialEncodingOffset());

@@ -5,8 +5,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.lang.reflect.Method;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -31,6 +35,29 @@ class FrameGuardTest
         {
             final int length = samples.copyTo(templateId, frame, 24);
             assertEquals(templateId, FrameGuard.check(frame, 24, length));
+        }
+    }
+
+    @Test
+    void shouldRequireNoFieldFromAPeerThatPredatesIt() throws Exception
+    {
+        final Matcher messages = Pattern.compile("<sbe:message name=\"(\\w+)\" id=\"(\\d+)\"").matcher(new String(
+            FrameGuard.class.getResourceAsStream("/perigee-protocol.xml").readAllBytes(), StandardCharsets.UTF_8));
+        while (messages.find())
+        {
+            final Class<?> decoder = Class.forName("io.perigee.protocol." + messages.group(1) + "Decoder");
+            for (final Method offset : decoder.getMethods())
+            {
+                if (offset.getName().endsWith("EncodingOffset"))
+                {
+                    final String field = offset.getName().replace("EncodingOffset", "");
+                    final int since = (int)decoder.getMethod(field + "SinceVersion").invoke(null);
+                    assertTrue(
+                        0 == since || (int)offset.invoke(null) >=
+                        FrameGuard.leastBlockLength(since - 1, Integer.parseInt(messages.group(2))),
+                        messages.group(1) + "." + field);
+                }
+            }
         }
     }
 
