@@ -128,7 +128,8 @@ public final class PollingTurn
             stack.setStackTrace(thread.getStackTrace());
             LOGGER.log(System.Logger.Level.WARNING, agent.roleName() + ": a listener or callback blocks the polling " +
                 "thread (" + ErrorCode.LISTENER_SLOW.label() + "), which delays other messages by up to 60 ms. Turn " +
-                "setListenerOnPollingThread or setCallbackOnPollingThread off for calls that block.", stack);
+                "setListenerOnPollingThread or setCallbackOnPollingThread off for calls that block; " +
+                "perigee.cores turns them on by default.", stack);
         }
     }
 
