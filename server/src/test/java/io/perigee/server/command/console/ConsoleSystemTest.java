@@ -119,7 +119,7 @@ class ConsoleSystemTest
 
         // Acknowledged messages can be read only after their dispatch.
         await(() -> fixture.get("messages?topic=long&count=1"),
-            (page) -> MessagePage.MAX_SCANNED + 1 == page.path("stored").asLong(0));
+            (page) -> MessagePage.MAX_SCANNED + 1 == page.at("/result/stored").asLong(0));
         assertEquals("", bodies("long", "tag=rare"));
         assertTrue(bounds("topic=long&tag=rare").contains("Only 100000 messages"));
         assertEquals("first", bodies("long", "tag=rare&before=" + MessagePage.MAX_SCANNED));
