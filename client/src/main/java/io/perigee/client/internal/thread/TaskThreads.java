@@ -138,7 +138,8 @@ public final class TaskThreads implements Executor
     /** Pass the search on to another thread; returns 0 if there is none. */
     private int wakeOrStart()
     {
-        final Thread thread = sleeping.pollLast();
+        final Thread poller = lastPoller;
+        final Thread thread = null != poller && sleeping.remove(poller) ? poller : sleeping.pollLast();
         if (null != thread)
         {
             LockSupport.unpark(thread);
@@ -275,7 +276,8 @@ public final class TaskThreads implements Executor
             endSearch();
             return null;
         }
-        if (tasks.isEmpty() && !isClosed)
+        // The last poller is woken next and keeps its job, because it may be placed. Moving another thread takes long.
+        if (tasks.isEmpty() && !isClosed && !sleeping.contains(lastPoller))
         {
             final PollingTurn current = turn;
             if (null != current && current.tryTake(clock.nanoTime(), this::endSearch))

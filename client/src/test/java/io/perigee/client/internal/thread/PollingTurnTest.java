@@ -56,6 +56,23 @@ class PollingTurnTest implements Agent
     }
 
     @Test
+    void shouldWakeTheLastPollerBeforeAThreadThatFellAsleepLater()
+    {
+        final CompletableFuture<Thread> helper = new CompletableFuture<>();
+        threads.execute(() ->
+        {
+            helper.complete(Thread.currentThread());
+            gate.join();
+        });
+        helper.join();
+        awaitSleep(runInTurn(() -> {}));
+        gate.complete(null);
+        awaitSleep(helper.join());
+
+        assertNotSame(helper.join(), CompletableFuture.supplyAsync(Thread::currentThread, threads).join());
+    }
+
+    @Test
     void shouldGoOnWhileATaskBlocksThePollingThread()
     {
         final Thread blocked = runInTurn(gate::join);
@@ -163,6 +180,11 @@ class PollingTurnTest implements Agent
             poller = begun.join();
         }
         return poller;
+    }
+
+    private void awaitSleep(final Thread thread)
+    {
+        await(() -> Thread.State.TIMED_WAITING == thread.getState() && !runner.pollingTurn().isTaken());
     }
 
     private void arrive(final Runnable task)
