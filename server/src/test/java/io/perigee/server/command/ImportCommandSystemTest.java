@@ -127,11 +127,11 @@ class ImportCommandSystemTest
                     wide: {readQueueNums: 5, writeQueueNums: 5, perm: 6}}}""");
             BrokerImport.addTo(plan, client, brokers, Metadata.read(List.of(export), omissions));
             brokers.request((admin) -> admin.createTopic("used", 1));
-            run("pub", "used", "x").expect(ExitCode.OK);
+            run("pub", "used", "x", "--broker", "b2").expect(ExitCode.OK);
 
             assertHas("remain: topic used at",
                 assertThrows(CommandException.class, () -> plan.apply((percent) -> true)).getMessage());
-            assertHas("offset 1", run("pub", "used", "y").expect(ExitCode.OK).out());
+            assertHas("offset 1", run("pub", "used", "y", "--broker", "b2").expect(ExitCode.OK).out());
         }
     }
 
