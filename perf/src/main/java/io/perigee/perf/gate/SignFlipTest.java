@@ -1,7 +1,5 @@
 package io.perigee.perf.gate;
 
-import java.util.Arrays;
-
 /**
  * The exact, one-sided sign-flip test. If both sides of the pairs are the same, each difference is as likely to have
  * the other sign, so all 2^n assignments of signs are equally likely. The statistic is the sum of the differences, each
@@ -24,20 +22,36 @@ final class SignFlipTest
      */
     static double pValue(final double cap, final double... differences)
     {
-        // Index: sum of the weights of the positive differences.
-        final long[] assignments = new long[differences.length * STEPS + 1];
-        assignments[0] = 1;
-        int observed = 0;
+        int negative = 0;
         for (final double difference : differences)
         {
-            final int weight = (int)Math.round(STEPS * Math.min(1, Math.abs(difference) / cap));
-            observed += difference > 0 ? weight : 0;
-            for (int sum = assignments.length - 1; sum >= weight; sum--)
+            negative += difference > 0 ? 0 : weight(difference, cap);
+        }
+
+        // Index: sum of the weights of the negative differences, up to the observed one.
+        final long[] assignments = new long[negative + 1];
+        assignments[0] = 1;
+        int reached = 0;
+        for (final double difference : differences)
+        {
+            final int weight = weight(difference, cap);
+            reached = Math.min(negative, reached + weight);
+            for (int sum = reached; sum >= weight; sum--)
             {
                 assignments[sum] += assignments[sum - weight];
             }
         }
 
-        return Arrays.stream(assignments, observed, assignments.length).sum() / Math.pow(2, differences.length);
+        long count = 0;
+        for (final long each : assignments)
+        {
+            count += each;
+        }
+        return count / Math.pow(2, differences.length);
+    }
+
+    private static int weight(final double difference, final double cap)
+    {
+        return (int)Math.round(STEPS * Math.min(1, Math.abs(difference) / cap));
     }
 }
