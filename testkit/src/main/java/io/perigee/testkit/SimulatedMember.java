@@ -31,14 +31,7 @@ final class SimulatedMember extends SimulatedServer
     private final Setup setup;
     private final int hostsBefore;
     private final Identity identity;
-    private final SimulatedStorageIo storage = new SimulatedStorageIo()
-    {
-        @Override
-        protected void rememberMapped()
-        {
-            // Only a power loss needs the former content of mapped pages, which is slow to keep.
-        }
-    };
+    private final SimulatedStorageIo storage = SimulatedStorageIo.powered();
     private long activity;
     private long topicsVersion;
     private boolean wasLeading;

@@ -217,7 +217,7 @@ public abstract class ClientFixture implements ClientTransport, IdleStrategy
     {
         /** Whether it hangs, and only stays registered. */
         public boolean isSilent;
-        SimulatedStorageIo disk = new SimulatedStorageIo();
+        SimulatedStorageIo disk = SimulatedStorageIo.powered();
         private final String name;
         private Consumer<BrokerContext> settings = (ctx) -> {};
 
@@ -238,7 +238,7 @@ public abstract class ClientFixture implements ClientTransport, IdleStrategy
         void restartEmpty(final Consumer<BrokerContext> newSettings)
         {
             settings = newSettings;
-            restartFrom(new SimulatedStorageIo());
+            restartFrom(SimulatedStorageIo.powered());
         }
 
         void restartFrom(final SimulatedStorageIo newDisk)

@@ -26,14 +26,7 @@ final class CountedBroker
 {
     private static final int PORT = 9000;
 
-    private final SimulatedStorageIo storage = new SimulatedStorageIo()
-    {
-        @Override
-        protected void rememberMapped()
-        {
-            // Only a crash needs the former content of mapped pages, which is slow to keep.
-        }
-    };
+    private final SimulatedStorageIo storage = SimulatedStorageIo.powered();
     private final List<String> agents = new ArrayList<>();
     private final BitSet busyAgents = new BitSet();
     private final Supplier<BrokerContext> settings;

@@ -148,7 +148,7 @@ public final class EverythingRun implements Scene
         }
         if (!has(FaultKind.POWER_LOSS))
         {
-            world.cluster.set.replicas.forEach((replica) -> replica.storage = new PoweredDisk());
+            world.cluster.set.replicas.forEach((replica) -> replica.storage = SimulatedStorageIo.powered());
         }
         plan.faults().forEach((kind) -> faults.put(kind, kind.create(this)));
         world.operator.setUp();
@@ -196,14 +196,5 @@ public final class EverythingRun implements Scene
         }
         while (debt.isPresent() && world.simulation.nowNs() - startNs < HEALING_NS);
         debt.ifPresent((found) -> world.checker.require(false, found.verdict(), found::detail));
-    }
-
-    /** Only a power loss needs the earlier versions of mapped pages, which take a fifth of the time of a run. */
-    private static final class PoweredDisk extends SimulatedStorageIo
-    {
-        @Override
-        protected void rememberMapped()
-        {
-        }
     }
 }

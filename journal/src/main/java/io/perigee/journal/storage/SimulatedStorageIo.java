@@ -34,6 +34,18 @@ public class SimulatedStorageIo implements StorageIo
     private int generation;
     private String fileSystemType = "ext4";
 
+    /** A disk that never loses power. It is faster, because it does not keep the former content of mapped pages. */
+    public static SimulatedStorageIo powered()
+    {
+        return new SimulatedStorageIo()
+        {
+            @Override
+            protected void rememberMapped()
+            {
+            }
+        };
+    }
+
     /**
      * The machine loses power: open files become invalid and a random part of the unforced data survives. Each page of
      * 4 KiB has any age since its last force, or is torn at 512 bytes between two ages. Each unforced creation or
