@@ -79,6 +79,8 @@
     <!-- The second compiler costs more than it gains, except in the long tests of the modules that select "hot". -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <test.compiler.hot>-XX:TieredStopAtLevel=1</test.compiler.hot>
+    <!-- The same order on all machines. Each module takes the one that starts its slowest classes early. -->
+    <test.order>reversealphabetical</test.order>
     <argLine/>
   </properties>
 
@@ -296,8 +298,7 @@
           <configuration>
             <argLine>@{argLine} ${jvm.module.flags} -Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:ReservedCodeCacheSize=128m ${test.compiler} -Djava.net.preferIPv4Stack=true -Dagrona.strict.alignment.checks=true</argLine>
             <forkCount>${test.forks}</forkCount>
-            <!-- The same order everywhere, and one that starts the slowest classes early. -->
-            <runOrder>reversealphabetical</runOrder>
+            <runOrder>${test.order}</runOrder>
             <systemPropertyVariables>
               <!-- Each fork has 1,000 ports of its own. -->
               <free.ports.first>1${surefire.forkNumber}000</free.ports.first>

@@ -18,6 +18,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <test.forks>${test.forks.waiting}</test.forks>
+    <test.order>alphabetical</test.order>
   </properties>
 
   <dependencies>

@@ -19,6 +19,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The dependencies of RocketMQ disagree about versions. Nothing of this module is shipped. -->
     <enforcer.skipRules>requireUpperBoundDeps</enforcer.skipRules>
+    <test.order>alphabetical</test.order>
   </properties>
 
   <dependencies>

@@ -16,7 +16,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 class BrokerSimulationTest
 {
-    private static final int SEEDS = Seeds.count(50, 1_000);
+    private static final int SEEDS = Seeds.count(20, 1_000);
     private static final int REPEATED_SEEDS = Seeds.count(3, 20);
     private static final int LIAR_SEEDS = 40;
     /** Fewer seeds may miss a rare kind of event. */

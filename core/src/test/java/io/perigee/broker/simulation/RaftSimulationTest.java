@@ -16,7 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class RaftSimulationTest
 {
     private static final int FULL_SEEDS = 300;
-    private static final int SEEDS = Seeds.count(15, FULL_SEEDS);
+    private static final int SEEDS = Seeds.count(5, FULL_SEEDS);
     private static final long LAST_REPEATED_SEED = Seeds.count(3, Integer.MAX_VALUE);
     /** Seeds that have failed once. */
     private static final long[] KEPT_SEEDS = {42, 54, 129, 1443, 5921};

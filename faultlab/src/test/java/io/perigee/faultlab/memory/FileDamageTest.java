@@ -8,6 +8,7 @@ import io.perigee.journal.storage.StorageFile;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -89,7 +90,7 @@ class FileDamageTest
         final List<String> contents = new ArrayList<>();
         for (final Path file : storage.files())
         {
-            contents.add(file + ": " + Arrays.toString(storage.content(file)));
+            contents.add(file + ": " + new String(storage.content(file), StandardCharsets.ISO_8859_1));
         }
         return contents;
     }

@@ -14,6 +14,7 @@ import io.perigee.transport.tls.LinkSecurity;
 import io.perigee.transport.tls.TestAuthority;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.io.File;
@@ -46,6 +47,7 @@ final class TransportPair implements AutoCloseable
     final AeronServerContext serverContext = new AeronServerContext();
     final AeronClientContext clientContext = new AeronClientContext();
     final Recorder recorder = new Recorder();
+    private final BackoffIdleStrategy idleStrategy = new BackoffIdleStrategy(0, 1_000, 1_000, 200_000);
     AeronServerTransport server;
     AeronClientTransport client;
     LinkAcceptor requests;
@@ -157,6 +159,7 @@ final class TransportPair implements AutoCloseable
     void await(final String what, final BooleanSupplier condition)
     {
         final long deadlineNs = System.nanoTime() + AWAIT_NS;
+        idleStrategy.reset();
         while (!condition.getAsBoolean())
         {
             if (System.nanoTime() - deadlineNs > 0)
@@ -164,7 +167,7 @@ final class TransportPair implements AutoCloseable
                 fail("waited in vain: " + what + ", server errors " + serverErrors);
             }
 
-            Thread.yield();
+            idleStrategy.idle();
         }
     }
 
