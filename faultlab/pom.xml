@@ -18,6 +18,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <test.forks>${test.forks.experiments}</test.forks>
+    <test.order>alphabetical</test.order>
   </properties>
 
   <dependencies>
@@ -79,13 +80,6 @@
       <scope>compile</scope>
     </dependency>
     <!-- The architecture tests. -->
-    <dependency>
-      <groupId>io.perigee</groupId>
-      <artifactId>perigee-perf</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>

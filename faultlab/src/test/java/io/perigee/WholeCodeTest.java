@@ -3,7 +3,7 @@ package io.perigee;
 import org.junit.jupiter.api.Nested;
 
 /**
- * Applies the architecture tests of perf to all classes, faultlab included.
+ * Runs all architecture tests in one JVM, so that the classes are read once.
  */
 class WholeCodeTest
 {
@@ -14,6 +14,11 @@ class WholeCodeTest
 
     @Nested
     class Determinism extends DeterminismTest
+    {
+    }
+
+    @Nested
+    class HostProcess extends HostProcessTest
     {
     }
 

@@ -14,7 +14,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 /**
  * Checks names, and the methods that they promise.
  */
-class NamingTest
+abstract class NamingTest
 {
     private static final String EMPTY_NAMES = ".*(Manager|Helper|Utils?|Impl|Base|Processor)";
 

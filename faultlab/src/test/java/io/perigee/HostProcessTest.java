@@ -14,7 +14,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 /**
  * Rules for code that shares a process and its threads with other code.
  */
-class HostProcessTest
+abstract class HostProcessTest
 {
     private static final DescribedPredicate<JavaClass> PRODUCT =
         resideOutsideOfPackages("io.perigee.perf..", "io.perigee.faultlab..", "io.perigee.example..");

@@ -26,7 +26,7 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 /**
  * The dependencies that DESIGN allows between packages.
  */
-class ArchitectureTest
+abstract class ArchitectureTest
 {
     private static final String INTERNAL = "io.perigee.client.internal";
     private static final String GATEWAY = "io.perigee.gateway..";

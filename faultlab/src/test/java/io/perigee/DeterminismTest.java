@@ -22,7 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Classes that a simulation repeats must take clock, randomness, threads, files and sockets from outside.
  */
-class DeterminismTest
+abstract class DeterminismTest
 {
     private static final Set<String> BANNED_METHODS = Set.of(
         "java.lang.System.nanoTime",
