@@ -50,6 +50,8 @@ final class BrokerThreads
     private final FlushGate flushGate;
     private final Doorbell doorbell;
     private final Lull lull;
+    /** Null without an event loop. Its waiter takes the time of its cycle, which saves a clock reading. */
+    private DutyAgent loopAgent;
 
     BrokerThreads(final BrokerContext ctx, final AgentScheduler scheduler)
     {
@@ -93,15 +95,15 @@ final class BrokerThreads
     private void startEventLoop(
         final BrokerRole role, final HotLoad load, final List<Duty> writing, final List<Duty> answering)
     {
-        final Waiter waiter = new Waiter(WaitPlan.YIELD);
+        final Waiter waiter = new Waiter(() -> WaitPlan.YIELD, null, () -> loopAgent.cycleNs(), ctx.cpuBudget());
         final Source source = !role.hasPeers() ? Source.CLIENTS : role.canLead() ? Source.GROUP : Source.MASTER;
         final EventLoop loop = new EventLoop(
             ctx.get(IDLE_STRATEGY), source, load, ctx.transport(), ctx.cpuBudget(), waiter, ctx.nanoClock().nanoTime());
-        final DutyAgent agent = hotAgent("hot", Stream.of(
+        loopAgent = hotAgent("hot", Stream.of(
             List.of(loop.receiver()), writing, List.of(loop.sender()), answering, List.of(loop.sender()))
             .flatMap(List::stream).toArray(Duty[]::new));
-        waiter.afterSleep(agent::onWake);
-        scheduler.start(agent, loop);
+        waiter.afterSleep(loopAgent::onWake);
+        scheduler.start(loopAgent, loop);
     }
 
     /** The end of that wait is too near for a sleep on the sockets, which counts in milliseconds. */
