@@ -482,7 +482,7 @@ public final class Broker implements AutoCloseable
         role.start(threads, flusher, housekeeping, checkpointer, searcher,
             features.timerLoader, features.transactions.reporter(), audit);
         threads.startBackground(delivery.prefetcher(), shipper.loader(), features.loader);
-        threads.startBackground(preparer);
+        threads.startPreparer(preparer);
         threads.startEvaluator(evaluator);
         allocations.watch(threads.byName());
     }

@@ -42,6 +42,8 @@ final class BrokerThreads
     private static final long SCRUB_RATE_AT_REST = 8L * 1024 * 1024;
     /** It naps after work, so that the hot thread rarely pays the system call that wakes it. */
     private static final WaitPlan EVALUATOR = WaitPlan.every(FOLLOW_UP_NS).resting(REST_NS, FOREVER);
+    /** It works two segments ahead, so it needs no short naps. Their wake-ups lengthen the tail of sync flush. */
+    private static final WaitPlan PREPARER = new WaitPlan(0, WaitPlan.MAX_TICK_NS, REST_NS);
 
     private final BrokerContext ctx;
     private final AgentScheduler scheduler;
@@ -118,6 +120,11 @@ final class BrokerThreads
     {
         final long restNs = duties[0] instanceof Housekeeping ? scrubRestNs() : LULL_NS;
         startRinging(duties, lull.newWaiter(WaitPlan.BACKGROUND, WaitPlan.BACKGROUND.resting(REST_NS, restNs)));
+    }
+
+    void startPreparer(final Duty duty)
+    {
+        startRinging(new Duty[] {duty}, lull.newWaiter(PREPARER, PREPARER.resting(REST_NS, LULL_NS)));
     }
 
     void startFlusher(final Duty... duties)
