@@ -9,17 +9,14 @@ import io.perigee.perf.scenario.Peer;
 import io.perigee.protocol.ClusterName;
 import io.perigee.server.FreePorts;
 import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.RocketMqServers;
 import org.agrona.CloseHelper;
 
 import java.io.File;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 import static io.perigee.perf.load.BrokerCommand.HOST;
 
@@ -28,22 +25,19 @@ import static io.perigee.perf.load.BrokerCommand.HOST;
  */
 final class RocketMqRig implements AutoCloseable
 {
-    private static final int PORT_COUNT = 8;
-    /** Both kinds of servers also listen two ports below, and RocketMQ one above. */
-    private static final int BROKER_PORT_OFFSET = 6;
+    private static final int PORT_COUNT = BrokerCommand.PORTS + RocketMqServers.PORTS;
     /** By default a heartbeat that times out behind a full window closes the connection of the sends. */
     private static final List<String> CLIENT_FLAGS =
         List.of("-Xms1g", "-Xmx1g", "-Dcom.rocketmq.remoting.client.closeSocketIfTimeout=false");
     /** Those of RocketMQ's runbroker.sh, with a quarter of its heap. */
     private static final List<String> BROKER_FLAGS = List.of("-Xms2g", "-Xmx2g", "-XX:-UseSerialGC", "-XX:+UseG1GC",
         "-XX:G1HeapRegionSize=16m", "-XX:G1ReservePercent=25", "-XX:InitiatingHeapOccupancyPercent=30",
-        "-XX:SoftRefLRUPolicyMSPerMB=0", "--add-opens=java.base/java.nio=ALL-UNNAMED",
-        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED", "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED");
+        "-XX:SoftRefLRUPolicyMSPerMB=0");
 
     private final List<ChildProcess> servers = new ArrayList<>();
     private final int firstPort = FreePorts.find(HOST, PORT_COUNT);
     private final int nameServerPort = firstPort + BrokerCommand.PORTS;
-    private final int brokerPort = firstPort + BROKER_PORT_OFFSET;
+    private final int brokerPort = firstPort + PORT_COUNT - 1;
     private final Workspace workspace;
     private final LoadSettings settings;
     private final JvmFlags perigeeFlags;
@@ -109,33 +103,20 @@ final class RocketMqRig implements AutoCloseable
 
     private void startRocketMq()
     {
-        start("NameServer", "The Name Server boot success", apacheFlags.command(false,
-            List.of("-XX:TieredStopAtLevel=1"), "org.apache.rocketmq.namesrv.NamesrvStartup",
-            configure(nameServerPort)));
-        start("broker", "The broker[", apacheFlags.command(
-            false, BROKER_FLAGS, "org.apache.rocketmq.broker.BrokerStartup", configure(brokerPort,
-            "namesrvAddr=" + settings.nameserver(), "brokerIP1=" + HOST, "brokerIP2=" + HOST, "brokerName=b0",
-            "brokerClusterName=" + ClusterName.DEFAULT,
+        final List<String> brokerSettings = List.of("brokerName=b0", "brokerClusterName=" + ClusterName.DEFAULT,
             "flushDiskType=" + settings.flush().toUpperCase(Locale.ROOT) + "_FLUSH",
             "useEpollNativeSelector=true", "serverNettyWorkerGroupEnable=false",
             // By default a send fails when it has waited for 200 ms, as in a full window.
-            "brokerFastFailureEnable=false", "osPageCacheBusyTimeOutMills=10000")));
+            "brokerFastFailureEnable=false", "osPageCacheBusyTimeOutMills=10000");
+        servers.addAll(new RocketMqServers(Path.of(settings.rocketMqLib()), settings.dataDirectory(), nameServerPort,
+            brokerSettings, this::apacheServer).start().processes());
     }
 
-    /** Write the settings of a RocketMQ server, and return its arguments. */
-    private List<String> configure(final int port, final String... lines)
+    private List<String> apacheServer(
+        final boolean isBroker, final String jars, final List<String> flags, final String main, final List<String> args)
     {
-        final Path file = settings.resultDirectory().resolve(port + ".conf");
-        try
-        {
-            Files.write(
-                file, Stream.concat(Stream.of("bindAddress=" + HOST, "listenPort=" + port), Stream.of(lines)).toList());
-            return List.of("-c", file.toString());
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
+        return apacheFlags.after(jars).within(List.of(), flags)
+            .command(false, isBroker ? BROKER_FLAGS : List.of("-XX:TieredStopAtLevel=1"), main, args);
     }
 
     private void start(final String name, final String readyLine, final List<String> command)
