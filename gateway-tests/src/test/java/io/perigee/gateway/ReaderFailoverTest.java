@@ -65,11 +65,13 @@ class ReaderFailoverTest
         GroupOffset stored = await(cluster, session.committed("risk", QUEUE));
         for (int kill = 0; kill < KILL_COUNT; kill++)
         {
+            readBurst(cluster, publisher);
             // One pause outlasts a long poll.
             cluster.advance(Duration.ofSeconds(1 == kill ? 16 : 3));
             for (int i = 0; i < 20; i++, sentCount++)
             {
-                final int length = cluster.random().nextInt(body.capacity());
+                final int length = cluster.random().nextInt(Long.BYTES, body.capacity());
+                body.putLong(0, sentCount);
                 cluster.await(() -> publisher.offer(0, body, 0, length) > 0);
             }
             cluster.await(() -> readCount > sentCount - 20);
@@ -85,10 +87,25 @@ class ReaderFailoverTest
         }
     }
 
+    /** Short messages share batch records. Their excerpts take more credit than the reader has at once. */
+    private void readBurst(final SimulatedCluster cluster, final Publisher publisher)
+    {
+        for (int i = 0; i < 4000; i++, sentCount++)
+        {
+            body.putLong(0, sentCount);
+            if (publisher.offer(0, body, 0, Long.BYTES) < 0)
+            {
+                cluster.await(() -> publisher.offer(0, body, 0, Long.BYTES) > 0);
+            }
+        }
+        cluster.await(Duration.ofSeconds(5), () -> readCount == sentCount);
+    }
+
     private void drain(final QueueReader reader)
     {
         for (StoredMessage message = reader.peek(); null != message; message = reader.advance())
         {
+            assertEquals(readCount, message.record().buffer().getLong(message.record().bodyOffset()));
             assertEquals(readCount++, message.record().queueOffset());
         }
     }

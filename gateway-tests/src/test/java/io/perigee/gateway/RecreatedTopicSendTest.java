@@ -50,6 +50,24 @@ class RecreatedTopicSendTest
         }
     }
 
+    @Test
+    void shouldRefuseSendsOnlyWhileTheirTopicIsDeleted()
+    {
+        final GatewayFixture fixture = GatewayFixture.shared();
+        final String topic = fixture.newTopic(1);
+        try (RawClient raw = fixture.rawBroker())
+        {
+            assertEquals(ResultCode.SUCCESS, raw.call(send(topic, 0)).code());
+            fixture.admin((admin) ->
+            {
+                admin.deleteTopic(topic);
+                assertEquals(ResultCode.TOPIC_NOT_EXIST, raw.call(send(topic, 1)).code());
+                return admin.createTopic(topic, 1);
+            });
+            assertEquals(0, raw.call(send(topic, 2)).longValue("queueOffset"));
+        }
+    }
+
     private static Command send(final String topic, final int flag)
     {
         return Command.request(RequestCode.SEND_MESSAGE_V2).with("b", topic).with("e", 0).with("h", flag)

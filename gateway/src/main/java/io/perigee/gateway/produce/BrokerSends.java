@@ -1,8 +1,8 @@
 package io.perigee.gateway.produce;
 
-import io.perigee.client.AckHandler;
 import io.perigee.client.ClientContext;
 import io.perigee.client.Publisher;
+import io.perigee.client.internal.producer.SendQueue;
 import io.perigee.client.internal.publish.BrokerPublisher;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Duty;
@@ -15,11 +15,10 @@ import io.perigee.gateway.session.GroupSession;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.HalfSend;
 
-import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -28,7 +27,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * The sends of all clients to one broker, through one idempotent publisher. They are held through a failover and
  * stored once. Topics take turns, so that none holds up another.
  */
-final class BrokerSends implements Duty, AckHandler
+final class BrokerSends extends SendQueue<Send> implements Duty
 {
     /** Beyond this, the connection of a new send is not read until that send has ended. */
     private static final long PAUSE_BYTES = 4 * 1024 * 1024;
@@ -42,19 +41,12 @@ final class BrokerSends implements Duty, AckHandler
     private static final long SHRINK_INTERVAL_MS = 10_000;
 
     private final Map<String, TopicSends> topicByName = new HashMap<>();
-    /** The topics with waiting sends. */
-    private final ArrayDeque<TopicSends> turns = new ArrayDeque<>();
-    /** By sequence, the oldest first. */
-    private final Map<Long, Send> inFlight = new LinkedHashMap<>();
     private final Loop loop;
-    private final ClientContext context;
     private final Broker broker;
-    private final GroupSession session;
+    private final Function<String, TopicSends> newTopic;
     private final KeyRoutes keyRoutes;
     private final Consumer<Send> toOtherBroker;
-    private final BrokerPublisher publisher;
     private final SilentBrokers.Silence silence;
-    private long sendCount;
     private long pendingBytes;
     private long lastConnectedNs;
 
@@ -62,21 +54,20 @@ final class BrokerSends implements Duty, AckHandler
         final Loop loop,
         final ClientContext context,
         final Broker broker,
+        final BrokerPublisher publisher,
         final GroupSession session,
         final SilentBrokers silentBrokers,
         final KeyRoutes keyRoutes,
         final Consumer<Send> toOtherBroker)
     {
-        this.session = session;
+        super(publisher);
+        this.newTopic = (name) -> new TopicSends(context, broker, publisher, session, name);
         this.keyRoutes = keyRoutes;
         this.toOtherBroker = toOtherBroker;
         this.loop = loop;
-        this.context = context;
         this.broker = broker;
-        this.publisher = new BrokerPublisher(context, "", broker.name(), 0, true);
         this.silence = silentBrokers.watch(broker, publisher);
         this.lastConnectedNs = loop.nowNs();
-        publisher.ackHandler(this);
         loop.add(this);
         loop.every(CHECK_INTERVAL_MS, this::expire);
         loop.every(SHRINK_INTERVAL_MS, publisher::shrinkBuffers);
@@ -98,8 +89,10 @@ final class BrokerSends implements Duty, AckHandler
             return;
         }
 
+        send.topicSends = topicByName.computeIfAbsent(send.topic, newTopic);
+        send.topicSends.pendingCount++;
+        send.lookupCount = send.topicSends.lookupCount;
         send.startNs = loop.nowNs();
-        send.number = sendCount++;
         pendingBytes += send.request.command().footprintBytes();
         send.pausesClient = pendingBytes > PAUSE_BYTES;
         if (send.pausesClient)
@@ -112,7 +105,7 @@ final class BrokerSends implements Duty, AckHandler
     @Override
     public int perform(final long nowNs)
     {
-        final int workCount = offerInTurns() + publisher.poll();
+        final int workCount = offerWaiting() + publisher.poll() + afterPoll();
         if (pendingBytes > 0)
         {
             loop.expectAnswer();
@@ -121,28 +114,10 @@ final class BrokerSends implements Duty, AckHandler
     }
 
     @Override
-    public void onAck(
-        final long sequence,
-        final int count,
-        final int status,
-        final int queueId,
-        final long queueOffset,
-        final long position,
-        final int recordLengthBytes)
+    protected void onAnswer(
+        final Send send, final int status, final int queueId, final long queueOffset, final long position)
     {
-        for (int i = 0; i < count; i++)
-        {
-            final Send send = inFlight.remove(sequence + i);
-            if (null != send)
-            {
-                onAnswer(send, ErrorCode.of(status), queueId, queueOffset + i, position + (long)i * recordLengthBytes);
-            }
-        }
-    }
-
-    private void onAnswer(
-        final Send send, final ErrorCode code, final int queueId, final long queueOffset, final long position)
-    {
+        final ErrorCode code = ErrorCode.of(status);
         if (ErrorCode.OK == code || ErrorCode.SLAVE_NOT_AVAILABLE == code)
         {
             final Command response = ErrorCode.OK == code ?
@@ -150,84 +125,44 @@ final class BrokerSends implements Duty, AckHandler
             release(send);
             send.answer(response.with("queueId", HalfSend.queueId(queueId)), queueOffset, position);
         }
-        else if (ErrorCode.TOPIC_NOT_FOUND == code && !send.isRepeated)
-        {
-            // The topic was deleted, and may exist again with another id.
-            send.isRepeated = true;
-            enqueue(send).lookUpAgain();
-        }
         else
         {
             release(send).fail(Refusals.of(code, send.topic + " at " + broker.name()));
         }
     }
 
-    private TopicSends enqueue(final Send send)
-    {
-        final TopicSends topic = topicByName.computeIfAbsent(
-            send.topic, (name) -> new TopicSends(context, broker, publisher, session, name));
-        if (topic.waiting.isEmpty())
-        {
-            turns.add(topic);
-        }
-        topic.waiting.add(send);
-        return topic;
-    }
-
-    private int offerInTurns()
-    {
-        int workCount = 0;
-        int notReadyCount = 0;
-        while (notReadyCount < turns.size())
-        {
-            final TopicSends topic = turns.element();
-            final long result = offerFirst(topic);
-            if (Publisher.BACK_PRESSURED == result)
-            {
-                break;
-            }
-            workCount += result < 0 ? 0 : 1;
-            notReadyCount = result < 0 ? notReadyCount + 1 : 0;
-            turns.remove();
-            if (!topic.waiting.isEmpty())
-            {
-                turns.add(topic);
-            }
-        }
-        return workCount;
-    }
-
-    /**
-     * Returns a negative result if the send still waits.
-     */
-    private long offerFirst(final TopicSends topic)
+    @Override
+    protected long offer(final Send send)
     {
         try
         {
-            final Send send = topic.waiting.element();
-            if (!keyRoutes.place(send, topic.target()))
+            if (!keyRoutes.place(send, send.topicSends.target))
             {
                 return awaitRoute(send);
             }
-            if (broker != send.broker)
+            if (broker == send.broker)
             {
-                release(topic.waiting.remove());
-                send.request.attempt(() -> toOtherBroker.accept(send));
-                return 0;
+                return send.topicSends.offer(send);
             }
-
-            final long sequence = topic.offerFirst();
-            if (sequence > 0)
-            {
-                inFlight.put(sequence, topic.waiting.remove());
-            }
-            return sequence;
+            release(send).attempt(() -> toOtherBroker.accept(send));
         }
         catch (final RuntimeException ex)
         {
-            release(topic.waiting.remove()).fail(ex);
-            return 0;
+            release(send).fail(ex);
         }
+        return REMOVED;
+    }
+
+    @Override
+    protected void onSent(final Send send, final long sequence)
+    {
+        send.sequence = sequence;
+    }
+
+    @Override
+    protected void onRefused(final Send send, final ErrorCode code)
+    {
+        release(send).fail(send.topicSends.refusal(send, code));
     }
 
     private long awaitRoute(final Send send)
@@ -241,41 +176,34 @@ final class BrokerSends implements Duty, AckHandler
 
     private void expire()
     {
-        final long nowNs = loop.nowNs();
-        lastConnectedNs = publisher.isConnected() ? nowNs : lastConnectedNs;
-        final long maxWaitNs =
-            publisher.isConnected() ? TIMEOUT_NS : nowNs - lastConnectedNs < OUTAGE_NS ? CONNECT_WAIT_NS : 0;
-        for (final TopicSends topic : turns)
-        {
-            topic.waiting.removeIf((send) ->
-            {
-                final boolean isOver = nowNs - send.startNs >= maxWaitNs || silence.shouldMove(send);
-                if (isOver)
-                {
-                    release(send);
-                    silence.fail(send, ErrorCode.BROKER_UNREACHABLE);
-                }
-                return isOver;
-            });
-        }
-        turns.removeIf((topic) -> topic.waiting.isEmpty());
+        lastConnectedNs = publisher.isConnected() ? loop.nowNs() : lastConnectedNs;
+        review(loop.nowNs());
         topicByName.values().removeIf(TopicSends::tryClose);
-
-        while (!inFlight.isEmpty() && nowNs - inFlight.values().iterator().next().startNs >= TIMEOUT_NS)
-        {
-            giveUp(inFlight.keySet().iterator().next());
-        }
-        if (silence.isLasting())
-        {
-            inFlight.keySet().stream().filter((sequence) -> silence.shouldMove(inFlight.get(sequence))).toList()
-                .forEach(this::giveUp);
-        }
     }
 
-    private void giveUp(final long sequence)
+    @Override
+    protected boolean tryEndWaiting(final Send send, final long nowNs)
     {
-        publisher.giveUp(sequence);
-        final Send send = inFlight.remove(sequence);
+        final long maxWaitNs =
+            publisher.isConnected() ? TIMEOUT_NS : nowNs - lastConnectedNs < OUTAGE_NS ? CONNECT_WAIT_NS : 0;
+        final boolean isOver = nowNs - send.startNs >= maxWaitNs || silence.shouldMove(send);
+        if (isOver)
+        {
+            release(send);
+            silence.fail(send, ErrorCode.BROKER_UNREACHABLE);
+        }
+        return isOver;
+    }
+
+    @Override
+    protected boolean awaitsAnswer(final Send send, final long nowNs)
+    {
+        return nowNs - send.startNs < TIMEOUT_NS && !silence.shouldMove(send);
+    }
+
+    @Override
+    protected void onGivenUp(final Send send, final long nowNs)
+    {
         release(send);
         silence.fail(send, ErrorCode.OUTCOME_UNKNOWN);
     }
@@ -285,6 +213,7 @@ final class BrokerSends implements Duty, AckHandler
      */
     private Request release(final Send send)
     {
+        send.topicSends.pendingCount--;
         pendingBytes -= send.request.command().footprintBytes();
         if (send.pausesClient)
         {

@@ -1,5 +1,6 @@
 package io.perigee.gateway.produce;
 
+import io.perigee.client.internal.publish.BrokerPublisher;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.cluster.Broker;
@@ -63,8 +64,9 @@ public final class Producing
         cluster.onBroker((broker) ->
         {
             final GroupSession session = sessions.apply(broker);
+            final BrokerPublisher sender = new BrokerPublisher(cluster.client().context(), "", broker.name(), 0, true);
             sends.put(broker, new BrokerSends(
-                loop, cluster.client().context(), broker, session, silentBrokers, keyRoutes, this::add));
+                loop, cluster.client().context(), broker, sender, session, silentBrokers, keyRoutes, this::add));
             transactions.put(broker, new Transactions(loop, cluster.client(), clients, broker, session));
         });
     }

@@ -3,6 +3,7 @@ package io.perigee.gateway.produce;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
+import io.perigee.client.internal.producer.SendQueue;
 import io.perigee.client.internal.publish.BrokerPublisher;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.cluster.Broker;
@@ -12,7 +13,7 @@ import io.perigee.gateway.request.Request;
 /**
  * A message, batch or recall on its way to a broker.
  */
-abstract class Send
+abstract class Send implements SendQueue.Entry<Send>
 {
     final Request request;
     final String topic;
@@ -24,8 +25,9 @@ abstract class Send
 
     /** The state of {@link BrokerSends}. */
     long startNs;
-    long number;
-    boolean isRepeated;
+    long sequence;
+    TopicSends topicSends;
+    int lookupCount;
     boolean pausesClient;
 
     Send(final Request request, final String topic, final int queueId)
@@ -35,6 +37,24 @@ abstract class Send
         this.namedQueueId = queueId;
         this.queueId = queueId;
         this.broker = request.broker();
+    }
+
+    @Override
+    public SendQueue.Waiting<Send> waiting()
+    {
+        return topicSends.waiting;
+    }
+
+    @Override
+    public long sequence()
+    {
+        return sequence;
+    }
+
+    @Override
+    public long reviewNs()
+    {
+        return startNs;
     }
 
     /**

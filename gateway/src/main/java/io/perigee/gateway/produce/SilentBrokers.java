@@ -66,13 +66,8 @@ final class SilentBrokers
         /** Each is empty until the answer. One without another broker is queried every second. */
         private final Map<String, List<BrokerInfo>> routeByTopic = new HashMap<>();
         private long checkCount;
-        private boolean isLasting;
-
         /** Never true of a Raft group, whose next leader stores the unanswered sends once. */
-        boolean isLasting()
-        {
-            return isLasting;
-        }
+        private boolean isLasting;
 
         boolean shouldMove(final Send send)
         {

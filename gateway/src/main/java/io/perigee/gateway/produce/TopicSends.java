@@ -5,6 +5,7 @@ import io.perigee.client.AdminRequest;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
+import io.perigee.client.internal.producer.SendQueue;
 import io.perigee.client.internal.publish.BrokerPublisher;
 import io.perigee.client.internal.session.Deadline;
 import io.perigee.gateway.cluster.Broker;
@@ -18,24 +19,23 @@ import io.perigee.gateway.session.GroupSession;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.SystemTopics;
 
-import java.util.Comparator;
-import java.util.PriorityQueue;
-import java.util.Queue;
-
 /**
- * The sends to one topic of a broker that the publisher has not taken yet, in their order. A send that finds no topic
- * or no queue gets a second attempt, after the topic was looked up again or created.
+ * The sends to one topic of a broker. A send that finds no topic or no queue gets a second attempt, after the topic was
+ * looked up again or created.
  */
 final class TopicSends
 {
-    /** Sorted, so that a refused send returns to its place before the later ones. */
-    final Queue<Send> waiting = new PriorityQueue<>(Comparator.comparingLong((send) -> send.number));
+    final SendQueue.Waiting<Send> waiting;
+    final PublishedTopic target;
+    /** Sends that have not ended. */
+    int pendingCount;
+    /** Lookups for second attempts. One serves all sends that have arrived before it. */
+    int lookupCount;
 
     private final ClientContext context;
     private final Broker broker;
     private final BrokerPublisher publisher;
     private final GroupSession session;
-    private PublishedTopic target;
     private int nextQueue;
     private boolean isCreating;
     private boolean mayHaveFewerQueues;
@@ -53,48 +53,31 @@ final class TopicSends
         this.broker = broker;
         this.publisher = publisher;
         this.target = publisher.addTopic(name);
+        this.waiting = new SendQueue.Waiting<>(target);
     }
 
     /**
-     * Offer the first send.
-     *
-     * @return its sequence, or a negative result if it has to wait.
-     * @throws Refusal with the reason why it cannot be sent.
+     * Returns a sequence, or a negative result of {@link Publisher}.
      */
-    long offerFirst()
+    long offer(final Send send)
     {
-        final Send send = waiting.element();
         final long result = isCreating ? Publisher.NOT_CONNECTED : send.offer(publisher, target, queueOf(send));
-        if (result > 0 || Publisher.BACK_PRESSURED == result || Publisher.NOT_CONNECTED == result)
+        final boolean isMissing = Publisher.TOPIC_NOT_FOUND == result || Publisher.QUEUE_NOT_FOUND == result;
+        if (!isMissing || send.lookupCount != lookupCount)
         {
             return result;
         }
-        if (send.isRepeated || Publisher.TOPIC_NOT_FOUND != result && Publisher.QUEUE_NOT_FOUND != result)
-        {
-            throw failure(send, result);
-        }
 
-        waiting.forEach((other) -> other.isRepeated = true);
+        lookupCount++;
         if (Publisher.TOPIC_NOT_FOUND == result)
         {
             create(send.request);
         }
         else
         {
-            lookUpAgain();
+            target.refresh();
         }
         return Publisher.NOT_CONNECTED;
-    }
-
-    PublishedTopic target()
-    {
-        return target;
-    }
-
-    void lookUpAgain()
-    {
-        publisher.removeTopic(target);
-        target = publisher.addTopic(target.name());
     }
 
     /**
@@ -102,7 +85,7 @@ final class TopicSends
      */
     boolean tryClose()
     {
-        final boolean isUnused = waiting.isEmpty() && !isCreating && !target.isResolved();
+        final boolean isUnused = 0 == pendingCount && !isCreating && !target.isResolved();
         if (isUnused)
         {
             publisher.removeTopic(target);
@@ -152,7 +135,7 @@ final class TopicSends
     {
         isCreating = false;
         creationStatus = status;
-        lookUpAgain();
+        target.refresh();
     }
 
     /**
@@ -169,21 +152,17 @@ final class TopicSends
         return creation.isDone() ? creation.status() : ErrorCode.BROKER_UNREACHABLE;
     }
 
-    private Refusal failure(final Send send, final long result)
+    Refusal refusal(final Send send, final ErrorCode code)
     {
-        return switch ((int)result)
+        return switch (code)
         {
-            case (int)Publisher.TOPIC_NOT_FOUND ->
-                Refusals.of(ErrorCode.OK == creationStatus ? ErrorCode.TOPIC_NOT_FOUND : creationStatus, send.topic);
-            case (int)Publisher.QUEUE_NOT_FOUND -> Refusals.of(ErrorCode.QUEUE_NOT_FOUND,
-                send.queueId + " of " + send.topic + ", which has " + target.queueCount());
-            case (int)Publisher.MESSAGE_TOO_LARGE -> Refusals.of(ErrorCode.MESSAGE_TOO_LARGE,
+            case TOPIC_NOT_FOUND -> Refusals.of(ErrorCode.OK == creationStatus ? code : creationStatus, send.topic);
+            case QUEUE_NOT_FOUND ->
+                Refusals.of(code, send.queueId + " of " + send.topic + ", which has " + target.queueCount());
+            case MESSAGE_TOO_LARGE -> Refusals.of(code,
                 "a body or batch has at most " + publisher.maxMessageLengthBytes() + " bytes, keys and properties " +
                 publisher.maxAttributesLengthBytes());
-            case (int)Publisher.DELAY_UNSUPPORTED -> Refusals.of(ErrorCode.DELAY_UNSUPPORTED, "");
-            case (int)Publisher.TRANSACTIONS_UNSUPPORTED -> Refusals.of(ErrorCode.TRANSACTIONS_UNSUPPORTED, "");
-            case (int)Publisher.REFUSED -> Refusals.of(target.refusal(), target.explanation(target.refusal()));
-            default -> Refusals.of(ErrorCode.SHUTTING_DOWN, "");
+            default -> Refusals.of(code, target.explanation(code));
         };
     }
 }

@@ -3,26 +3,20 @@ package io.perigee.gateway.session;
 import io.perigee.client.MessageLocation;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.session.RequestProxy;
-import io.perigee.protocol.CreditEncoder;
-import io.perigee.protocol.FilterPartEncoder;
 import io.perigee.protocol.GroupDescribeEncoder;
 import io.perigee.protocol.GroupJoinEncoder;
 import io.perigee.protocol.GroupLeaveEncoder;
 import io.perigee.protocol.OffsetCommitEncoder;
 import io.perigee.protocol.OffsetResetEncoder;
-import io.perigee.protocol.PullEncoder;
-import io.perigee.protocol.PullStopEncoder;
 import io.perigee.protocol.SendBackEncoder;
 import io.perigee.protocol.TopicCreateEncoder;
 import io.perigee.transport.session.BrokerSession;
 
 /**
- * Writes the frames of an only member, and of pulls without a lease.
+ * Writes the frames of an only member.
  */
 final class ConsumerProxy extends RequestProxy
 {
-    private static final int LONG_POLL_MS = 15_000;
-
     ConsumerProxy(final BrokerSession session, final Namespace namespace)
     {
         super(session, namespace);
@@ -88,43 +82,5 @@ final class ConsumerProxy extends RequestProxy
             .delayLevel(delayLevel)
             .maxReconsumeCount(maxRetries)
             .encodedLength());
-    }
-
-    long pull(final long pullId, final QueueId queue, final ReadPosition start, final int filterId, final long credit)
-    {
-        final PullEncoder pull = new PullEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder);
-        pull.pullId(pullId)
-            .queueOffset(start.queueOffset)
-            .lastTerm(start.lastTerm)
-            .creditLimitBytes(credit)
-            .topicId(queue.topicId())
-            .queueId(queue.queueId())
-            .longPollMs(LONG_POLL_MS)
-            .logId(start.logId)
-            .positionTerm(start.term)
-            .generation(0)
-            .groupId(0)
-            .takesExcerpts(0)
-            .filterId(filterId)
-            .tagHashesCount(0);
-        return write(pull.encodedLength());
-    }
-
-    long credit(final long pullId, final long creditLimitBytes)
-    {
-        return write(new CreditEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .pullId(pullId).creditLimitBytes(creditLimitBytes).encodedLength());
-    }
-
-    long pullStop(final long pullId)
-    {
-        return write(new PullStopEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .pullId(pullId).encodedLength());
-    }
-
-    long filterPart(final int filterId, final byte[] sql, final int offset, final int length)
-    {
-        return write(new FilterPartEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .filterId(filterId).lengthBytes(sql.length).putSlice(sql, offset, length).encodedLength());
     }
 }

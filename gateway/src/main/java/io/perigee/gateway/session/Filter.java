@@ -6,8 +6,7 @@ import io.perigee.client.internal.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterLimits;
 
-import java.util.List;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /**
  * Selects messages.
@@ -44,8 +43,6 @@ public record Filter(boolean isSql, String expression)
 
     TagFilter tags()
     {
-        final List<String> tags = isSql || "*".equals(expression.trim()) ? List.of() :
-            Stream.of(expression.split("\\|\\|")).map(String::trim).filter((tag) -> !tag.isEmpty()).toList();
-        return new TagFilter(tags);
+        return new TagFilter(isSql || TagFilter.ALL.equals(expression.trim()) ? Set.of() : TagFilter.split(expression));
     }
 }

@@ -1,18 +1,14 @@
 package io.perigee.gateway.session;
 
-import io.perigee.client.PerigeeException;
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.StoredMessage;
-import io.perigee.client.internal.TagFilter;
+import io.perigee.client.internal.subscribe.delivery.Pulls;
+import io.perigee.client.internal.subscribe.queue.Pull;
+import io.perigee.client.internal.subscribe.queue.QueuePosition;
+import io.perigee.client.internal.subscribe.queue.QueueSubscription;
 import io.perigee.journal.record.RecordView;
-import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.PullEndDecoder;
-import io.perigee.protocol.RecordPartDecoder;
-import io.perigee.protocol.RecordsDecoder;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayDeque;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,26 +23,20 @@ public final class QueueReader
     private static final int OBJECT_BYTES = 1024;
     private static final long MISSING_TOPIC_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
+    final QueueName name;
+    final QueueSubscription subscription;
+
     private final PullSession pulls;
     private final ReadAhead memory;
     private final Object owner;
-    private final QueueName name;
-    private final TagFilter tags;
     private final int footprintBytes;
     private final ArrayDeque<StoredMessage> messages = new ArrayDeque<>();
-    private final ReadPosition position = new ReadPosition();
-    private final RecordView view = new RecordView();
+    private final QueuePosition position;
+    private final Pull pull;
     private Runnable listener;
     private QueueId queue;
-    private long minOffset;
-    private long maxOffset;
-    /** 0 without an open pull. */
-    private long pullId;
-    private long receivedBytes;
-    private long creditLimitBytes;
-    private int bufferedBytes;
-    /** The record whose parts are arriving or requested; otherwise null. */
-    private UnsafeBuffer longRecord;
+    /** Of the record whose parts are arriving or requested; otherwise 0. */
+    private int reservedLength;
     /** Of the next record, if there was no room for it; otherwise 0. */
     private int refusedLength;
     private long pauseEndNs;
@@ -69,10 +59,12 @@ public final class QueueReader
         this.memory = memory;
         this.owner = owner;
         this.name = name;
-        tags = filter.tags();
+        subscription = pulls.anyTopic.newDetachedQueue(name.queueId(), filter.tags());
+        position = subscription.position();
+        pull = subscription.pull();
         footprintBytes = OBJECT_BYTES + filter.footprintBytes();
         memory.addReader(owner, footprintBytes);
-        position.queueOffset = offset;
+        position.returnTo(offset);
         pauseEndNs = pulls.nowNs;
     }
 
@@ -100,7 +92,7 @@ public final class QueueReader
     /** Remove the next message, and return the one after it, or null. */
     public StoredMessage advance()
     {
-        addBuffered(-messages.remove().record().length());
+        release(messages.remove().record().length());
         request();
         return messages.peek();
     }
@@ -108,13 +100,13 @@ public final class QueueReader
     /** Whether it has fewer messages than wanted, and more are on their way. */
     public boolean isFilling(final int wantedCount)
     {
-        return messages.size() < wantedCount && position.queueOffset < maxOffset && receivedBytes < creditLimitBytes;
+        return messages.size() < wantedCount && position.nextOffset() < maxOffset() && pull.hasCredit();
     }
 
     /** All messages before this offset were removed, or do not match. */
     public long offset()
     {
-        return messages.isEmpty() ? position.queueOffset : messages.element().record().queueOffset();
+        return messages.isEmpty() ? position.nextOffset() : messages.element().record().queueOffset();
     }
 
     /** Null until the broker has described the topic. */
@@ -125,12 +117,12 @@ public final class QueueReader
 
     public long minOffset()
     {
-        return minOffset;
+        return Math.max(0, subscription.minOffset());
     }
 
     public long maxOffset()
     {
-        return maxOffset;
+        return Math.max(0, subscription.maxOffset());
     }
 
     /** Where a new reader must continue, because this one's offset is not in the queue; otherwise negative. */
@@ -157,40 +149,33 @@ public final class QueueReader
     void shed()
     {
         stop();
-        position.queueOffset = offset();
-        position.lastTerm = 0;
+        position.returnTo(offset());
         refusedLength = 0;
         movedOffset = GroupOffset.NONE;
         failure = null;
         messages.clear();
-        addBuffered(-bufferedBytes);
+        release((int)pull.keptBytes());
         isWanted = false;
     }
 
     void stop()
     {
-        pulls.stop(pullId);
-        pullId = 0;
-        receivedBytes = 0;
-        creditLimitBytes = 0;
+        pulls.stop(pull.id());
+        pull.end();
         dropLongRecord();
     }
 
     /** Write the request that is due, if any. */
     void request()
     {
-        final long limitBytes = receivedBytes + WINDOW_BYTES - bufferedBytes;
-        if (limitBytes - creditLimitBytes < WINDOW_BYTES / 2)
+        if (0 != pull.id())
         {
-            return;
+            Pulls.giveCredit(subscription, pulls.proxy, WINDOW_BYTES, pulls.clock);
         }
-        if (0 != pullId)
+        else if (isWanted && pull.keptBytes() <= WINDOW_BYTES / 2 && !isLocating && null == failure &&
+            movedOffset < 0 && pulls.nowNs - pauseEndNs >= 0)
         {
-            creditLimitBytes = pulls.proxy.credit(pullId, limitBytes) > 0 ? limitBytes : creditLimitBytes;
-        }
-        else if (isWanted && !isLocating && null == failure && movedOffset < 0 && pulls.nowNs - pauseEndNs >= 0)
-        {
-            open(limitBytes);
+            open();
         }
     }
 
@@ -204,80 +189,38 @@ public final class QueueReader
         request();
     }
 
-    void onRecords(final RecordsDecoder frame)
+    void add(final BrokerInfo replica, final RecordView message)
     {
-        dropLongRecord();
-        int offset = frame.limit() + RecordsDecoder.recordsHeaderLength();
-        for (final int end = offset + frame.recordsLength(); offset < end; offset += view.length())
-        {
-            if (!add(frame.buffer(), offset, end - offset))
-            {
-                return;
-            }
-        }
-        onReadTo(frame.nextQueueOffset(), frame.maxQueueOffset());
+        messages.add(new StoredMessage(name.topic(), replica, message));
+        memory.onBuffered(this, pull.keptBytes(), pull.keptBytes() + message.length());
     }
 
-    void onPart(final RecordPartDecoder frame)
+    void onMoved(final long toOffset, final boolean isByCut)
     {
-        final int length = frame.recordLengthBytes();
-        if ((null == longRecord || length != longRecord.capacity()) && !beginLongRecord(length))
-        {
-            stop();
-            return;
-        }
-
-        final int end = frame.recordOffset() + frame.getSlice(longRecord, frame.recordOffset(), frame.sliceLength());
-        if (length == end && add(longRecord, 0, length))
-        {
-            dropLongRecord();
-            onReadTo(frame.nextQueueOffset(), frame.maxQueueOffset());
-        }
+        movedOffset = toOffset;
+        isCut = isByCut;
     }
 
-    void onEnd(final PullEndDecoder frame)
+    void fail(final RuntimeException reason)
     {
-        stop();
-        minOffset = frame.minQueueOffset();
-        maxOffset = frame.maxQueueOffset();
-        final ErrorCode status = ErrorCode.of(frame.status());
-        isCut = ErrorCode.OFFSET_MOVED == status;
-        switch (status)
-        {
-            case OK, LONG_POLL_EXPIRED, PULL_STOPPED -> onReadTo(frame.nextQueueOffset(), maxOffset);
-            case CORRUPT -> skipDamage(frame);
-            case OFFSET_TOO_SMALL, OFFSET_TOO_LARGE, OFFSET_MOVED, LOG_CHANGED -> movedOffset = frame.nextQueueOffset();
-            case OFFSET_NOT_AVAILABLE, TERM_ENDED, NOT_LEADER, SHUTTING_DOWN -> pause(RETRY_PAUSE_NS);
-            default -> failure = new PerigeeException(status, name + " at offset " + frame.nextQueueOffset());
-        }
+        failure = reason;
         onChange();
     }
 
-    private void skipDamage(final PullEndDecoder frame)
+    private void open()
     {
-        pulls.onDamage.accept(String.format(Locale.ROOT,
-            "consumers skip offset %d in %s: the message is damaged at position %d in commitlog/%020d (%s). %s",
-            frame.nextQueueOffset() - 1, name, frame.damagedPosition(), frame.damagedFile(),
-            ErrorCode.CORRUPT.label(), ErrorCode.CORRUPT.hint()));
-        onReadTo(frame.nextQueueOffset(), maxOffset);
-    }
-
-    private void open(final long limitBytes)
-    {
-        if (null != pulls.refusal())
+        if (null != pulls.refusal)
         {
-            failure = pulls.refusal();
-            onChange();
+            fail(pulls.refusal);
         }
-        else if (null == queue || pulls.isReady() && queue.logId() != pulls.session.handshake().logId())
+        else if (null == queue || pulls.isReady() && queue.logId() != pulls.session().handshake().logId())
         {
             isLocating = true;
             pulls.requests.range(name).whenComplete(this::onLocated);
         }
         else if (pulls.isReady() && (0 == refusedLength || beginLongRecord(refusedLength)))
         {
-            pullId = pulls.open(this, queue, position, limitBytes);
-            creditLimitBytes = 0 == pullId ? 0 : limitBytes;
+            pulls.open(this, subscription, WINDOW_BYTES);
         }
     }
 
@@ -291,12 +234,13 @@ public final class QueueReader
             return;
         }
 
-        minOffset = range.minOffset();
-        maxOffset = range.maxOffset();
+        subscription.minOffset(range.minOffset());
+        subscription.maxOffset(range.maxOffset());
+        subscription.topic().locate(range.queue().topicId());
         queue = range.queue().exists() ? range.queue() : null;
-        if (position.queueOffset < 0 || null == queue && position.queueOffset > 0)
+        if (position.nextOffset() < 0 || null == queue && position.nextOffset() > 0)
         {
-            movedOffset = minOffset;
+            onMoved(range.minOffset(), false);
         }
         else if (null == queue)
         {
@@ -304,76 +248,53 @@ public final class QueueReader
         }
     }
 
-    private boolean add(final DirectBuffer buffer, final int offset, final int maxLength)
-    {
-        if (RecordView.INVALID == RecordView.check(buffer, offset, maxLength))
-        {
-            pulls.session.end(ErrorCode.FRAME_INVALID, "the broker sent a record that is not valid");
-            return false;
-        }
-
-        view.wrap(buffer, offset);
-        receivedBytes += view.length();
-        position.queueOffset = view.queueOffset() + 1;
-        position.lastTerm = view.term();
-        if (tags.accepts(view))
-        {
-            messages.add(new StoredMessage(name.topic(), pulls.replica, view));
-            addBuffered(view.length());
-        }
-        return true;
-    }
-
-    private void onReadTo(final long nextOffset, final long newMaxOffset)
-    {
-        // The term of a record says nothing about the messages that a filter has skipped after it.
-        position.lastTerm = nextOffset == position.queueOffset ? position.lastTerm : 0;
-        position.queueOffset = nextOffset;
-        position.logId = pulls.session.handshake().logId();
-        position.term = pulls.session.handshake().term();
-        maxOffset = newMaxOffset;
-        onChange();
-    }
-
-    private void onChange()
+    void onChange()
     {
         if (!isUnreported)
         {
             isUnreported = true;
-            pulls.reportLater(this);
+            pulls.changed.add(this);
         }
     }
 
-    private void pause(final long pauseNs)
+    void pause(final long pauseNs)
     {
         stop();
         pauseEndNs = pulls.nowNs + pauseNs;
     }
 
-    private void addBuffered(final int lengthBytes)
+    private void release(final int lengthBytes)
     {
-        memory.onBuffered(this, bufferedBytes, bufferedBytes + lengthBytes);
-        bufferedBytes += lengthBytes;
+        memory.onBuffered(this, pull.keptBytes(), pull.keptBytes() - lengthBytes);
+        pull.onReturned(lengthBytes);
     }
 
     /** Without room, the next attempt waits for a {@link #peek()}, so a client that does not read causes no work. */
-    private boolean beginLongRecord(final int length)
+    boolean beginLongRecord(final int length)
     {
+        if (length == reservedLength)
+        {
+            return true;
+        }
         dropLongRecord();
         isWanted = memory.beginLongRecord(length, pulls.nowNs);
-        longRecord = isWanted ? new UnsafeBuffer(new byte[length]) : null;
         refusedLength = isWanted ? 0 : length;
+        reservedLength = isWanted ? length : 0;
+        pull.reserve(reservedLength);
+        if (!isWanted)
+        {
+            stop();
+        }
         return isWanted;
     }
 
-    private void dropLongRecord()
+    void dropLongRecord()
     {
-        if (null != longRecord)
+        if (0 != reservedLength)
         {
-            memory.endLongRecord(longRecord.capacity());
-            // The view would keep the bytes alive.
-            longRecord.wrap(0, 0);
-            longRecord = null;
+            memory.endLongRecord(reservedLength);
+            reservedLength = 0;
+            pull.reserve(0);
         }
     }
 }

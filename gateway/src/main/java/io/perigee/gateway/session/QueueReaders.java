@@ -2,6 +2,8 @@ package io.perigee.gateway.session;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.internal.TopicFilter;
+import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
 import io.perigee.gateway.remoting.Budget;
 import io.perigee.protocol.ErrorCode;
 
@@ -72,7 +74,7 @@ public final class QueueReaders
         {
             if (!entry.sql.isEmpty() && entry.pulls.readers.isEmpty() && entry.pulls.accepted.isDone())
             {
-                entry.pulls.session.close();
+                entry.pulls.session().close();
                 sessions.remove(entry);
                 filters.take(entry.owner, -1);
             }
@@ -81,7 +83,7 @@ public final class QueueReaders
 
     public void close()
     {
-        sessions.forEach((entry) -> entry.pulls.session.close());
+        sessions.forEach((entry) -> entry.pulls.session().close());
     }
 
     private PullSession sessionOf(final Object owner, final String sql)
@@ -99,7 +101,12 @@ public final class QueueReaders
                 ErrorCode.TOO_MANY_FILTERS, "this client has its share of the gateway's " + MAX_FILTERS + " filters");
         }
 
-        final PullSession pulls = new PullSession(context, requests, sql, onDamage);
+        final TopicFilter anyTopic = new TopicFilter("");
+        if (!sql.isEmpty())
+        {
+            anyTopic.sql(sql);
+        }
+        final PullSession pulls = new PullSession(context, requests, new SubscriberTopics(List.of(anyTopic)), onDamage);
         sessions.add(new Entry(owner, sql, pulls));
         filters.take(owner, sql.isEmpty() ? 0 : 1);
         return pulls;

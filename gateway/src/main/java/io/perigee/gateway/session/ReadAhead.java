@@ -52,7 +52,7 @@ public final class ReadAhead
         readerBytes.take(owner, -footprintBytes);
     }
 
-    void onBuffered(final QueueReader reader, final int bytesBefore, final int bytesAfter)
+    void onBuffered(final QueueReader reader, final long bytesBefore, final long bytesAfter)
     {
         bufferedBytes += bytesAfter - bytesBefore;
         if (0 == bytesAfter)

@@ -1,44 +1,27 @@
 package io.perigee.client.internal.producer;
 
-import io.perigee.client.AckHandler;
 import io.perigee.client.OutgoingMessage;
-import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.producer.SendStatus;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToIntFunction;
 
 /**
- * The sends of all producers to one broker: those that wait for the transport, and those that wait for an answer. The
- * former take turns, one send for each topic of each producer, so that none holds up another one. Belongs to the I/O
- * thread.
+ * The sends of all producers to one broker, with their retries and timeouts. Each topic of each producer has a turn of
+ * its own. Belongs to the I/O thread.
  */
-final class BrokerSends implements AckHandler
+final class BrokerSends extends SendQueue<SendOperation>
 {
     /** Silence of a broker with unanswered sends after which others are better. */
     static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    private static final int OFFER_LIMIT = 256;
-
     private final String name;
-    private final Publisher publisher;
     private final ProducerAgent agent;
-    /** The lists with sends, the one whose turn is next first. */
-    private final ArrayDeque<WaitingSends> waiting = new ArrayDeque<>();
-    /** In the order of their sequences, which is almost always that of the answers. */
-    private final ArrayDeque<SendOperation> inFlight = new ArrayDeque<>();
-    /** Sent with the id of a deleted topic, the last one first. They wait for a lookup: it may be recreated. */
-    private final ArrayDeque<SendOperation> outdated = new ArrayDeque<>();
     private final OutgoingMessage outgoing = new OutgoingMessage();
     private final UnsafeBuffer attributes = new UnsafeBuffer();
     private final UnsafeBuffer body = new UnsafeBuffer();
-    private final ToIntFunction<SendOperation> offerNew = this::offerNew;
     private final long openedNs;
     private long avoidedUntilNs;
     private boolean isAnswerDue;
@@ -49,54 +32,42 @@ final class BrokerSends implements AckHandler
 
     BrokerSends(final String name, final Publisher publisher, final ProducerAgent agent)
     {
+        super(publisher);
         this.name = name;
-        this.publisher = publisher.ackHandler(this);
         this.agent = agent;
         this.openedNs = agent.nowNs();
         this.avoidedUntilNs = agent.nowNs();
     }
 
     @Override
-    public void onAck(
-        final long sequence,
-        final int count,
-        final int status,
-        final int queueId,
-        final long queueOffset,
-        final long position,
-        final int recordLengthBytes)
+    protected void onAnswer(
+        final SendOperation send, final int status, final int queueId, final long queueOffset, final long position)
     {
         lastAnswerNs = agent.nowNs();
-        for (int i = 0; i < count; i++)
+        avoid(ErrorCode.OUTCOME_UNKNOWN.status() == status ? agent.faults().afterUnknownNs() :
+            agent.faults().afterNs(agent.nowNs() - send.offeredNs()));
+        final boolean lacksSlaves = ErrorCode.SLAVE_NOT_AVAILABLE.status() == status;
+        if (ErrorCode.OK.status() == status || lacksSlaves)
         {
-            final SendOperation send = answered(sequence + i);
-            if (null == send)
+            storing(send.producer());
+            if (!send.onStored(lacksSlaves ? SendStatus.SLAVE_NOT_AVAILABLE : SendStatus.SEND_OK,
+                name, queueId, queueOffset, position, agent.nowNs()))
             {
-                continue; // it has expired
-            }
-            avoid(ErrorCode.OUTCOME_UNKNOWN.status() == status ? agent.faults().afterUnknownNs() :
-                agent.faults().afterNs(agent.nowNs() - send.offeredNs()));
-            final boolean lacksSlaves = ErrorCode.SLAVE_NOT_AVAILABLE.status() == status;
-            if (ErrorCode.OK.status() == status || lacksSlaves)
-            {
-                storing(send.producer());
-                if (!send.onStored(lacksSlaves ? SendStatus.SLAVE_NOT_AVAILABLE : SendStatus.SEND_OK,
-                    name, queueId, queueOffset + i, position + (long)i * recordLengthBytes, agent.nowNs()))
-                {
-                    agent.dispatch(send);
-                }
-            }
-            else if (ErrorCode.TOPIC_NOT_FOUND.status() == status && send.target().topic().forgetId())
-            {
-                outdated.addFirst(send);
-            }
-            else
-            {
-                storing(null);
-                agent.onRefused(send, ErrorCode.of(status));
+                agent.dispatch(send);
             }
         }
-        isAnswerDue = !inFlight.isEmpty();
+        else
+        {
+            storing(null);
+            agent.onRefused(send, ErrorCode.of(status));
+        }
+    }
+
+    @Override
+    void afterAnswers(final boolean areMoreDue)
+    {
+        lastAnswerNs = agent.nowNs();
+        isAnswerDue = areMoreDue;
     }
 
     /** End the run of stored sends, unless it is of this producer. */
@@ -111,26 +82,6 @@ final class BrokerSends implements AckHandler
                 last.onRunStored();
             }
         }
-    }
-
-    /** Remove a send from those in flight; null if it is not among them. */
-    private SendOperation answered(final long sequence)
-    {
-        final SendOperation oldest = inFlight.peek();
-        if (null == oldest || oldest.sequence() >= sequence)
-        {
-            return null != oldest && oldest.sequence() == sequence ? inFlight.remove() : null;
-        }
-        for (final Iterator<SendOperation> sends = inFlight.iterator(); sends.hasNext();)
-        {
-            final SendOperation send = sends.next();
-            if (send.sequence() == sequence)
-            {
-                sends.remove();
-                return send;
-            }
-        }
-        return null;
     }
 
     /** Whether the broker was slow not long ago, or is silent, so that others are better. */
@@ -175,77 +126,13 @@ final class BrokerSends implements AckHandler
         return publisher.isConnected() ? ErrorCode.OK : publisher.fault();
     }
 
-    boolean isExpecting()
-    {
-        return !inFlight.isEmpty() || !waiting.isEmpty() || !outdated.isEmpty();
-    }
-
     BrokerTopic addTopic(final String topic)
     {
         return new BrokerTopic(this, publisher.addTopic(topic));
     }
 
-    /** Offer a send to the transport when its turn comes. */
-    void add(final SendOperation send)
-    {
-        final WaitingSends sends = send.waiting();
-        sends.add(send);
-        giveTurn(sends);
-    }
-
-    /** Put an outdated send before the later ones, unless its topic is still being looked up. */
-    private boolean tryPutBack(final SendOperation send)
-    {
-        final PublishedTopic topic = send.target().topic();
-        if (!topic.isResolved() && ErrorCode.OK == topic.fault() && !send.isExpired(agent.nowNs()))
-        {
-            return false;
-        }
-        send.waiting().addFirst(send);
-        giveTurn(send.waiting());
-        return true;
-    }
-
-    private void giveTurn(final WaitingSends sends)
-    {
-        if (!sends.hasTurn())
-        {
-            sends.hasTurn(true);
-            waiting.add(sends);
-        }
-    }
-
-    /** Offer a new send to the transport at once, unless others wait for their turn. Not during a poll. */
-    void offerOrAdd(final SendOperation send)
-    {
-        if (!waiting.isEmpty() || 0 == CompileBoundary.call(offerNew, send))
-        {
-            add(send);
-        }
-    }
-
-    /** Returns 0 if the send has to wait. */
-    private int offerNew(final SendOperation send)
-    {
-        final long result;
-        try
-        {
-            result = offer(send);
-        }
-        catch (final RuntimeException ex)
-        {
-            add(send); // it must still end by its timeout
-            throw ex;
-        }
-        if (Publisher.BACK_PRESSURED == result || Publisher.NOT_CONNECTED == result)
-        {
-            return 0;
-        }
-        onOffered(send, result);
-        return 1;
-    }
-
-    private long offer(final SendOperation send)
+    @Override
+    protected long offer(final SendOperation send)
     {
         outgoing.topic(send.target().topic()).queueId(send.queueId());
         return send.message().offerTo(publisher, outgoing, attributes, body);
@@ -262,158 +149,76 @@ final class BrokerSends implements AckHandler
         {
             storing(null);
         }
-        if (!outdated.isEmpty())
-        {
-            outdated.removeIf(this::tryPutBack);
-        }
-        return workCount + offerWaiting();
+        return workCount + afterPoll();
     }
 
-    int offerWaiting()
+    @Override
+    protected void onSent(final SendOperation send, final long sequence)
     {
-        return waiting.isEmpty() ? 0 : CompileBoundary.call(BrokerSends::offerInTurns, this);
+        lastAnswerNs = isAnswerDue ? lastAnswerNs : agent.nowNs();
+        isAnswerDue = true;
+        send.onOffered(sequence, agent.nowNs(), publisher.lastBornTimestampMs());
     }
 
-    private int offerInTurns()
+    @Override
+    protected void onRefused(final SendOperation send, final ErrorCode code)
     {
-        int count = 0;
-        int notReady = 0;
-        while (count < OFFER_LIMIT && notReady < waiting.size())
-        {
-            final WaitingSends sends = waiting.peek();
-            final SendOperation send = sends.first();
-            final long result = offer(send);
-            if (Publisher.BACK_PRESSURED == result)
-            {
-                break; // it is still the turn of this list
-            }
-            waiting.remove();
-            if (Publisher.NOT_CONNECTED == result)
-            {
-                notReady++;
-            }
-            else
-            {
-                notReady = 0;
-                count++;
-                sends.removeFirst();
-                onOffered(send, result);
-            }
-            endTurn(sends);
-        }
-        return count;
-    }
-
-    private void endTurn(final WaitingSends sends)
-    {
-        if (sends.isEmpty())
-        {
-            sends.hasTurn(false);
-        }
-        else
-        {
-            waiting.add(sends);
-        }
-    }
-
-    private void onOffered(final SendOperation send, final long result)
-    {
-        if (result > 0)
-        {
-            lastAnswerNs = isAnswerDue ? lastAnswerNs : agent.nowNs();
-            isAnswerDue = true;
-            inFlight.add(send);
-            send.onOffered(result, agent.nowNs(), publisher.lastBornTimestampMs());
-        }
-        else if (Publisher.MESSAGE_TOO_LARGE == result)
+        if (ErrorCode.MESSAGE_TOO_LARGE == code)
         {
             send.completeExceptionally(SendFailure.tooLarge(send, publisher));
         }
-        else if (Publisher.REFUSED == result)
-        {
-            agent.onRefused(send, send.target().topic().refusal());
-        }
-        else if (Publisher.TRANSACTIONS_UNSUPPORTED == result)
-        {
-            agent.onRefused(send, ErrorCode.TRANSACTIONS_UNSUPPORTED);
-        }
-        else if (Publisher.DELAY_UNSUPPORTED == result)
-        {
-            agent.onRefused(send, ErrorCode.DELAY_UNSUPPORTED);
-        }
         else
         {
-            agent.onRefused(send,
-                Publisher.QUEUE_NOT_FOUND == result ? ErrorCode.QUEUE_NOT_FOUND : ErrorCode.TOPIC_NOT_FOUND);
+            agent.onRefused(send, code);
         }
     }
 
     /** End the sends whose time is over, and move those that another broker should get. */
     void onTick(final long nowNs)
     {
-        for (int i = waiting.size(); i > 0; i--)
-        {
-            final WaitingSends sends = waiting.remove();
-            if (sends.isToBeReviewed(nowNs))
-            {
-                review(sends, nowNs);
-            }
-            endTurn(sends);
-        }
+        review(nowNs);
         body.wrap(0, 0); // the last message must not stay in the heap
         attributes.wrap(0, 0);
-        for (final Iterator<SendOperation> unanswered = inFlight.iterator(); unanswered.hasNext();)
-        {
-            final SendOperation send = unanswered.next();
-            final boolean isShutOut = !isConnected() && send.target().isRefused();
-            if (isShutOut || send.isExpired(nowNs))
-            {
-                publisher.giveUp(send.sequence());
-                unanswered.remove();
-                avoid(agent.faults().afterUnknownNs());
-                send.completeExceptionally(
-                    isShutOut ? SendFailure.shutOut(send) : SendFailure.notAnswered(send, name, nowNs));
-            }
-        }
     }
 
-    private void review(final WaitingSends sends, final long nowNs)
+    @Override
+    protected boolean tryEndWaiting(final SendOperation send, final long nowNs)
     {
-        for (int i = sends.startReview(nowNs); i > 0; i--)
+        if (send.isExpired(nowNs))
         {
-            final SendOperation send = sends.removeFirst();
-            if (send.isExpired(nowNs))
-            {
-                send.completeExceptionally(SendFailure.notSent(send, fault(), nowNs));
-            }
-            else if (send.moves(nowNs))
-            {
-                agent.dispatch(send);
-            }
-            else
-            {
-                sends.add(send); // all that stay keep their order
-            }
+            send.completeExceptionally(SendFailure.notSent(send, fault(), nowNs));
+            return true;
         }
+        final boolean moves = send.moves(nowNs);
+        if (moves)
+        {
+            agent.dispatch(send);
+        }
+        return moves;
+    }
+
+    @Override
+    protected boolean awaitsAnswer(final SendOperation send, final long nowNs)
+    {
+        return !isShutOut(send) && !send.isExpired(nowNs);
+    }
+
+    @Override
+    protected void onGivenUp(final SendOperation send, final long nowNs)
+    {
+        avoid(agent.faults().afterUnknownNs());
+        send.completeExceptionally(
+            isShutOut(send) ? SendFailure.shutOut(send) : SendFailure.notAnswered(send, name, nowNs));
+    }
+
+    private boolean isShutOut(final SendOperation send)
+    {
+        return !isConnected() && send.target().isRefused();
     }
 
     void close(final long nowNs)
     {
-        for (final WaitingSends sends : waiting)
-        {
-            while (!sends.isEmpty())
-            {
-                sends.removeFirst().abandon(nowNs);
-            }
-        }
-        waiting.clear();
-        outdated.forEach((send) -> send.abandon(nowNs));
-        outdated.clear();
-        for (final SendOperation send : inFlight)
-        {
-            send.completeExceptionally(SendFailure.notAnswered(send, name, nowNs));
-        }
-        inFlight.clear();
-        publisher.close();
+        close((send) -> send.abandon(nowNs),
+            (send) -> send.completeExceptionally(SendFailure.notAnswered(send, name, nowNs)));
     }
 }

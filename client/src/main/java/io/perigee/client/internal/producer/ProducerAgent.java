@@ -280,7 +280,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     {
         if (choose(send))
         {
-            send.target().broker().add(send);
+            send.target().broker().enqueue(send);
         }
     }
 

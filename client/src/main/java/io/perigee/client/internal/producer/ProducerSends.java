@@ -1,5 +1,6 @@
 package io.perigee.client.internal.producer;
 
+import io.perigee.client.internal.producer.SendQueue.Waiting;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.protocol.ResponseCode;
 
@@ -13,14 +14,14 @@ import java.util.concurrent.Executor;
  */
 final class ProducerSends
 {
-    private final Map<BrokerTopic, WaitingSends> waiting = new HashMap<>();
+    private final Map<BrokerTopic, Waiting<SendOperation>> waiting = new HashMap<>();
     private final Map<TopicRoute, HeldSends> held = new HashMap<>();
     private final long attemptTimeoutNs;
     private final Set<Integer> retryResponseCodes;
     private final Executor selectors;
     private final Runnable whenRunStored;
     private BrokerTopic lastTarget;
-    private WaitingSends lastWaiting;
+    private Waiting<SendOperation> lastWaiting;
 
     /** For a producer without threads. */
     ProducerSends(final long attemptTimeoutNs)
@@ -69,11 +70,11 @@ final class ProducerSends
     }
 
     /** The producer's sends that wait for the transport. */
-    WaitingSends waiting(final BrokerTopic target)
+    Waiting<SendOperation> waiting(final BrokerTopic target)
     {
         if (lastTarget != target)
         {
-            lastWaiting = waiting.computeIfAbsent(target, (key) -> new WaitingSends());
+            lastWaiting = waiting.computeIfAbsent(target, (key) -> new Waiting<>(key.topic()));
             lastTarget = target;
         }
         return lastWaiting;

@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
  * One call of a send method: one or more attempts, one after the other, within one time budget. Made by the sending
  * thread; then it belongs to the I/O thread, which completes it.
  */
-final class SendOperation extends CompletableFuture<SendResult> implements ProducerCommand
+final class SendOperation extends CompletableFuture<SendResult>
+    implements ProducerCommand, SendQueue.Entry<SendOperation>
 {
     /** Called once, by the thread that completes a send. */
     interface Outcome
@@ -231,7 +232,8 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
     }
 
     /** The sends that it waits with: those of the same producer and the last choice. */
-    WaitingSends waiting()
+    @Override
+    public SendQueue.Waiting<SendOperation> waiting()
     {
         return producer.waiting(target);
     }
@@ -247,8 +249,8 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
         return offeredNs;
     }
 
-    /** That the publisher gave this attempt. */
-    long sequence()
+    @Override
+    public long sequence()
     {
         return sequence;
     }
@@ -276,7 +278,8 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
     }
 
     /** When the attempt or the whole send ends, if the message is not sent until then. */
-    long reviewNs()
+    @Override
+    public long reviewNs()
     {
         return attempts < maxAttempts ?
             attemptStartNs + Math.min(producer.attemptTimeoutNs(), deadlineNs - attemptStartNs) : deadlineNs;

@@ -126,7 +126,8 @@ final class FilterDefinitions
         }
         else if (ErrorCode.OK != status)
         {
-            refuse(topic, status, reply.explanation() + " (topic '" + topic.name() + "')");
+            final String where = topic.name().isEmpty() ? "" : " (topic '" + topic.name() + "')";
+            refuse(topic, status, reply.explanation() + where);
         }
         else
         {

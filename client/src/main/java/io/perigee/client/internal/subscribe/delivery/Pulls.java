@@ -192,19 +192,24 @@ public final class Pulls
     /** Give credit, if half of it is used up. */
     public void giveCredit(final QueueSubscription queue)
     {
+        isRequestDue |= !giveCredit(queue, requests(queue), creditBytes, clock);
+    }
+
+    /** The same in any session. Returns false if there was no room for it. */
+    public static boolean giveCredit(
+        final QueueSubscription queue, final SubscriberProxy proxy, final int usualBytes, final NanoClock clock)
+    {
         final Pull pull = queue.pull();
-        if (0 != pull.id() && pull.isCreditDue(queue.creditBytes(creditBytes)))
+        if (0 != pull.id() && pull.isCreditDue(queue.creditBytes(usualBytes)))
         {
-            final long limitBytes = pull.nextCreditLimitBytes(queue.renewCredit(creditBytes, clock));
-            if (requests(queue).credit(pull.id(), limitBytes) > 0)
+            final long limitBytes = pull.nextCreditLimitBytes(queue.renewCredit(usualBytes, clock));
+            if (proxy.credit(pull.id(), limitBytes) <= 0)
             {
-                pull.onCreditSent(limitBytes);
+                return false;
             }
-            else
-            {
-                isRequestDue = true;
-            }
+            pull.onCreditSent(limitBytes);
         }
+        return true;
     }
 
     /** Send the pulls and credits that are due, as far as there is room. */

@@ -69,6 +69,12 @@ public final class Pull
         return creditLimitBytes;
     }
 
+    /** Whether the broker may send another record. */
+    public boolean hasCredit()
+    {
+        return 0 != id && consumedBytes + keptBytes < creditLimitBytes;
+    }
+
     /** Whether half of the credit is used up. */
     public boolean isCreditDue(final long creditBytes)
     {
@@ -124,6 +130,12 @@ public final class Pull
     public void receivedLength(final int length)
     {
         receivedLength = length;
+    }
+
+    /** Replace the memory of {@link #record}, also in the views that still refer to it. */
+    public void reserve(final int recordLength)
+    {
+        record.wrap(new byte[recordLength]);
     }
 
     /** Holds a record that comes in parts. */

@@ -31,13 +31,19 @@ public final class QueuePosition
      */
     boolean onSessionOpen(final long newBrokerLogId, final long newBrokerTerm)
     {
-        brokerLogId = newBrokerLogId;
-        brokerTerm = newBrokerTerm;
+        readFrom(newBrokerLogId, newBrokerTerm);
         logId = 0 == logId || !isKnown() ? brokerLogId : logId;
         nextOffset = resumeOffset;
 
         final boolean isConfirmable = 0 == brokerLogId ? lastReadTerm > 0 : term > 0;
         return isConfirmable && (logId != brokerLogId || term != brokerTerm);
+    }
+
+    /** Name the broker that confirms the position next, and keep the offset. */
+    public void readFrom(final long newBrokerLogId, final long newBrokerTerm)
+    {
+        brokerLogId = newBrokerLogId;
+        brokerTerm = newBrokerTerm;
     }
 
     boolean isKnown()
@@ -97,6 +103,12 @@ public final class QueuePosition
             logId = stored.logId();
             term = stored.term();
         }
+    }
+
+    /** Go on elsewhere in the same log and term. */
+    public void returnTo(final long queueOffset)
+    {
+        moveTo(new Subscriber.Position(queueOffset, logId, term));
     }
 
     /** The offset is that of another topic. The broker must name a new one, even if its log continues the last. */

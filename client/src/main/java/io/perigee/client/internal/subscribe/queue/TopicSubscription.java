@@ -55,6 +55,27 @@ public final class TopicSubscription
         this.tagHashes = hashes.length > MAX_TAG_HASHES ? new long[0] : hashes;
     }
 
+    private TopicSubscription(final TopicSubscription model, final TagFilter tags)
+    {
+        this.filter = model.filter;
+        this.sql = model.sql;
+        this.filterId = model.filterId;
+        this.tagHashes = model.tagHashes;
+        this.tags = tags;
+    }
+
+    /** A queue of any topic, outside a subscriber. The broker applies this topic's filter, the client the tags. */
+    public QueueSubscription newDetachedQueue(final int queueId, final TagFilter clientTags)
+    {
+        return new QueueSubscription(new TopicSubscription(this, clientTags), queueId);
+    }
+
+    /** Name the topic of a detached queue. */
+    public void locate(final int newTopicId)
+    {
+        topicId = newTopicId;
+    }
+
     public String name()
     {
         return filter.name();
