@@ -9,7 +9,6 @@ import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.ProducerSequence;
 import io.perigee.protocol.SendAckDecoder;
-import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
@@ -34,7 +33,6 @@ final class PublisherSessions implements ConnectionHandler
     private final BrokerSession session;
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final SendAckDecoder sendAckDecoder = new SendAckDecoder();
-    private final TopicReplyDecoder topicReplyDecoder = new TopicReplyDecoder();
     private final ErrorReplyDecoder errorReplyDecoder = new ErrorReplyDecoder();
     private final boolean isIdempotent;
     private long logId;
@@ -142,11 +140,15 @@ final class PublisherSessions implements ConnectionHandler
                     topics.refresh();
                 }
             }
-            case TopicReplyDecoder.TEMPLATE_ID ->
-                topics.onReply(topicReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
             case ErrorReplyDecoder.TEMPLATE_ID ->
-                onError(errorReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-            default -> session.end(ErrorCode.FRAME_INVALID, "unexpected frame of template " + templateId);
+            {
+                errorReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+                if (!inFlight.onError(errorReplyDecoder.correlationId(), ErrorCode.of(errorReplyDecoder.status())))
+                {
+                    connection.calls().onFrame(templateId, buffer, offset);
+                }
+            }
+            default -> connection.calls().onFrame(templateId, buffer, offset);
         }
 
         return FrameAction.CONTINUE;
@@ -157,14 +159,5 @@ final class PublisherSessions implements ConnectionHandler
         final int maxInFlight = session.handshake().maxInFlight();
         inFlight.onGrant(isIdempotent ?
             Math.min(maxInFlight, Math.max(ProducerSequence.MAX_UNANSWERED, maxIdempotentInFlight)) : maxInFlight);
-    }
-
-    private void onError(final ErrorReplyDecoder reply)
-    {
-        final ErrorCode code = ErrorCode.of(reply.status());
-        if (!inFlight.onError(reply.correlationId(), code))
-        {
-            topics.onError(reply.correlationId(), code);
-        }
     }
 }

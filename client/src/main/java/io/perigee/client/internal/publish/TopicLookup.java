@@ -23,7 +23,6 @@ final class TopicLookup implements PublishedTopic
     /** Whether it is known to have changed since the last answer. */
     private boolean isOutdated;
     private boolean isQueued;
-    private long requestSequence;
     private long requestedNs;
     private ErrorCode fault = ErrorCode.OK;
 
@@ -131,7 +130,6 @@ final class TopicLookup implements PublishedTopic
     void onSessionEnded()
     {
         topicId = 0;
-        requestSequence = 0;
         clearFault();
     }
 
@@ -151,20 +149,13 @@ final class TopicLookup implements PublishedTopic
         isQueued = isWaiting;
     }
 
-    /** Of the request that is not answered yet; 0 for none. */
-    long requestSequence()
-    {
-        return requestSequence;
-    }
-
     long requestedNs()
     {
         return requestedNs;
     }
 
-    void onRequested(final long sequence, final long nowNs)
+    void onRequested(final long nowNs)
     {
-        requestSequence = sequence;
         requestedNs = nowNs;
     }
 
@@ -186,7 +177,6 @@ final class TopicLookup implements PublishedTopic
         }
         else if (ErrorCode.OK == status && reply.topicId() > 0 && reply.queueCount() > 0)
         {
-            requestSequence = 0;
             isOutdated = false;
             topicId = reply.topicId();
             // Fields that an older broker does not send are negative.
@@ -204,13 +194,7 @@ final class TopicLookup implements PublishedTopic
                 queueCount = 0;
                 keepsLastValues = false;
             }
-            onError(ErrorCode.OK == status ? ErrorCode.FRAME_INVALID : status);
+            fault = ErrorCode.OK == status ? ErrorCode.FRAME_INVALID : status;
         }
-    }
-
-    void onError(final ErrorCode code)
-    {
-        requestSequence = 0;
-        fault = code;
     }
 }

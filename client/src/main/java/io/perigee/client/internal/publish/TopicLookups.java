@@ -1,11 +1,11 @@
 package io.perigee.client.internal.publish;
 
+import io.perigee.client.internal.session.Answer;
+import io.perigee.client.internal.session.BoundCalls;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.protocol.TopicWatch;
-import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ final class TopicLookups
     private final ArrayDeque<TopicLookup> due = new ArrayDeque<>();
     /** The oldest request first. */
     private final ArrayDeque<TopicLookup> failed = new ArrayDeque<>();
-    private final Long2ObjectHashMap<TopicLookup> requested = new Long2ObjectHashMap<>();
+    private final BoundCalls<TopicLookup> requested;
     private final Connection connection;
     private final RequestProxy requests;
     private final long intervalNs;
@@ -44,9 +44,11 @@ final class TopicLookups
     TopicLookups(final Connection connection, final long intervalNs, final long nowNs)
     {
         this.connection = connection;
-        this.requests = new RequestProxy(connection.session(), connection.namespace());
+        this.requests = connection.calls().requests();
+        this.requested = connection.calls().bind(this::onAnswer);
         this.intervalNs = intervalNs;
         this.nextLookupNs = nowNs + intervalNs;
+        connection.calls().onNotice(this::onNotice);
     }
 
     TopicLookup add(final String name)
@@ -70,7 +72,7 @@ final class TopicLookups
         topics.remove(topic);
         due.remove(topic);
         failed.remove(topic);
-        requested.remove(topic.requestSequence());
+        requested.cancel(topic);
         topic.onSessionEnded();
         cursor = 0;
         staleCount = staleCount > 0 ? topics.size() : 0;
@@ -90,8 +92,7 @@ final class TopicLookups
     /** Look a topic up at once; the answer to an earlier request does not count. */
     void restart(final TopicLookup topic)
     {
-        requested.remove(topic.requestSequence());
-        topic.onRequested(0, 0);
+        requested.cancel(topic);
         if (!topic.isQueued() || failed.remove(topic))
         {
             enqueue(topic, due);
@@ -125,7 +126,7 @@ final class TopicLookups
         while (staleCount > 0 && requested.size() < MAX_REPEATED)
         {
             final TopicLookup topic = topics.get(cursor);
-            if (!topic.isQueued() && 0 == topic.requestSequence() && !request(topic, nowNs))
+            if (!topic.isQueued() && !requested.contains(topic) && !request(topic, nowNs))
             {
                 break;
             }
@@ -136,39 +137,23 @@ final class TopicLookups
         return requested.size() - countBefore;
     }
 
-    void onReply(final TopicReplyDecoder reply)
+    private void onNotice(final Answer notice)
     {
-        if (TopicWatch.NOTICE_SEQUENCE == reply.requestSequence())
-        {
-            topics.forEach((known) -> known.onNotice(reply));
-            refresh(); // It may have replaced another notice, or be of a recreated topic.
-            return;
-        }
-
-        final TopicLookup topic = requested.remove(reply.requestSequence());
-        if (null != topic)
-        {
-            topic.onReply(reply);
-            if (ErrorCode.OK != topic.fault())
-            {
-                enqueue(topic, failed);
-            }
-        }
+        topics.forEach((known) -> known.onNotice(notice.topic()));
+        refresh(); // It may have replaced another notice, or be of a recreated topic.
     }
 
-    void onError(final long requestSequence, final ErrorCode code)
+    private void onAnswer(final TopicLookup topic, final Answer answer)
     {
-        final TopicLookup topic = requested.remove(requestSequence);
-        if (null != topic)
+        topic.onReply(answer.topic());
+        if (ErrorCode.OK != topic.fault())
         {
-            topic.onError(code);
             enqueue(topic, failed);
         }
     }
 
     void onSessionEnded()
     {
-        requested.clear();
         failed.clear();
         due.clear();
         staleCount = 0;
@@ -194,14 +179,13 @@ final class TopicLookups
 
     private boolean request(final TopicLookup topic, final long nowNs)
     {
-        final long sequence = requests.topicDescribe(topic.name(), TopicWatch.TOPIC_ID);
-        if (sequence > 0)
+        final boolean isWritten = requested.add(topic, requests.topicDescribe(topic.name(), TopicWatch.TOPIC_ID));
+        if (isWritten)
         {
             topic.isQueued(false);
-            topic.onRequested(sequence, nowNs);
-            requested.put(sequence, topic);
+            topic.onRequested(nowNs);
         }
 
-        return sequence > 0;
+        return isWritten;
     }
 }

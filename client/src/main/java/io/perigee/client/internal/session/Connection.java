@@ -45,6 +45,7 @@ public final class Connection
     private final ConnectionHandler handler;
     private final BrokerChoice choice;
     private final BrokerSession session;
+    private final Calls calls;
     /** Tries better replicas while the session is with a slave; otherwise null. */
     private Connection probe;
     /** Null unless the broker is a Raft group whose leader is wanted. */
@@ -97,6 +98,7 @@ public final class Connection
         this.choice = choice;
         this.handler = handler;
         this.session = session;
+        this.calls = new Calls(session, namespace(), context.nanoClock());
     }
 
     public int poll(final long nowNs, final int frameLimit)
@@ -118,6 +120,12 @@ public final class Connection
     public BrokerSession session()
     {
         return session;
+    }
+
+    /** The handler passes answers to them. Bound calls are cancelled after it has been told of the session's end. */
+    public Calls calls()
+    {
+        return calls;
     }
 
     public Namespace namespace()
@@ -248,6 +256,11 @@ public final class Connection
         closeProbe();
         choice.cancel();
         session.close();
+    }
+
+    public boolean isClosed()
+    {
+        return State.CLOSED == state;
     }
 
     private int pollPause(final long nowNs)
@@ -431,7 +444,15 @@ public final class Connection
         pauseEndNs = nowNs + longestNs / 2 + context.random().nextLong(longestNs / 2 + 1);
         transition(State.PAUSING);
         fault(code, text);
-        handler.onSessionEnded(code, text);
+        calls.restart();
+        try
+        {
+            handler.onSessionEnded(code, text);
+        }
+        finally
+        {
+            calls.cancelBound();
+        }
     }
 
     private void transition(final State next)

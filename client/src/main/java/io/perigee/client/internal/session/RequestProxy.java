@@ -1,11 +1,15 @@
 package io.perigee.client.internal.session;
 
 import io.perigee.client.internal.Namespace;
+import io.perigee.protocol.GroupJoinEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.MessageQueryEncoder;
+import io.perigee.protocol.OffsetCommitEncoder;
 import io.perigee.protocol.OffsetQueryEncoder;
+import io.perigee.protocol.SendBackEncoder;
 import io.perigee.protocol.TopicDescribeEncoder;
 import io.perigee.transport.session.BrokerSession;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -38,12 +42,40 @@ public class RequestProxy
     private final TopicDescribeEncoder topicDescribeEncoder = new TopicDescribeEncoder();
     private final OffsetQueryEncoder offsetQueryEncoder = new OffsetQueryEncoder();
     private final MessageQueryEncoder messageQueryEncoder = new MessageQueryEncoder();
+    private final OffsetCommitEncoder offsetCommitEncoder = new OffsetCommitEncoder();
+    private final SendBackEncoder sendBackEncoder = new SendBackEncoder();
     private final BrokerSession session;
+
+    /**
+     * The method {@code wrapAndApplyHeader} of an encoder.
+     *
+     * @param <E> the encoder.
+     */
+    public interface Encoding<E>
+    {
+        E wrap(MutableDirectBuffer buffer, int offset, MessageHeaderEncoder header);
+    }
 
     public RequestProxy(final BrokerSession session, final Namespace namespace)
     {
         this.session = session;
         this.namespace = namespace;
+    }
+
+    public final BrokerSession session()
+    {
+        return session;
+    }
+
+    public final Namespace namespace()
+    {
+        return namespace;
+    }
+
+    /** Begin a frame for {@link #write}. */
+    public final <E> E frame(final Encoding<E> encoding)
+    {
+        return encoding.wrap(scratch, 0, headerEncoder);
     }
 
     /**
@@ -70,6 +102,43 @@ public class RequestProxy
             .groupId(groupId)
             .kind(kind);
         return write(offsetQueryEncoder.encodedLength());
+    }
+
+    /** @param memberId 0 to be the only member. */
+    public final long groupJoin(
+        final String group, final long memberId, final long subscriptionHash, final long tagsHash)
+    {
+        return write(new GroupJoinEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder).memberId(memberId)
+            .subscriptionHash(subscriptionHash).tagsHash(tagsHash).groupName(namespace.qualify(group)).encodedLength());
+    }
+
+    public final long offsetCommit(
+        final int topicId,
+        final int queueId,
+        final int groupId,
+        final long generation,
+        final long queueOffset,
+        final long logId,
+        final int resetEpoch,
+        final boolean isDurable)
+    {
+        return write(offsetCommitEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .topicId(topicId).queueId(queueId).groupId(groupId).generation(generation).queueOffset(queueOffset)
+            .logId(logId).resetEpoch(resetEpoch).durable(isDurable ? 1 : 0).encodedLength());
+    }
+
+    /** @param delayLevel 0 for the next one, negative for a dead letter. */
+    public final long sendBack(
+        final int topicId,
+        final int queueId,
+        final int groupId,
+        final long position,
+        final int delayLevel,
+        final int maxReconsumeCount)
+    {
+        return write(sendBackEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .topicId(topicId).queueId(queueId).groupId(groupId).position(position).delayLevel(delayLevel)
+            .maxReconsumeCount(maxReconsumeCount).encodedLength());
     }
 
     /** Find the first message of a queue that was stored at a time or later. */
@@ -119,7 +188,7 @@ public class RequestProxy
     }
 
     /** Write the frame in the scratch buffer, which has its header and fields, but neither session nor sequence. */
-    protected final long write(final int encodedLength)
+    public final long write(final int encodedLength)
     {
         return session.send(scratch, MessageHeaderEncoder.ENCODED_LENGTH + encodedLength);
     }

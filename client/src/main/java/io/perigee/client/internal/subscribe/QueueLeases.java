@@ -3,6 +3,8 @@ package io.perigee.client.internal.subscribe;
 import io.perigee.client.GroupAssignment;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.OrderlyLeases;
+import io.perigee.client.internal.session.Answer;
+import io.perigee.client.internal.session.BoundCalls;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.subscribe.delivery.Pulls;
 import io.perigee.client.internal.subscribe.queue.GroupMembership;
@@ -14,7 +16,6 @@ import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.subscribe.queue.TopicSubscription;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupMembersDecoder;
-import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.LeaseReplyDecoder;
 import io.perigee.protocol.Limit;
 
@@ -47,14 +48,15 @@ final class QueueLeases
     private final SubscriptionSetup setup;
     private final OffsetCommits commits;
     private final Pulls pulls;
+    private final BoundCalls<QueueSubscription> requested;
+    private final BoundCalls<GroupMembership> renewal;
+    private final BoundCalls<GroupMembership> releases;
     private Map<Long, String> members = new HashMap<>();
     private boolean hasMembers;
     private boolean wasMember;
     private long assignedVersion;
-    private int pendingRequests;
-    /** Of the last release after the member has left; 0 when it is answered. */
-    private long releaseSequence;
-    private long pollSequence;
+    /** Of the last release after the member has left. The end of the session does not answer it. */
+    private boolean isReleaseUnanswered;
     private long pollSentNs;
     private long nextPollNs;
     private long nowNs;
@@ -88,6 +90,9 @@ final class QueueLeases
         this.setup = setup;
         this.commits = commits;
         this.pulls = pulls;
+        this.requested = connection.calls().bind(this::onAnswer);
+        this.renewal = connection.calls().bind((member, answer) -> onRenewal(answer.status()));
+        this.releases = connection.calls().bind((member, answer) -> isReleaseUnanswered &= !answer.isLatest());
     }
 
     /** The session has joined the group, and the queues are known. */
@@ -122,8 +127,7 @@ final class QueueLeases
         }
         hasMembers = false;
         lacksMembers = false;
-        pendingRequests = 0;
-        pollSequence = 0;
+        requested.cancelAll();
         isSettled = false;
         if (null != connection.broker())
         {
@@ -157,11 +161,11 @@ final class QueueLeases
         }
         nowNs = newNowNs;
         updateTimeout();
-        if (0 == pollSequence && nowNs - nextPollNs >= 0)
+        if (renewal.isEmpty() && nowNs - nextPollNs >= 0)
         {
-            pollSequence = Math.max(0, requests.groupPoll(membership));
+            renewal.add(membership, requests.groupPoll(membership));
             pollSentNs = nowNs;
-            nextPollNs = 0 == pollSequence ? nowNs : nowNs + timeoutNs() / RENEWALS;
+            nextPollNs = renewal.isEmpty() ? nowNs : nowNs + timeoutNs() / RENEWALS;
         }
         if (isStepDue || nowNs - nextStepNs >= 0 || assignedVersion != assignment.version())
         {
@@ -200,11 +204,10 @@ final class QueueLeases
             {
                 pulls.stop(queue);
                 queue.stop();
-                final long sequence = listener.onQueueWanted(queue.topic().name(), queue.queueId()) ?
-                    requests.lease(membership, queue, SubscriberProxy.RELEASE) : 0;
-                if (sequence > 0)
+                if (listener.onQueueWanted(queue.topic().name(), queue.queueId()) &&
+                    releases.add(membership, requests.lease(membership, queue, SubscriberProxy.RELEASE)))
                 {
-                    releaseSequence = sequence;
+                    isReleaseUnanswered = true;
                     queue.lease().onReleased();
                 }
             }
@@ -213,7 +216,7 @@ final class QueueLeases
 
     boolean areRequestsAnswered()
     {
-        return 0 == releaseSequence && 0 == pendingRequests;
+        return !isReleaseUnanswered && requested.isEmpty();
     }
 
     void onMembers(final GroupMembersDecoder frame)
@@ -240,49 +243,30 @@ final class QueueLeases
         }
     }
 
-    /**
-     * The broker has answered a renewal.
-     *
-     * @return false if this did not ask.
-     */
-    boolean onPollReply(final GroupReplyDecoder reply)
+    private void onRenewal(final ErrorCode status)
     {
-        if (0 == pollSequence || reply.requestSequence() != pollSequence)
+        if (ErrorCode.OK != status)
         {
-            return false;
-        }
-        pollSequence = 0;
-        if (ErrorCode.OK.status() != reply.status())
-        {
-            connection.session().end(ErrorCode.of(reply.status()), "");
+            connection.session().end(status, "");
         }
         else if (!isReclaiming())
         {
             membership.renew(pollSentNs, timeoutNs());
         }
-
-        return true;
     }
 
-    void onReply(final LeaseReplyDecoder reply)
+    private void onAnswer(final QueueSubscription queue, final Answer answer)
     {
-        final long sequence = reply.requestSequence();
-        releaseSequence = sequence == releaseSequence ? 0 : releaseSequence;
-        for (final QueueSubscription queue : topics.queues())
+        if (answer.isLatest() && queue.lease().isAwaitingReply())
         {
-            if (queue.lease().isAnsweredBy(sequence))
+            isStepDue = true;
+            if (queue.lease().isHeld())
             {
-                pendingRequests--;
-                isStepDue = true;
-                if (queue.lease().isHeld())
-                {
-                    queue.lease().onOffered(ErrorCode.QUEUE_TAKEN.status() != reply.status(), nowNs);
-                }
-                else
-                {
-                    onReply(queue, reply);
-                }
-                return;
+                queue.lease().onOffered(ErrorCode.QUEUE_TAKEN != answer.status(), nowNs);
+            }
+            else
+            {
+                onReply(queue, answer.lease());
             }
         }
     }
@@ -404,13 +388,11 @@ final class QueueLeases
 
     private void request(final QueueSubscription queue, final int action)
     {
-        if (pendingRequests < Math.min(MAX_REQUESTS, connection.session().handshake().maxInFlight()))
+        if (requested.size() < Math.min(MAX_REQUESTS, connection.session().handshake().maxInFlight()))
         {
-            final long sequence = requests.lease(membership, queue, action);
-            if (sequence > 0)
+            if (requested.add(queue, requests.lease(membership, queue, action)))
             {
-                queue.lease().onRequested(sequence);
-                pendingRequests++;
+                queue.lease().onRequested();
                 if (null != orderly)
                 {
                     orderly.add(brokerName(), queue.topic().name(), queue.queueId());

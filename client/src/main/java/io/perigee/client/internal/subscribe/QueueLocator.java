@@ -2,6 +2,9 @@ package io.perigee.client.internal.subscribe;
 
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.TopicFilter;
+import io.perigee.client.internal.session.Answer;
+import io.perigee.client.internal.session.BoundCalls;
+import io.perigee.client.internal.session.Calls;
 import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.client.internal.subscribe.delivery.Pulls;
 import io.perigee.client.internal.subscribe.queue.BrokerStart;
@@ -10,12 +13,10 @@ import io.perigee.client.internal.subscribe.queue.OffsetCommits;
 import io.perigee.client.internal.subscribe.queue.QueuePosition;
 import io.perigee.client.internal.subscribe.queue.QueueRefusals;
 import io.perigee.client.internal.subscribe.queue.QueueSubscription;
-import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.subscribe.queue.TopicSubscription;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.BrokerSession;
-import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -34,14 +35,14 @@ final class QueueLocator
     private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final BrokerSession session;
-    private final SubscriberProxy requests;
+    private final RequestProxy requests;
     private final SubscriptionListener listener;
     private final SubscriberTopics topics;
     private final GroupMembership membership;
     private final OffsetCommits commits;
     private final QueueRefusals refusals;
     private final Pulls pulls;
-    private final Long2ObjectHashMap<QueueSubscription> pending = new Long2ObjectHashMap<>();
+    private final BoundCalls<QueueSubscription> pending;
     private final Map<QueueSubscription, StartSearch> searches = new HashMap<>();
     private boolean isDue;
     private long nowNs;
@@ -49,7 +50,7 @@ final class QueueLocator
 
     QueueLocator(
         final BrokerSession session,
-        final SubscriberProxy requests,
+        final Calls calls,
         final SubscriptionListener listener,
         final SubscriberTopics topics,
         final GroupMembership membership,
@@ -58,7 +59,8 @@ final class QueueLocator
         final Pulls pulls)
     {
         this.session = session;
-        this.requests = requests;
+        this.requests = calls.requests();
+        this.pending = calls.bind(this::onAnswer);
         this.listener = listener;
         this.topics = topics;
         this.membership = membership;
@@ -69,7 +71,6 @@ final class QueueLocator
 
     void onSessionOpen(final long newNowNs)
     {
-        pending.clear();
         searches.clear();
         pauseEndNs = newNowNs;
     }
@@ -92,7 +93,7 @@ final class QueueLocator
                 if (queue.isLocationDue() && !queue.isPaused())
                 {
                     isDue = true;
-                    if (0 == queue.requestSequence() &&
+                    if (!queue.isLocating() &&
                         pending.size() < Math.min(MAX_QUERIES, session.handshake().maxInFlight()))
                     {
                         locate(queue);
@@ -102,33 +103,6 @@ final class QueueLocator
         }
 
         return !isDue;
-    }
-
-    /**
-     * Where to go on in a queue was answered.
-     *
-     * @param resetEpoch how often the group's offset was reset.
-     * @return false if this did not ask.
-     */
-    boolean onOffset(final long requestSequence, final ErrorCode status, final long queueOffset, final int resetEpoch)
-    {
-        final QueueSubscription queue = pending.remove(requestSequence);
-        if (null != queue && queue.requestSequence() == requestSequence)
-        {
-            queue.onRequested(0);
-            final StartSearch search = searches.get(queue);
-            if (ErrorCode.OK == status && null != search && requestSequence == search.sequence)
-            {
-                search.queueOffset = queueOffset;
-                search.reading = queue.topic().start().nextReading();
-            }
-            else
-            {
-                onOffset(queue, status, queueOffset, resetEpoch);
-            }
-        }
-
-        return null != queue;
     }
 
     private void locate(final QueueSubscription queue)
@@ -169,7 +143,7 @@ final class QueueLocator
         if (0 == search.reading)
         {
             search.timeMs = start.startMs();
-            search.sequence = search(queue, search.timeMs);
+            search(queue, search.timeMs);
         }
         else if (start.ensureCurrent(search.reading))
         {
@@ -181,50 +155,53 @@ final class QueueLocator
         }
     }
 
-    /** Returns the sequence of the request; 0 if it was not sent. */
-    private long search(final QueueSubscription queue, final long timeMs)
+    private void search(final QueueSubscription queue, final long timeMs)
     {
-        if (pending.size() < MAX_SEARCHES)
-        {
-            onRequested(queue, requests.offsetByTime(queue.topic().topicId(), queue.queueId(), timeMs));
-        }
-        return queue.requestSequence();
+        queue.isLocating(pending.size() < MAX_SEARCHES &&
+            pending.add(queue, requests.offsetByTime(queue.topic().topicId(), queue.queueId(), timeMs)));
     }
 
     private void query(final QueueSubscription queue, final int groupId, final int kind)
     {
-        onRequested(queue, requests.offsetQuery(queue.topic().topicId(), queue.queueId(), groupId, kind));
+        queue.isLocating(
+            pending.add(queue, requests.offsetQuery(queue.topic().topicId(), queue.queueId(), groupId, kind)));
     }
 
-    private void onRequested(final QueueSubscription queue, final long sequence)
+    private void onAnswer(final QueueSubscription queue, final Answer answer)
     {
-        if (sequence > 0)
+        if (!answer.isLatest() || !queue.isLocating())
         {
-            queue.onRequested(sequence);
-            pending.put(sequence, queue);
+            return;
+        }
+
+        queue.isLocating(false);
+        switch (answer.status())
+        {
+            case OK -> onFound(queue, answer);
+            case SEARCH_BUSY -> pauseEndNs = nowNs + BUSY_NS;
+            case INDEX_NOT_READY, CORRUPT, TOPIC_NOT_FOUND, QUEUE_NOT_FOUND, ACCESS_DENIED ->
+                refusals.refuse(queue, answer.status(), "its start was not found");
+            default -> session.end(answer.status(), "the start of " + queue);
         }
     }
 
-    private void onOffset(
-        final QueueSubscription queue, final ErrorCode status, final long queueOffset, final int resetEpoch)
+    /** A queue with a search for its start has had its group offset, and makes no other request. */
+    private void onFound(final QueueSubscription queue, final Answer answer)
     {
-        switch (status)
+        final StartSearch search = searches.get(queue);
+        if (null != search)
         {
-            case OK ->
-            {
-                if (QueueSubscription.State.GROUP_OFFSET_DUE == queue.state())
-                {
-                    onGroupOffset(queue, queueOffset, resetEpoch);
-                }
-                else
-                {
-                    onStartOffset(queue, queueOffset);
-                }
-            }
-            case SEARCH_BUSY -> pauseEndNs = nowNs + BUSY_NS;
-            case INDEX_NOT_READY, CORRUPT, TOPIC_NOT_FOUND, QUEUE_NOT_FOUND, ACCESS_DENIED ->
-                refusals.refuse(queue, status, "its start was not found");
-            default -> session.end(status, "the start of " + queue);
+            search.queueOffset = answer.queueOffset();
+            search.reading = queue.topic().start().nextReading();
+        }
+        else if (QueueSubscription.State.GROUP_OFFSET_DUE == queue.state())
+        {
+            // An older broker sends no epoch.
+            onGroupOffset(queue, answer.queueOffset(), Math.max(0, answer.offsets().resetEpoch()));
+        }
+        else
+        {
+            onStartOffset(queue, answer.queueOffset());
         }
     }
 
@@ -262,7 +239,6 @@ final class QueueLocator
     private static final class StartSearch
     {
         long timeMs;
-        long sequence;
         long queueOffset;
         /** The reading that confirms the offset; 0 until that is found. */
         long reading;

@@ -2,31 +2,30 @@ package io.perigee.client.internal.subscribe;
 
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.AccessRefusals;
+import io.perigee.client.internal.session.Answer;
+import io.perigee.client.internal.session.BoundCalls;
+import io.perigee.client.internal.session.Calls;
+import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.client.internal.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.subscribe.queue.QueueSubscription;
-import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.Limit;
-import org.agrona.collections.Long2LongHashMap;
-
-import java.util.Arrays;
 
 /**
  * Messages that a member of a group has sent back to the broker, until it answers.
  */
 final class SentBackMessages
 {
-    private static final long UNKNOWN = -1;
-
-    private final SubscriberProxy requests;
+    private final RequestProxy requests;
     private final GroupMembership membership;
     private final SubscriptionListener listener;
-    private final Long2LongHashMap positions = new Long2LongHashMap(UNKNOWN);
+    /** By the positions of the messages. */
+    private final BoundCalls<Long> pending;
 
     SentBackMessages(
-        final SubscriberProxy requests, final GroupMembership membership, final SubscriptionListener listener)
+        final Calls calls, final GroupMembership membership, final SubscriptionListener listener)
     {
-        this.requests = requests;
+        this.requests = calls.requests();
+        this.pending = calls.bind(this::onAnswer);
         this.membership = membership;
         this.listener = listener;
     }
@@ -52,33 +51,19 @@ final class SentBackMessages
         {
             return false;
         }
-        final long sequence =
-            requests.sendBack(membership.groupId(), queue, position, delayLevel, maxReconsumeCount);
-        if (sequence > 0)
-        {
-            positions.put(sequence, position);
-        }
 
-        return sequence > 0;
+        return pending.add(position, requests.sendBack(
+            queue.topic().topicId(), queue.queueId(), membership.groupId(), position, delayLevel, maxReconsumeCount));
     }
 
-    /** Returns false if this did not ask. */
-    boolean onReply(final long requestSequence, final ErrorCode status, final long reachedLimit)
+    private void onAnswer(final long position, final Answer answer)
     {
-        final long position = positions.remove(requestSequence);
-        if (UNKNOWN != position)
-        {
-            listener.onSentBack(position, status,
-                ErrorCode.QUOTA_EXCEEDED == status ? AccessRefusals.WAITING_QUOTA : Limit.describe(reachedLimit));
-        }
-
-        return UNKNOWN != position;
+        listener.onSentBack(position, answer.status(),
+            ErrorCode.QUOTA_EXCEEDED == answer.status() ? AccessRefusals.WAITING_QUOTA : answer.limit());
     }
 
     void onSessionEnded()
     {
-        final long[] unanswered = positions.values().stream().mapToLong(Long::longValue).toArray();
-        positions.clear();
-        Arrays.stream(unanswered).forEach((position) -> listener.onSentBack(position, ErrorCode.OUTCOME_UNKNOWN, ""));
+        pending.cancelAll().forEach((position) -> listener.onSentBack(position, ErrorCode.OUTCOME_UNKNOWN, ""));
     }
 }

@@ -4,6 +4,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.GroupAssignment;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.session.Calls;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.ConnectionHandler;
 import io.perigee.client.internal.subscribe.delivery.DeliverySession;
@@ -13,6 +14,8 @@ import io.perigee.client.internal.subscribe.queue.QueueRefusals;
 import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.GroupMembersDecoder;
+import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.session.BrokerSession;
 import io.perigee.transport.thread.CompileBoundary;
@@ -48,7 +51,8 @@ final class SubscriberSessions implements ConnectionHandler
     private final SubscriptionSetup setup;
     private final QueueLeases leases;
     private final SubscriberStarts starts;
-    private final ReplyAdapter replies;
+    private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
+    private final GroupMembersDecoder membersDecoder = new GroupMembersDecoder();
     /** The arguments of the last poll. */
     private MessageHandler handler;
     private int limit;
@@ -66,19 +70,18 @@ final class SubscriberSessions implements ConnectionHandler
         final SubscriberProxy requests = new SubscriberProxy(session, connection.namespace());
         this.membership = new GroupMembership(null != subscription.assignment() ? subscription.assignment() :
             new GroupAssignment("one broker", subscription, GroupAssignment::averagely, context.random()));
-        this.commits =
-            new OffsetCommits(requests, membership, topics, context.get(COMMIT_INTERVAL), requestPollNs);
+        final Calls calls = connection.calls();
+        this.commits = new OffsetCommits(calls, membership, topics, context.get(COMMIT_INTERVAL), requestPollNs);
         this.refusals = new QueueRefusals(topics, subscription.listener(), connection.namespace());
         this.delivery = new DeliverySession(context, subscription, topics, membership, commits, refusals);
         this.starts = new SubscriberStarts(context, connection, requests, subscription, topics, membership);
         final QueueLocator locator = new QueueLocator(
-            session, requests, subscription.listener(), topics, membership, commits, refusals, delivery.pulls());
+            session, calls, subscription.listener(), topics, membership, commits, refusals, delivery.pulls());
         this.setup = new SubscriptionSetup(connection, requests, subscription, topics, membership, starts, locator,
             context.get(ROUTE_INTERVAL));
-        this.sentBack = new SentBackMessages(requests, membership, subscription.listener());
+        this.sentBack = new SentBackMessages(calls, membership, subscription.listener());
         this.leases = new QueueLeases(connection, requests, membership, topics, subscription.listener(), setup, commits,
             delivery.pulls());
-        this.replies = new ReplyAdapter(session, setup, leases, commits, sentBack);
     }
 
     /** Returns the number of messages that were handed out. */
@@ -162,7 +165,11 @@ final class SubscriberSessions implements ConnectionHandler
     @Override
     public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
     {
-        replies.onFrame(templateId, buffer, offset);
+        if (GroupMembersDecoder.TEMPLATE_ID != templateId)
+        {
+            return connection.calls().onFrame(templateId, buffer, offset);
+        }
+        leases.onMembers(membersDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
         return FrameAction.CONTINUE;
     }
 

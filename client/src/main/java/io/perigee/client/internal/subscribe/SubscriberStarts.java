@@ -8,8 +8,6 @@ import io.perigee.client.internal.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.subscribe.queue.TopicSubscription;
-import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.GroupStartReplyDecoder;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -100,27 +98,5 @@ final class SubscriberStarts
         }
 
         return areSettled;
-    }
-
-    void onReply(final GroupStartReplyDecoder reply)
-    {
-        for (final TopicSubscription topic : topics)
-        {
-            topic.start().onReply(reply);
-        }
-    }
-
-    /** Returns false if none of them did ask. */
-    boolean onOffset(final long requestSequence, final ErrorCode status, final long queueOffset, final long nowNs)
-    {
-        for (int i = 0; i < topics.length && !areSettled; i++)
-        {
-            if (topics[i].start().onOffset(requestSequence, status, queueOffset, nowNs))
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 }

@@ -1,7 +1,10 @@
 package io.perigee.client.internal.subscribe;
 
+import io.perigee.client.GroupAssignment;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.TopicFilter;
+import io.perigee.client.internal.session.Answer;
+import io.perigee.client.internal.session.BoundCalls;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.client.internal.subscribe.queue.GroupMembership;
@@ -12,12 +15,9 @@ import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.subscribe.queue.TopicSubscription;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupReplyDecoder;
-import io.perigee.protocol.GroupStartReplyDecoder;
-import io.perigee.protocol.Limit;
 import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.protocol.access.Right;
 import io.perigee.transport.Transitions;
-import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -51,10 +51,10 @@ final class SubscriptionSetup
     private final SubscriberStarts starts;
     private final QueueLocator locator;
     private final OffsetScan minOffsets;
-    private final Long2ObjectHashMap<TopicSubscription> describing = new Long2ObjectHashMap<>();
+    private final BoundCalls<TopicSubscription> describing;
+    private final BoundCalls<String> joining;
     private final long checkIntervalNs;
     private Step step = Step.DESCRIBE;
-    private long joinSequence;
     private int uncheckedCount;
     private long pollTimeNs;
     private long pauseEndNs;
@@ -78,16 +78,16 @@ final class SubscriptionSetup
         this.membership = membership;
         this.starts = starts;
         this.locator = locator;
-        this.minOffsets = new OffsetScan(requests, RequestProxy.OFFSET_MIN, QueueSubscription::minOffset);
+        this.minOffsets = new OffsetScan(connection.calls(), RequestProxy.OFFSET_MIN, QueueSubscription::minOffset);
+        this.describing = connection.calls().bind(this::onDescription);
+        this.joining = connection.calls().bind(this::onJoinAnswer);
         this.checkIntervalNs = checkIntervalNs;
     }
 
     void onSessionOpen(final long nowNs)
     {
         transition(Step.DESCRIBE);
-        joinSequence = 0;
         uncheckedCount = 0;
-        describing.clear();
         starts.onSessionOpen();
         locator.onSessionOpen(nowNs);
         minOffsets.onSessionOpen();
@@ -153,17 +153,14 @@ final class SubscriptionSetup
         }
     }
 
-    void onTopicReply(final TopicReplyDecoder reply)
+    private void onDescription(final TopicSubscription topic, final Answer answer)
     {
-        final TopicSubscription topic = describing.remove(reply.requestSequence());
-        if (null != topic && topic.isAnsweredBy(reply.requestSequence()))
+        if (!answer.isLatest())
         {
-            onTopicReply(topic, reply);
+            return;
         }
-    }
 
-    private void onTopicReply(final TopicSubscription topic, final TopicReplyDecoder reply)
-    {
+        final TopicReplyDecoder reply = answer.topic();
         if (Step.DONE != step)
         {
             final ErrorCode status = topic.onReply(
@@ -215,66 +212,25 @@ final class SubscriptionSetup
     /** Returns false if there was no room for the request. */
     private boolean describe(final TopicSubscription topic)
     {
-        final long sequence = requests.topicDescribe(topic.name(), 0);
-        if (sequence > 0)
+        return describing.add(topic, requests.topicDescribe(topic.name(), 0));
+    }
+
+    private void onJoinAnswer(final String group, final Answer answer)
+    {
+        final GroupReplyDecoder reply = answer.group();
+        final ErrorCode status = answer.status();
+        if (ErrorCode.OK == status || ErrorCode.SUBSCRIPTION_DIFFERS == status)
         {
-            topic.onRequested(sequence);
-            describing.put(sequence, topic);
+            membership.assignment().onJoinAnswered(connection.broker().name(), ErrorCode.OK == status);
         }
-
-        return sequence > 0;
-    }
-
-    void onGroupReply(final GroupReplyDecoder reply)
-    {
-        if (0 != joinSequence && reply.requestSequence() == joinSequence)
+        if (ErrorCode.OK == status)
         {
-            joinSequence = 0;
-            final ErrorCode status = ErrorCode.of(reply.status());
-            if (ErrorCode.OK == status || ErrorCode.SUBSCRIPTION_DIFFERS == status)
-            {
-                membership.assignment().onJoinAnswered(connection.broker().name(), ErrorCode.OK == status);
-            }
-            if (ErrorCode.OK == status)
-            {
-                membership.onJoined(reply.groupId(), reply.generation(), 1 == reply.hasLeases());
-                beginStarts();
-            }
-            final String limit = Limit.describe(reply.reachedLimit());
-            pauseAfter(status, ErrorCode.ACCESS_DENIED == status ?
-                connection.needs(Right.GROUPS, subscription.group()) :
-                subscription.group() + (limit.isEmpty() ? "" : ": " + limit));
+            membership.onJoined(reply.groupId(), reply.generation(), 1 == reply.hasLeases());
+            beginStarts();
         }
-    }
-
-    void onStartReply(final GroupStartReplyDecoder reply)
-    {
-        starts.onReply(reply);
-    }
-
-    /**
-     * A query or a search for an offset was answered.
-     *
-     * @param resetEpoch how often the group's offset was reset.
-     * @return false if this did not ask.
-     */
-    boolean onOffset(final long requestSequence, final ErrorCode status, final long queueOffset, final int resetEpoch)
-    {
-        return locator.onOffset(requestSequence, status, queueOffset, resetEpoch) ||
-            minOffsets.onReply(requestSequence, status, queueOffset) ||
-            starts.onOffset(requestSequence, status, queueOffset, pollTimeNs);
-    }
-
-    /** A request could not be decoded or served. */
-    void onError(final long requestSequence, final ErrorCode code, final String explanation)
-    {
-        joinSequence = requestSequence == joinSequence ? 0 : joinSequence;
-        final TopicSubscription topic = describing.remove(requestSequence);
-        if (null != topic)
-        {
-            topic.onError(code);
-        }
-        pauseAfter(code, explanation);
+        final String limit = answer.limit();
+        pauseAfter(status, ErrorCode.ACCESS_DENIED == status ?
+            connection.needs(Right.GROUPS, group) : group + (limit.isEmpty() ? "" : ": " + limit));
     }
 
     private void describe()
@@ -290,7 +246,7 @@ final class SubscriptionSetup
         {
             for (final TopicSubscription topic : topics.topics())
             {
-                if (topic.isRequestDue())
+                if (!topic.isDescribed() && !describing.contains(topic))
                 {
                     describe(topic);
                 }
@@ -318,9 +274,11 @@ final class SubscriptionSetup
         {
             pauseAfter(ErrorCode.SUBSCRIPTION_DIFFERS, subscription.group() + " at broker " + refusingBroker);
         }
-        else if (0 == joinSequence)
+        else if (joining.isEmpty())
         {
-            joinSequence = Math.max(0, requests.groupJoin(subscription.group(), membership.assignment()));
+            final GroupAssignment member = membership.assignment();
+            joining.add(subscription.group(), requests.groupJoin(
+                subscription.group(), member.memberId(), member.subscriptionHash(), member.tagsHash()));
         }
     }
 

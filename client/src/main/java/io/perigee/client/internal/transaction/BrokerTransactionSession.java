@@ -3,12 +3,12 @@ package io.perigee.client.internal.transaction;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.internal.TransactionSession;
+import io.perigee.client.internal.session.Answer;
+import io.perigee.client.internal.session.Calls;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.ConnectionHandler;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.HalfSend;
-import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.TransactionInfoDecoder;
 import io.perigee.protocol.TransactionReplyDecoder;
 import io.perigee.protocol.access.Right;
 import io.perigee.transport.FrameAction;
@@ -21,9 +21,6 @@ public final class BrokerTransactionSession implements TransactionSession, Conne
 {
     private static final int FRAME_LIMIT = 64;
 
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final TransactionReplyDecoder reply = new TransactionReplyDecoder();
-    private final TransactionInfoDecoder info = new TransactionInfoDecoder();
     private final NanoClock clock;
     private final Connection connection;
     private final BrokerSession session;
@@ -41,8 +38,11 @@ public final class BrokerTransactionSession implements TransactionSession, Conne
         session = connection.session();
         requests = new TransactionProxy(session, connection.namespace(), group);
         denial = connection.needs(Right.GROUPS, group);
-        ends = new PendingEnds(listener);
-        checks = new PendingChecks(listener, connection.namespace());
+        final Calls calls = connection.calls();
+        ends = new PendingEnds(listener, calls.bind(
+            (asker, answer) -> check(asker.onAnswer(answer.transaction().transactionId(), answer.status(), nowNs))));
+        checks = new PendingChecks(listener, connection.namespace(), calls.bind(this::onChecks),
+            calls.bind((asker, answer) -> check(asker.onPart(answer.transaction(), nowNs))));
     }
 
     @Override
@@ -133,24 +133,22 @@ public final class BrokerTransactionSession implements TransactionSession, Conne
     @Override
     public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
     {
-        if (TransactionInfoDecoder.TEMPLATE_ID == templateId)
-        {
-            checks.onChecks(info.wrapAndApplyHeader(buffer, offset, header), nowNs);
-            final boolean isDenied = ErrorCode.ACCESS_DENIED.status() == info.status();
-            connection.fault(isDenied ? ErrorCode.ACCESS_DENIED : ErrorCode.OK, isDenied ? denial : "");
-        }
-        else if (TransactionReplyDecoder.TEMPLATE_ID != templateId || !onReply(buffer, offset))
-        {
-            session.end(ErrorCode.FRAME_INVALID, "unexpected frame of template " + templateId);
-        }
-
-        return FrameAction.CONTINUE;
+        return connection.calls().onFrame(templateId, buffer, offset);
     }
 
-    private boolean onReply(final DirectBuffer buffer, final int offset)
+    private void onChecks(final PendingChecks asker, final Answer answer)
     {
-        return 0 == reply.wrapAndApplyHeader(buffer, offset, header).wanted() ?
-            checks.onPart(reply, nowNs) : ends.onAnswer(reply.transactionId(), ErrorCode.of(reply.status()), nowNs);
+        asker.onChecks(answer.transactions(), nowNs);
+        final boolean isDenied = ErrorCode.ACCESS_DENIED == answer.status();
+        connection.fault(isDenied ? ErrorCode.ACCESS_DENIED : ErrorCode.OK, isDenied ? denial : "");
+    }
+
+    private void check(final boolean isValid)
+    {
+        if (!isValid)
+        {
+            session.end(ErrorCode.FRAME_INVALID, "unexpected frame of template " + TransactionReplyDecoder.TEMPLATE_ID);
+        }
     }
 
     private boolean isTooOld()

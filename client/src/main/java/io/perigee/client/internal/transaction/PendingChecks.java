@@ -3,6 +3,8 @@ package io.perigee.client.internal.transaction;
 import io.perigee.client.TransactionInfo;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.TransactionSession;
+import io.perigee.client.internal.session.BoundCalls;
+import io.perigee.client.internal.session.Retry;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.HalfSend;
@@ -28,7 +30,8 @@ final class PendingChecks
     private final ArrayDeque<Long> undecided = new ArrayDeque<>();
     private final TransactionSession.Listener listener;
     private final Namespace namespace;
-    private boolean isAsking;
+    private final BoundCalls<PendingChecks> query;
+    private final BoundCalls<PendingChecks> reads;
     private long nextNs;
     /** Of the first check. */
     private ExpandableArrayBuffer record;
@@ -39,8 +42,14 @@ final class PendingChecks
     {
     }
 
-    PendingChecks(final TransactionSession.Listener listener, final Namespace namespace)
+    PendingChecks(
+        final TransactionSession.Listener listener,
+        final Namespace namespace,
+        final BoundCalls<PendingChecks> query,
+        final BoundCalls<PendingChecks> reads)
     {
+        this.query = query;
+        this.reads = reads;
         this.listener = listener;
         this.namespace = namespace;
     }
@@ -62,7 +71,6 @@ final class PendingChecks
     void onSessionOpen(final long nowNs)
     {
         undecided.clear();
-        isAsking = false;
         nextNs = nowNs;
         requestedLength = receivedLength;
     }
@@ -73,7 +81,7 @@ final class PendingChecks
         {
             undecided.remove();
         }
-        if (isAsking || nowNs - nextNs < 0)
+        if (!query.isEmpty() || nowNs - nextNs < 0)
         {
             return 0;
         }
@@ -81,13 +89,16 @@ final class PendingChecks
         if (null == first)
         {
             final int room = listener.roomForChecks();
-            isAsking = room > 0 && requests.query(0, room) > 0;
+            if (room > 0)
+            {
+                query.add(this, requests.query(0, room));
+            }
             return 0;
         }
 
         int count = 0;
         while (requestedLength < first.length && requestedLength - receivedLength < WINDOW_LENGTH &&
-            requests.read(first.transaction.id(), requestedLength) > 0)
+            reads.add(this, requests.read(first.transaction.id(), requestedLength)))
         {
             requestedLength += HalfSend.PART_LENGTH;
             count++;
@@ -104,7 +115,6 @@ final class PendingChecks
             final int length = rows.next().recordLengthBytes();
             checks.add(new Check(TransactionProxy.decode(rows, namespace), length));
         }
-        isAsking = false;
         nextNs = checks.isEmpty() ? nowNs + POLL_INTERVAL_NS : nowNs;
     }
 
@@ -117,7 +127,7 @@ final class PendingChecks
         {
             return true;
         }
-        if (ErrorCode.TRANSACTION_LOADING == status)
+        if (Retry.BUSY.covers(status))
         {
             requestedLength = receivedLength;
             nextNs = nowNs + LOADING_PAUSE_NS;

@@ -1,6 +1,8 @@
 package io.perigee.client.internal.transaction;
 
 import io.perigee.client.internal.TransactionSession;
+import io.perigee.client.internal.session.BoundCalls;
+import io.perigee.client.internal.session.Retry;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.collections.LongArrayQueue;
 
@@ -21,10 +23,12 @@ final class PendingEnds
     private final LongArrayQueue unanswered = new LongArrayQueue(NONE);
     private final LongArrayQueue paused = new LongArrayQueue(NONE);
     private final TransactionSession.Listener listener;
+    private final BoundCalls<PendingEnds> calls;
     private long pauseEndNs;
 
-    PendingEnds(final TransactionSession.Listener listener)
+    PendingEnds(final TransactionSession.Listener listener, final BoundCalls<PendingEnds> calls)
     {
+        this.calls = calls;
         this.listener = listener;
     }
 
@@ -46,7 +50,7 @@ final class PendingEnds
         }
         int count = 0;
         while (!unsent.isEmpty() && unanswered.size() < MAX_UNANSWERED &&
-            requests.end(unsent.peekLong() >>> 1, isCommit(unsent.peekLong())) > 0)
+            calls.add(this, requests.end(unsent.peekLong() >>> 1, isCommit(unsent.peekLong()))))
         {
             unanswered.addLong(unsent.pollLong());
             count++;
@@ -64,9 +68,9 @@ final class PendingEnds
         }
 
         final long end = unanswered.pollLong();
-        if (isPassing(status))
+        if (Retry.OUTAGE.covers(status))
         {
-            final long pauseNs = ErrorCode.TRANSACTION_LOADING == status ? LOADING_PAUSE_NS : PAUSE_NS;
+            final long pauseNs = Retry.BUSY.covers(status) ? LOADING_PAUSE_NS : PAUSE_NS;
             pauseEndNs = paused.isEmpty() ? nowNs + pauseNs : pauseEndNs;
             paused.addLong(end);
         }
@@ -95,15 +99,6 @@ final class PendingEnds
             final long end = unsent.pollLong();
             listener.onEnded(end >>> 1, isCommit(end), status);
         }
-    }
-
-    private static boolean isPassing(final ErrorCode status)
-    {
-        return switch (status)
-        {
-            case TRANSACTION_LOADING, STORAGE_FULL, OUTCOME_UNKNOWN, TERM_ENDED, NOT_MASTER, NOT_LEADER -> true;
-            default -> false;
-        };
     }
 
     private static boolean isCommit(final long end)

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.subscribe.queue;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.internal.session.BoundCalls;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.client.internal.start.StartPoint;
@@ -62,8 +63,8 @@ public final class BrokerStart
     private final TopicSubscription topic;
     private final TopicStart start;
     private final OffsetScan endScan;
+    private final BoundCalls<TopicSubscription> request;
     private State state = State.IDLE;
-    private long requestSequence;
     private long sentNs;
     private int readings;
     /** The broker's clock has shown this time, or a later one, at {@link #clockNs}. */
@@ -98,7 +99,8 @@ public final class BrokerStart
         this.membership = membership;
         this.topic = topic;
         this.start = membership.assignment().start(topic.name());
-        this.endScan = new OffsetScan(requests, RequestProxy.OFFSET_MAX, this::onEnd);
+        this.endScan = new OffsetScan(connection.calls(), RequestProxy.OFFSET_MAX, this::onEnd);
+        this.request = connection.calls().bind((ignore, answer) -> onReply(answer.start()));
     }
 
     /** Take over the time that the application has named, if it has one by now. Returns whether the start is set. */
@@ -177,7 +179,7 @@ public final class BrokerStart
     public boolean ensureCurrent(final long reading)
     {
         final boolean isCurrent = State.DONE != state || !isSupported() || answeredReadings >= reading;
-        if (!isCurrent && requestSequence <= 0)
+        if (!isCurrent && request.isEmpty())
         {
             read();
         }
@@ -209,14 +211,14 @@ public final class BrokerStart
         {
             choose(nowNs);
         }
-        if (State.CORRECTING == state && requestSequence <= 0)
+        if (State.CORRECTING == state && request.isEmpty())
         {
-            requestSequence = correction.poll(membership.groupId(), nowNs);
+            request.add(topic, correction.poll(membership.groupId(), nowNs));
         }
-        if (State.STORING == state && requestSequence <= 0)
+        if (State.STORING == state && request.isEmpty())
         {
-            requestSequence = requests.groupStart(GroupStartAction.STORE,
-                membership.groupId(), topic.topicId(), chosen.id(), earliestMs(), storedId);
+            request.add(topic, requests.groupStart(GroupStartAction.STORE,
+                membership.groupId(), topic.topicId(), chosen.id(), earliestMs(), storedId));
         }
     }
 
@@ -229,23 +231,17 @@ public final class BrokerStart
     {
         sentNs = context.nanoClock().nanoTime();
         sentReadings++;
-        requestSequence = requests.groupStart(
-            GroupStartAction.READ, membership.groupId(), topic.topicId(), StartPoint.NONE, 0, StartPoint.NONE);
+        request.add(topic, requests.groupStart(
+            GroupStartAction.READ, membership.groupId(), topic.topicId(), StartPoint.NONE, 0, StartPoint.NONE));
     }
 
     private boolean isReadDue(final long nowNs)
     {
-        return State.READING == state && requestSequence <= 0 && (!isDenied || nowNs - sentNs >= DENIED_PAUSE_NS);
+        return State.READING == state && request.isEmpty() && (!isDenied || nowNs - sentNs >= DENIED_PAUSE_NS);
     }
 
-    public void onReply(final GroupStartReplyDecoder reply)
+    private void onReply(final GroupStartReplyDecoder reply)
     {
-        if (requestSequence <= 0 || reply.requestSequence() != requestSequence)
-        {
-            return;
-        }
-
-        requestSequence = 0;
         final ErrorCode status = ErrorCode.of(reply.status());
         if (State.DONE == state)
         {
@@ -274,13 +270,6 @@ public final class BrokerStart
         {
             connection.session().end(status, "the start in " + topic.name());
         }
-    }
-
-    /** Returns false if this did not ask. */
-    public boolean onOffset(final long sequence, final ErrorCode status, final long queueOffset, final long nowNs)
-    {
-        return State.CORRECTING == state ?
-            correction.onFound(sequence, status, queueOffset, nowNs) : endScan.onReply(sequence, status, queueOffset);
     }
 
     /** Without a step the first reading stays, because this one may have been slow. */
@@ -365,7 +354,8 @@ public final class BrokerStart
         }
         else if (StartPoint.NONE != storedId && (isTooLate || chosen.isBefore(stored)))
         {
-            correction = new StartCorrection(requests, topic, storedId, storedMs, chosen.id(), earliestMs(), nowNs);
+            correction = new StartCorrection(
+                connection.calls(), requests, topic, storedId, storedMs, chosen.id(), earliestMs(), nowNs);
             transition(State.CORRECTING);
         }
         else
@@ -453,7 +443,7 @@ public final class BrokerStart
     private void transition(final State next)
     {
         state = TRANSITIONS.check(state, next);
-        requestSequence = 0;
+        request.cancel(topic);
         readings = 0;
         isDenied &= State.DONE != next && State.IDLE != next;
     }

@@ -1,8 +1,11 @@
 package io.perigee.client.internal.subscribe.queue;
 
 import io.perigee.client.PerigeeException;
+import io.perigee.client.internal.session.Answer;
+import io.perigee.client.internal.session.BoundCalls;
+import io.perigee.client.internal.session.Calls;
+import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.protocol.ErrorCode;
-import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Sends the offsets that a subscriber commits: changes from time to time, without waiting for the disk; and during a
@@ -10,10 +13,10 @@ import org.agrona.collections.Long2ObjectHashMap;
  */
 public final class OffsetCommits
 {
-    private final SubscriberProxy requests;
+    private final RequestProxy requests;
     private final GroupMembership membership;
     private final SubscriberTopics topics;
-    private final Long2ObjectHashMap<QueueSubscription> pending = new Long2ObjectHashMap<>();
+    private final BoundCalls<QueueSubscription> pending;
     private final long intervalNs;
     private boolean hasChanges;
     private boolean isUrgent;
@@ -23,13 +26,14 @@ public final class OffsetCommits
     private PerigeeException refusal;
 
     public OffsetCommits(
-        final SubscriberProxy requests,
+        final Calls calls,
         final GroupMembership membership,
         final SubscriberTopics topics,
         final long intervalNs,
         final long nowNs)
     {
-        this.requests = requests;
+        this.requests = calls.requests();
+        this.pending = calls.bind(this::onAnswer);
         this.membership = membership;
         this.topics = topics;
         this.intervalNs = intervalNs;
@@ -39,7 +43,6 @@ public final class OffsetCommits
     /** A slave stores no offsets: they are kept until the master has them. */
     public void onSessionOpen(final boolean isMaster)
     {
-        pending.clear();
         canStore = isMaster;
         hasChanges = true;
     }
@@ -108,24 +111,24 @@ public final class OffsetCommits
         }
     }
 
-    public void onAccepted(final long requestSequence)
+    /** An offset past the end of a queue is the application's error: it is reported, and the session continues. */
+    private void onAnswer(final QueueSubscription queue, final Answer answer)
     {
-        final QueueSubscription queue = pending.remove(requestSequence);
-        if (null != queue)
+        final ErrorCode status = answer.status();
+        if (ErrorCode.OK != status && ErrorCode.OFFSET_TOO_LARGE != status && ErrorCode.LIMIT_REACHED != status)
         {
-            queue.commit().onAccepted(requestSequence);
+            requests.session().end(status, "an offset was not committed");
         }
-    }
-
-    /** The application has committed an offset past the end of a queue: report it and keep the session. */
-    public void onRefused(final long requestSequence, final ErrorCode code, final String limit)
-    {
-        final QueueSubscription queue = pending.remove(requestSequence);
-        final long queueOffset = null == queue ? QueuePosition.UNKNOWN : queue.commit().onRefused(requestSequence);
-        if (QueuePosition.UNKNOWN != queueOffset)
+        else if (answer.isLatest() && ErrorCode.OK == status)
         {
-            refusal = new PerigeeException(
-                code, "commit of offset " + queueOffset + " in " + queue + (limit.isEmpty() ? "" : ": " + limit));
+            queue.commit().onAccepted();
+        }
+        else if (answer.isLatest())
+        {
+            final long queueOffset = queue.commit().onRefused();
+            final String limit = answer.limit();
+            refusal = QueuePosition.UNKNOWN == queueOffset ? refusal : new PerigeeException(
+                status, "commit of offset " + queueOffset + " in " + queue + (limit.isEmpty() ? "" : ": " + limit));
         }
     }
 
@@ -155,13 +158,15 @@ public final class OffsetCommits
         // A crash may have taken back the messages, or another member may have moved the group, since the commit.
         final boolean isHeld = queue.commit().isHeld() || !queue.lease().isHeld() &&
             (membership.hasLeases() || QueueSubscription.State.GROUP_OFFSET_DUE == queue.state());
-        final long sequence = isHeld ? 0 : requests.offsetCommit(membership, queue, isFlushing && canStore);
-        if (sequence > 0)
+        final long generation = membership.hasLeases() ? queue.lease().generation() : membership.generation();
+        final boolean isSent = !isHeld && pending.add(queue, requests.offsetCommit(
+            queue.topic().topicId(), queue.queueId(), membership.groupId(), generation, queue.commit().offset(),
+            queue.position().logId(), queue.resetEpoch(), isFlushing && canStore));
+        if (isSent)
         {
-            queue.commit().onSent(sequence, isFlushing && canStore);
-            pending.put(sequence, queue);
+            queue.commit().onSent(isFlushing && canStore);
         }
 
-        return sequence > 0;
+        return isSent;
     }
 }

@@ -1,7 +1,10 @@
 package io.perigee.client.internal.subscribe.queue;
 
+import io.perigee.client.internal.session.Answer;
+import io.perigee.client.internal.session.BoundCalls;
+import io.perigee.client.internal.session.Calls;
+import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.protocol.ErrorCode;
-import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.function.ObjLongConsumer;
 
@@ -13,19 +16,20 @@ public final class OffsetScan
     private static final int MAX_QUERIES = 64;
     private static final QueueSubscription[] NO_QUEUES = {};
 
-    private final SubscriberProxy requests;
+    private final RequestProxy requests;
     private final int kind;
     private final ObjLongConsumer<QueueSubscription> results;
-    private final Long2ObjectHashMap<QueueSubscription> pending = new Long2ObjectHashMap<>();
+    private final BoundCalls<QueueSubscription> pending;
     private QueueSubscription[] queues = NO_QUEUES;
     private int next;
 
     /**
-     * @param kind of {@link SubscriberProxy#offsetQuery}.
+     * @param kind of {@link RequestProxy#offsetQuery}.
      */
-    public OffsetScan(final SubscriberProxy requests, final int kind, final ObjLongConsumer<QueueSubscription> results)
+    public OffsetScan(final Calls calls, final int kind, final ObjLongConsumer<QueueSubscription> results)
     {
-        this.requests = requests;
+        this.requests = calls.requests();
+        this.pending = calls.bind(this::onAnswer);
         this.kind = kind;
         this.results = results;
     }
@@ -35,7 +39,7 @@ public final class OffsetScan
     {
         queues = newQueues;
         next = 0;
-        pending.clear();
+        pending.cancelAll();
     }
 
     public void onSessionOpen()
@@ -53,25 +57,19 @@ public final class OffsetScan
         while (next < queues.length && pending.size() < MAX_QUERIES)
         {
             final QueueSubscription queue = queues[next];
-            final long sequence = requests.offsetQuery(queue.topic().topicId(), queue.queueId(), 0, kind);
-            if (sequence < 0)
+            if (!pending.add(queue, requests.offsetQuery(queue.topic().topicId(), queue.queueId(), 0, kind)))
             {
                 return;
             }
-            pending.put(sequence, queue);
             next++;
         }
     }
 
-    /** Returns false if this did not ask. */
-    public boolean onReply(final long requestSequence, final ErrorCode status, final long queueOffset)
+    private void onAnswer(final QueueSubscription queue, final Answer answer)
     {
-        final QueueSubscription queue = pending.remove(requestSequence);
-        if (null != queue && ErrorCode.OK == status)
+        if (ErrorCode.OK == answer.status())
         {
-            results.accept(queue, queueOffset);
+            results.accept(queue, answer.queueOffset());
         }
-
-        return null != queue;
     }
 }

@@ -10,7 +10,7 @@ public final class QueueCommit
     private long offset = UNKNOWN;
     private long sentOffset = UNKNOWN;
     private long storedOffset = UNKNOWN;
-    private long requestSequence;
+    private boolean isRequested;
     private boolean isRequestDurable;
     private boolean isHeld;
 
@@ -33,7 +33,7 @@ public final class QueueCommit
         isHeld |= mustConfirm;
         sentOffset = UNKNOWN;
         storedOffset = UNKNOWN;
-        requestSequence = 0;
+        isRequested = false;
     }
 
     /** The queue is not this member's any more. */
@@ -68,40 +68,40 @@ public final class QueueCommit
 
     boolean isDue(final boolean isDurable)
     {
-        return isDurable ? !isStored() && (0 == requestSequence || !isRequestDurable) :
+        return isDurable ? !isStored() && (!isRequested || !isRequestDurable) :
             UNKNOWN != offset && offset != sentOffset;
     }
 
-    void onSent(final long sequence, final boolean isDurable)
+    void onSent(final boolean isDurable)
     {
         sentOffset = offset;
-        requestSequence = sequence;
+        isRequested = true;
         isRequestDurable = isDurable;
     }
 
-    /** The broker has accepted a commit, and stored it if that was requested. */
-    void onAccepted(final long sequence)
+    /** The broker has accepted the last commit, and stored it if that was requested. */
+    void onAccepted()
     {
-        if (requestSequence == sequence && isRequestDurable)
+        if (isRequested && isRequestDurable)
         {
             storedOffset = sentOffset;
-            requestSequence = 0;
+            isRequested = false;
         }
     }
 
     /**
-     * The broker has refused a commit. It is forgotten, unless there is a newer one.
+     * The broker has refused the last commit. It is forgotten, unless there is a newer one.
      *
-     * @return the offset, {@link QueuePosition#UNKNOWN} if it was not of this queue.
+     * @return the offset, {@link QueuePosition#UNKNOWN} if the queue was given up since.
      */
-    long onRefused(final long sequence)
+    long onRefused()
     {
-        if (requestSequence != sequence)
+        if (!isRequested)
         {
             return UNKNOWN;
         }
 
-        requestSequence = 0;
+        isRequested = false;
         offset = offset == sentOffset ? UNKNOWN : offset;
         return sentOffset;
     }

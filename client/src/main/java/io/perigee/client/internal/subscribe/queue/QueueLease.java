@@ -26,7 +26,6 @@ public final class QueueLease
     private State state = State.FREE;
     private long generation;
     private long lastGeneration;
-    private long requestSequence;
     private boolean isAssigned;
     private boolean isRefused;
     private boolean isUnreleased;
@@ -104,11 +103,6 @@ public final class QueueLease
         transition(State.ENDING);
     }
 
-    public boolean isAnsweredBy(final long sequence)
-    {
-        return isAwaitingReply() && requestSequence == sequence;
-    }
-
     /** Whether to ask for the queue: it is assigned to this member, or was its own before the session. */
     public boolean isWanted()
     {
@@ -143,10 +137,9 @@ public final class QueueLease
         return retryNs;
     }
 
-    public void onRequested(final long sequence)
+    public void onRequested()
     {
         transition(State.HELD == state ? State.OFFERED : State.REQUESTED);
-        requestSequence = sequence;
     }
 
     public void onGranted(final long newGeneration)

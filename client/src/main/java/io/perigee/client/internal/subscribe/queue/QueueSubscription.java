@@ -47,7 +47,7 @@ public final class QueueSubscription
     private final PacedCredit pacedCredit;
     private State state = State.START_OFFSET_DUE;
     private String reason = "new";
-    private long requestSequence;
+    private boolean isLocating;
     private long groupOffset = UNKNOWN;
     private long minOffset = UNKNOWN;
     private int resetEpoch = -1;
@@ -114,15 +114,15 @@ public final class QueueSubscription
         return State.GROUP_OFFSET_DUE == state || State.START_OFFSET_DUE == state;
     }
 
-    /** Sequence of the request that asks where to go on; 0 if none waits for its answer. */
-    public long requestSequence()
+    /** Whether it waits for the answer to a request for where to go on. */
+    public boolean isLocating()
     {
-        return requestSequence;
+        return isLocating;
     }
 
-    public void onRequested(final long sequence)
+    public void isLocating(final boolean isRequested)
     {
-        requestSequence = sequence;
+        isLocating = isRequested;
     }
 
     /** Offset that the group has committed in the log of the session; {@link QueuePosition#UNKNOWN} if none. */
@@ -213,7 +213,7 @@ public final class QueueSubscription
     {
         commit.onSessionOpen(position.onSessionOpen(brokerLogId, brokerTerm));
         pull.end();
-        requestSequence = 0;
+        isLocating = false;
         groupOffset = UNKNOWN;
         isPaused = false;
         wasPulled = false;
@@ -279,7 +279,7 @@ public final class QueueSubscription
     {
         // A lower epoch is that of an older copy of the log.
         final boolean isReset = resetEpoch >= 0 && newResetEpoch > resetEpoch;
-        requestSequence = 0;
+        isLocating = false;
         groupOffset = queueOffset;
         resetEpoch = newResetEpoch;
         if (isReset)
@@ -300,7 +300,7 @@ public final class QueueSubscription
 
     public void onStartOffset(final long queueOffset)
     {
-        requestSequence = 0;
+        isLocating = false;
         if (State.START_OFFSET_DUE == state)
         {
             position.moveTo(Math.max(0, queueOffset));

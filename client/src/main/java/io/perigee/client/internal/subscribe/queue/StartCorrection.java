@@ -1,5 +1,9 @@
 package io.perigee.client.internal.subscribe.queue;
 
+import io.perigee.client.internal.session.Answer;
+import io.perigee.client.internal.session.BoundCalls;
+import io.perigee.client.internal.session.Calls;
+import io.perigee.client.internal.session.Retry;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupStartAction;
 
@@ -16,6 +20,7 @@ final class StartCorrection
     private static final long NO_MOVE = -1;
 
     private final SubscriberProxy requests;
+    private final BoundCalls<Integer> search;
     private final int topicId;
     private final int replacedId;
     private final long replacedMs;
@@ -25,11 +30,12 @@ final class StartCorrection
     private final long[] targets;
     /** There are two searches for each queue: for the earlier start, then for the replaced one. */
     private int answeredSearches;
-    private long searchSequence;
+    private long pollTimeNs;
     private long pauseEndNs;
     private int nextMove;
 
     StartCorrection(
+        final Calls calls,
         final SubscriberProxy requests,
         final TopicSubscription topic,
         final int replacedId,
@@ -39,6 +45,7 @@ final class StartCorrection
         final long nowNs)
     {
         this.requests = requests;
+        this.search = calls.bind(this::onFound);
         this.topicId = topic.topicId();
         this.replacedId = replacedId;
         this.replacedMs = replacedMs;
@@ -51,12 +58,14 @@ final class StartCorrection
     /** Returns the sequence of the request that stores the start; 0 or less as long as that was not sent. */
     long poll(final int groupId, final long nowNs)
     {
-        if (answeredSearches < 2 * targets.length)
+        pollTimeNs = nowNs;
+        final int queueId = answeredSearches / 2;
+        if (queueId < targets.length)
         {
-            if (searchSequence <= 0 && nowNs - pauseEndNs >= 0)
+            if (search.isEmpty() && nowNs - pauseEndNs >= 0)
             {
-                searchSequence = requests.offsetByTime(
-                    topicId, answeredSearches / 2, 0 == answeredSearches % 2 ? startMs : replacedMs);
+                search.add(
+                    queueId, requests.offsetByTime(topicId, queueId, 0 == answeredSearches % 2 ? startMs : replacedMs));
             }
             return 0;
         }
@@ -74,30 +83,20 @@ final class StartCorrection
             groupId, topicId, startId, startMs, replacedId);
     }
 
-    /** Returns false if this did not ask. */
-    boolean onFound(final long requestSequence, final ErrorCode status, final long queueOffset, final long nowNs)
+    private void onFound(final int queueId, final Answer answer)
     {
-        if (requestSequence != searchSequence)
+        final boolean isFound = ErrorCode.OK == answer.status();
+        if (Retry.BUSY.covers(answer.status()))
         {
-            return false;
-        }
-
-        searchSequence = 0;
-        final int queueId = answeredSearches / 2;
-        final boolean isFound = ErrorCode.OK == status;
-        if (ErrorCode.SEARCH_BUSY == status || ErrorCode.INDEX_NOT_READY == status)
-        {
-            pauseEndNs = nowNs + RETRY_NS;
+            pauseEndNs = pollTimeNs + RETRY_NS;
         }
         else if (0 == answeredSearches++ % 2)
         {
-            targets[queueId] = isFound ? queueOffset : NO_MOVE;
+            targets[queueId] = isFound ? answer.queueOffset() : NO_MOVE;
         }
-        else if (isFound && queueOffset <= targets[queueId])
+        else if (isFound && answer.queueOffset() <= targets[queueId])
         {
             targets[queueId] = NO_MOVE;
         }
-
-        return true;
     }
 }

@@ -1,6 +1,5 @@
 package io.perigee.client.internal.subscribe.queue;
 
-import io.perigee.client.GroupAssignment;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.TopicFilter;
 import io.perigee.client.internal.session.RequestProxy;
@@ -8,17 +7,14 @@ import io.perigee.client.internal.start.StartPoint;
 import io.perigee.protocol.CreditEncoder;
 import io.perigee.protocol.DirectReportEncoder;
 import io.perigee.protocol.FilterPartEncoder;
-import io.perigee.protocol.GroupJoinEncoder;
 import io.perigee.protocol.GroupPollEncoder;
 import io.perigee.protocol.GroupStartAction;
 import io.perigee.protocol.GroupStartEncoder;
 import io.perigee.protocol.LeaseRequestEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
-import io.perigee.protocol.OffsetCommitEncoder;
 import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.PullLastValuesEncoder;
 import io.perigee.protocol.PullStopEncoder;
-import io.perigee.protocol.SendBackEncoder;
 import io.perigee.protocol.WindowRequestEncoder;
 import io.perigee.transport.session.BrokerSession;
 
@@ -33,12 +29,9 @@ public final class SubscriberProxy extends RequestProxy
     public static final int LEAVE = 3;
     public static final int SET_TIMEOUT = 4;
 
-    private final GroupJoinEncoder groupJoinEncoder = new GroupJoinEncoder();
     private final GroupPollEncoder groupPollEncoder = new GroupPollEncoder();
     private final GroupStartEncoder groupStartEncoder = new GroupStartEncoder();
     private final LeaseRequestEncoder leaseRequestEncoder = new LeaseRequestEncoder();
-    private final OffsetCommitEncoder offsetCommitEncoder = new OffsetCommitEncoder();
-    private final SendBackEncoder sendBackEncoder = new SendBackEncoder();
     private final PullEncoder pullEncoder = new PullEncoder();
     private final FilterPartEncoder filterPartEncoder = new FilterPartEncoder();
     private final PullLastValuesEncoder lastValuesEncoder = new PullLastValuesEncoder();
@@ -56,16 +49,6 @@ public final class SubscriberProxy extends RequestProxy
     public SubscriberProxy(final BrokerSession session, final Namespace namespace)
     {
         super(session, namespace);
-    }
-
-    public long groupJoin(final String group, final GroupAssignment assignment)
-    {
-        groupJoinEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .memberId(assignment.memberId())
-            .subscriptionHash(assignment.subscriptionHash())
-            .tagsHash(assignment.tagsHash())
-            .groupName(namespace.qualify(group));
-        return write(groupJoinEncoder.encodedLength());
     }
 
     public long groupPoll(final GroupMembership membership)
@@ -117,38 +100,6 @@ public final class SubscriberProxy extends RequestProxy
             .groupId(membership.groupId())
             .release(action);
         return write(leaseRequestEncoder.encodedLength());
-    }
-
-    long offsetCommit(final GroupMembership membership, final QueueSubscription queue, final boolean isDurable)
-    {
-        offsetCommitEncoder
-            .wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .generation(membership.hasLeases() ? queue.lease().generation() : membership.generation())
-            .queueOffset(queue.commit().offset())
-            .topicId(queue.topic().topicId())
-            .queueId(queue.queueId())
-            .groupId(membership.groupId())
-            .durable(isDurable ? 1 : 0)
-            .logId(queue.position().logId())
-            .resetEpoch(queue.resetEpoch());
-        return write(offsetCommitEncoder.encodedLength());
-    }
-
-    public long sendBack(
-        final int groupId,
-        final QueueSubscription queue,
-        final long position,
-        final int delayLevel,
-        final int maxReconsumeCount)
-    {
-        sendBackEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .position(position)
-            .topicId(queue.topic().topicId())
-            .queueId(queue.queueId())
-            .groupId(groupId)
-            .delayLevel(delayLevel)
-            .maxReconsumeCount(maxReconsumeCount);
-        return write(sendBackEncoder.encodedLength());
     }
 
     public long pull(final GroupMembership membership, final QueueSubscription queue, final int longPollMs)

@@ -42,7 +42,6 @@ public final class TopicSubscription
     private boolean isAbsent;
     private boolean isMissing;
     private boolean isHidden;
-    private long requestSequence;
 
     /** @param index among the topics of the subscriber. */
     TopicSubscription(final TopicFilter filter, final int index)
@@ -236,7 +235,6 @@ public final class TopicSubscription
         isAbsent = false;
         isHidden = false;
         Arrays.stream(queues).filter(QueueSubscription::isDenied).forEach(QueueSubscription::clearRefusal);
-        requestSequence = 0;
         sqlRefusal = ErrorCode.OK;
     }
 
@@ -280,21 +278,6 @@ public final class TopicSubscription
         return isHidden || Arrays.stream(queues).anyMatch(QueueSubscription::isDenied);
     }
 
-    public boolean isRequestDue()
-    {
-        return !isDescribed && 0 == requestSequence;
-    }
-
-    public void onRequested(final long sequence)
-    {
-        requestSequence = sequence;
-    }
-
-    public boolean isAnsweredBy(final long sequence)
-    {
-        return 0 != requestSequence && requestSequence == sequence;
-    }
-
     /**
      * The broker has described the topic.
      *
@@ -318,17 +301,16 @@ public final class TopicSubscription
         if (isHidden || isMissing && filter.isOptional())
         {
             isAbsent = true;
-            onError(status);
+            wasMissing |= isMissing;
             return ErrorCode.OK;
         }
         if (ErrorCode.OK != status)
         {
             isAbsent = ErrorCode.TOPIC_NOT_READABLE == status || isMissing;
-            onError(status);
+            wasMissing |= isMissing;
             return status;
         }
 
-        requestSequence = 0;
         if (isDeleted)
         {
             isDeleted = false;
@@ -397,7 +379,6 @@ public final class TopicSubscription
      */
     public ErrorCode change(final TopicReplyDecoder reply)
     {
-        requestSequence = 0;
         final ErrorCode status = status(reply);
         if (isDescribed ? ErrorCode.ACCESS_DENIED == status : isHidden && ErrorCode.TOPIC_NOT_FOUND == status)
         {
@@ -430,11 +411,5 @@ public final class TopicSubscription
     private static int readQueueCount(final TopicReplyDecoder reply)
     {
         return reply.readQueueCount() < 0 ? reply.queueCount() : reply.readQueueCount();
-    }
-
-    public void onError(final ErrorCode code)
-    {
-        requestSequence = 0;
-        wasMissing |= ErrorCode.TOPIC_NOT_FOUND == code;
     }
 }

@@ -156,7 +156,7 @@ class QueueSubscriptionTest
     void shouldKeepSoughtOffset()
     {
         open(LOG, 1);
-        queue.onRequested(1);
+        queue.isLocating(true);
         queue.seek(new Subscriber.Position(42, 0, 0));
         queue.onStartOffset(7);
 
