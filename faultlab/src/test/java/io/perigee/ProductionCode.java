@@ -31,7 +31,7 @@ final class ProductionCode
         "io.perigee.client.internal.consumer..", "io.perigee.client.internal.message..",
         "io.perigee.client.internal.producer..")
         .or(topLevelNames("io.perigee.client.", Set.of(
-            "ClientConfig", "MQAdmin", "QueryResult", "Validators", "internal.thread.SharedAdmins")))
+            "ClientConfig", "MQAdmin", "QueryResult", "Validators", "internal.thread.AdminAgent")))
         .as("RocketMQ-shaped classes");
 
     /** The machinery of the low-latency client, which only {@code PerigeeClient} creates. */
@@ -70,7 +70,7 @@ final class ProductionCode
      * RunningConsumer, TaskThreads, TransactionMQProducer, CheckCalls;</li>
      * <li>the user's threads meet ours there: InFlightLimit, OrderlyDispatcher, PendingRequest, PollDispatcher,
      * QueueWindow, ReplyAgent, SendOperation, TopicRoute, MessageReturn;</li>
-     * <li>the clients of a process share them: ClientThreads, IoThreads, SharedAdmins, SharedRunner,
+     * <li>the clients of a process share them: ClientThreads, IoThreads, AdminAgent, SharedRunner,
      * SharedTable, SharedTransport, and the runtimes;</li>
      * <li>its static methods look as RocketMQ's do: MessageClientIDSetter.</li>
      * </ul>
@@ -82,7 +82,7 @@ final class ProductionCode
         "io.perigee.client.internal.testing.SimulatorThread",
         "io.perigee.client.internal.thread.ClientThreads",
         "io.perigee.client.internal.thread.IoThreads",
-        "io.perigee.client.internal.thread.SharedAdmins",
+        "io.perigee.client.internal.thread.AdminAgent",
         "io.perigee.client.internal.thread.SharedRunner",
         "io.perigee.client.internal.thread.SharedTable",
         "io.perigee.client.internal.thread.SharedTransport",

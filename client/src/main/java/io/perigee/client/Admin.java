@@ -1,6 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.client.internal.Guard;
 import io.perigee.client.internal.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MemberState;
@@ -172,6 +173,13 @@ public interface Admin extends AutoCloseable
      */
     Admin timeout(Duration newTimeout);
 
+    /** An admin with this one's session, for the blocking methods of another thread. Only this one is closed. */
+    @Internal
+    default Admin share(final Guard guard)
+    {
+        throw new UnsupportedOperationException("share");
+    }
+
     /**
      * Create a topic. It is no error if it exists with the same number of queues.
      *
@@ -277,6 +285,13 @@ public interface Admin extends AutoCloseable
      * @param queueOffset such as the committed offset of a group.
      */
     Backlog backlog(int topicId, int queueId, long queueOffset);
+
+    /** The first message of a {@link #backlog}. */
+    @Internal
+    default MessageLocation locate(final int topicId, final int queueId, final long queueOffset)
+    {
+        throw new UnsupportedOperationException("locate");
+    }
 
     /**
      * Get the offset at which a group goes on in a queue. This does not affect its member.
@@ -478,6 +493,13 @@ public interface Admin extends AutoCloseable
      * @param queueCount 0 to let the broker decide, if it creates topics automatically.
      */
     AdminRequest requestCreateTopic(String topic, int queueCount);
+
+    /** Start to create a topic with one queue, or automatically if the client may not change topics. */
+    @Internal
+    default AdminRequest requestOwnTopic(final String topic)
+    {
+        throw new UnsupportedOperationException("requestOwnTopic");
+    }
 
     /**
      * Start to describe a topic.

@@ -16,7 +16,7 @@ import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.hook.MessageTrace;
 import io.perigee.client.internal.message.MessageReader;
 import io.perigee.client.internal.testing.ClientObserver;
-import io.perigee.client.internal.thread.SharedAdmins;
+import io.perigee.client.internal.thread.AdminAgent;
 import io.perigee.client.internal.thread.SharedTransport;
 import io.perigee.common.message.MessageDecoder;
 import io.perigee.common.message.MessageExt;
@@ -141,11 +141,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     @Override
     public MessageExt viewMessage(final String topic, final String msgId) throws MQClientException
     {
-        final List<MessageExt> messages = search(topic, 1, (admin) ->
-        {
-            final StoredMessage stored = byOffsetMsgId(admin, topic, msgId);
-            return null == stored ? admin.queryByUniqueId(topic, msgId).messages() : List.of(stored);
-        });
+        final List<MessageExt> messages = search(topic, 1, (admin) -> messagesById(admin, topic, msgId));
         if (messages.isEmpty())
         {
             throw new MQClientException(
@@ -173,6 +169,33 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
             throw new PerigeeException(ErrorCode.REQUEST_INVALID, "'" + offsetMsgId + "' is no offset message id");
         }
         return admin.messageAt((InetSocketAddress)id.getAddress(), id.getOffset());
+    }
+
+    /**
+     * Search by an offset message id, and then by a unique id, which can look like a position that is denied.
+     *
+     * @param topic null for any; then only an offset message id is found.
+     */
+    @Internal
+    public static List<StoredMessage> messagesById(final Admin admin, final String topic, final String id)
+    {
+        try
+        {
+            final StoredMessage stored = storedMessage(admin, id);
+            if (null == topic || topic.equals(stored.topic()))
+            {
+                return List.of(stored);
+            }
+        }
+        catch (final PerigeeException ex)
+        {
+            if (ErrorCode.MESSAGE_NOT_FOUND != ex.code() && ErrorCode.REQUEST_INVALID != ex.code() &&
+                (null == topic || ErrorCode.ACCESS_DENIED != ex.code()))
+            {
+                throw ex;
+            }
+        }
+        return null == topic ? List.of() : admin.queryByUniqueId(topic, id).messages();
     }
 
     /**
@@ -316,7 +339,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         final int timeoutMs = getMqClientApiTimeout();
         try
         {
-            return SharedAdmins.of(client()).ask(name, TimeUnit.MILLISECONDS.toNanos(timeoutMs), question);
+            return AdminAgent.of(client()).ask(name, Duration.ofMillis(timeoutMs), question);
         }
         catch (final PerigeeException ex)
         {
@@ -406,29 +429,6 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     private static boolean hasCode(final MQClientException failure, final ErrorCode code)
     {
         return failure.getCause() instanceof PerigeeException cause && code == cause.code();
-    }
-
-    /** An id of 32 digits can be of either kind: returns null if there is no message with this offset message id. */
-    private static StoredMessage byOffsetMsgId(final Admin admin, final String topic, final String msgId)
-    {
-        if (MessageDecoder.MSG_ID_LENGTH_IPV4 != msgId.length() && MessageDecoder.MSG_ID_LENGTH_IPV6 != msgId.length())
-        {
-            return null;
-        }
-        try
-        {
-            final StoredMessage stored = storedMessage(admin, msgId);
-            return topic.equals(stored.topic()) ? stored : null;
-        }
-        catch (final PerigeeException ex)
-        {
-            if (ErrorCode.MESSAGE_NOT_FOUND == ex.code() || ErrorCode.REQUEST_INVALID == ex.code() ||
-                ErrorCode.ACCESS_DENIED == ex.code())
-            {
-                return null;
-            }
-            throw ex;
-        }
     }
 
     private static List<MessageExt> messages(final List<StoredMessage> found)

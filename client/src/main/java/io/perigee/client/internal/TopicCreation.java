@@ -16,7 +16,6 @@ public final class TopicCreation implements AutoCloseable
 {
     /** Longest attempt, and the shortest time from the start of one to the next. */
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
-    private static final int AUTOMATIC = 0;
 
     private final String topic;
     private final Function<String, Admin> admins;
@@ -24,8 +23,6 @@ public final class TopicCreation implements AutoCloseable
     /** Null between attempts. */
     private Admin admin;
     private AdminRequest request;
-    /** Why the automatic creation is tried; null before that. */
-    private ErrorCode firstRefusal;
     private long nextNs;
     private ErrorCode refusal = ErrorCode.OK;
 
@@ -58,8 +55,7 @@ public final class TopicCreation implements AutoCloseable
             {
                 nextNs = clock.nanoTime() + INTERVAL_NS;
                 admin = admins.apply(lackingBroker);
-                request = admin.requestCreateTopic(topic, 1);
-                firstRefusal = null;
+                request = admin.requestOwnTopic(topic);
             }
             return false;
         }
@@ -101,18 +97,11 @@ public final class TopicCreation implements AutoCloseable
 
     private boolean onAnswer(final ErrorCode status)
     {
-        if ((ErrorCode.NOT_AUTHORIZED == status || ErrorCode.ACCESS_DENIED == status) && null == firstRefusal)
-        {
-            firstRefusal = status;
-            request = admin.requestCreateTopic(topic, AUTOMATIC);
-            return false;
-        }
-
         close();
         refusal = switch (status)
         {
-            case TOPIC_NOT_FOUND -> null == firstRefusal ? status : firstRefusal;
-            case LIMIT_REACHED, TOPIC_NAME_INVALID, ACCESS_DENIED, QUOTA_EXCEEDED -> status;
+            case TOPIC_NOT_FOUND, NOT_AUTHORIZED, LIMIT_REACHED, TOPIC_NAME_INVALID, ACCESS_DENIED, QUOTA_EXCEEDED ->
+                status;
             default -> ErrorCode.OK;
         };
         return ErrorCode.OK == status || ErrorCode.TOPIC_EXISTS == status;

@@ -16,22 +16,22 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.TopicInfo;
 import io.perigee.client.TransactionInfo;
-import io.perigee.client.internal.Names;
+import io.perigee.client.internal.Guard;
 import io.perigee.client.internal.session.BrokerQuery;
+import io.perigee.client.internal.session.Call;
 import io.perigee.client.internal.session.Connection;
-import io.perigee.client.internal.session.ConnectionHandler;
-import io.perigee.client.internal.session.Deadline;
+import io.perigee.client.internal.session.PendingCall;
 import io.perigee.client.internal.session.RequestProxy;
+import io.perigee.client.internal.session.Result;
+import io.perigee.client.internal.session.Retry;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.LastValueBounds;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.ReplicaAction;
+import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Right;
-import io.perigee.transport.FrameAction;
-import io.perigee.transport.session.BrokerSession;
-import org.agrona.DirectBuffer;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -39,38 +39,26 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntToLongFunction;
-import java.util.function.LongSupplier;
 
-import static io.perigee.client.ClientContext.ADMIN_TOKEN;
 import static io.perigee.client.internal.AccessRefusals.NEEDS_ADMIN;
 import static io.perigee.client.internal.AccessRefusals.NEEDS_MONITOR;
-import static io.perigee.client.internal.admin.PendingRequest.check;
 
 /**
  * Administers one broker. Requests that were not answered when a session is lost are written again in the next one: all
  * of them may be repeated.
  */
-public final class BrokerAdmin implements Admin, ConnectionHandler
+public final class BrokerAdmin implements Admin
 {
-    private static final int FRAME_LIMIT = 16;
-    private static final int LAST_VALUES_SCHEMA_VERSION = 12;
+    private static final long POLICY_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long CONNECTED_SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClientContext context;
     private final Connection connection;
-    private final BrokerSession session;
-    private final AdminProxy requests;
-    private final PendingRequests pending;
-    private final GroupRequests groups;
+    private final CallSession session;
+    private final BlockingCalls calls;
     private final MessageSearches searches;
-    private final TransactionRequests transactions;
-    private final AccessRequests access;
-    private Duration timeout = TIMEOUT_DEFAULT;
-    private boolean isTokenDue;
-    private boolean isClosed;
 
     /**
      * @param brokerName  to ask; empty for any.
@@ -82,21 +70,30 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         final int brokerId,
         final Function<Subscription, Subscriber> subscribers)
     {
+        this(context, new CallSession(context, brokerName, brokerId, () -> {}, BrokerAdmin::onSessionEnded),
+            new MessageSearches(context, brokerName, subscribers), Guard.NONE);
+    }
+
+    private BrokerAdmin(
+        final ClientContext context, final CallSession session, final MessageSearches searches, final Guard guard)
+    {
         this.context = context;
-        this.connection = new Connection(context, "", brokerName, brokerId, this);
-        this.session = connection.session();
-        this.requests = new AdminProxy(session, connection.namespace());
-        this.pending = new PendingRequests(session);
-        this.groups = new GroupRequests(connection, requests, this::send);
-        this.searches = new MessageSearches(context, this, requests, connection, brokerName, subscribers);
-        this.transactions = new TransactionRequests(context, this, connection);
-        this.access = new AccessRequests(context, this, connection);
+        this.session = session;
+        this.searches = searches;
+        this.connection = session.connection();
+        this.calls = new BlockingCalls(context, session, guard);
+    }
+
+    @Override
+    public Admin share(final Guard guard)
+    {
+        return new BrokerAdmin(context, session, searches, guard);
     }
 
     @Override
     public Admin timeout(final Duration newTimeout)
     {
-        timeout = newTimeout;
+        calls.timeout = newTimeout;
         return this;
     }
 
@@ -107,16 +104,15 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         {
             throw new PerigeeException(ErrorCode.QUEUE_COUNT_INVALID, topic);
         }
-        return await(requestCreateTopic(topic, queueCount), topic).topic();
+        return calls.get(TopicCalls.create(topic, queueCount, 0), topic, connection.needs(Right.MANAGE, topic));
     }
 
     @Override
     public TopicInfo alterTopic(
         final String topic, final int readQueueCount, final int writeQueueCount, final int permission)
     {
-        final String name = Names.checkTopic(topic);
-        return await(
-            manage(name, () -> requests.topicAlter(name, readQueueCount, writeQueueCount, permission)), topic).topic();
+        return calls.get(TopicCalls.alter(topic, readQueueCount, writeQueueCount, permission), topic,
+            connection.needs(Right.MANAGE, topic));
     }
 
     @Override
@@ -139,8 +135,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     @Override
     public void deleteTopic(final String topic)
     {
-        final String name = Names.checkTopic(topic);
-        await(manage(name, () -> requests.topicDelete(name)).acceptIfRepeated(ErrorCode.TOPIC_NOT_FOUND), topic);
+        delete(TopicCalls.delete(topic), topic, ErrorCode.TOPIC_NOT_FOUND);
     }
 
     @Override
@@ -164,60 +159,58 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     @Override
     public TopicInfo describeTopic(final String topic)
     {
-        return await(requestTopic(topic), topic).topic();
+        return calls.get(TopicCalls.describe(topic), topic, connection.needs(Right.READ, topic));
     }
 
     @Override
     public List<TopicInfo> listTopics()
     {
-        return TopicList.read((topicId) -> add(() -> requests.topicDescribe("", topicId)), this::awaitDone);
+        return TopicCalls.list(calls);
     }
 
     @Override
     public QueueOffsets queueOffsets(final String topic, final int queueId)
     {
-        final int topicId = describeTopic(topic).topicId();
-        final String detail = topic + "/" + queueId;
-        final String need = connection.needs(Right.READ, topic);
-        return new QueueOffsets(
-            topic,
-            queueId,
-            await(requestOffset(topicId, queueId, 0, RequestProxy.OFFSET_MIN).ifDenied(need), detail).queueOffset(),
-            await(requestOffset(topicId, queueId, 0, RequestProxy.OFFSET_MAX).ifDenied(need), detail).queueOffset());
+        return read(QueueCalls.range(topic, describeTopic(topic).topicId(), queueId), topic, queueId);
     }
 
     @Override
     public List<Group> listGroups()
     {
-        return groups.list();
+        return GroupCalls.list(calls);
     }
 
     @Override
     public Group describeGroup(final String group)
     {
-        return groups.describe(Names.checkGroup(group));
+        return GroupCalls.describe(calls, group);
     }
 
     @Override
     public void deleteGroup(final String group)
     {
-        final String name = Names.checkGroup(group);
-        await(manage(name, () -> requests.groupDelete(name)).acceptIfRepeated(ErrorCode.GROUP_NOT_FOUND), group);
+        delete(GroupCalls.delete(group), group, ErrorCode.GROUP_NOT_FOUND);
     }
 
     @Override
     public Backlog backlog(final int topicId, final int queueId, final long queueOffset)
     {
-        final PendingRequest measured = searches.search(() -> requests.backlog(topicId, queueId, queueOffset));
-        return check(measured, "topic id " + topicId + ", queue " + queueId).backlog();
+        return measure(topicId, queueId, queueOffset).backlog();
+    }
+
+    @Override
+    public MessageLocation locate(final int topicId, final int queueId, final long queueOffset)
+    {
+        return measure(topicId, queueId, queueOffset).first();
     }
 
     @Override
     public long committedOffset(final String group, final String topic, final int queueId)
     {
-        return await(
-            requestOffset(describeTopic(topic).topicId(), queueId, groups.id(group), RequestProxy.OFFSET_COMMITTED)
-            .ifDenied(connection.needs(Right.READ, topic)), topic + "/" + queueId).queueOffset();
+        final int topicId = describeTopic(topic).topicId();
+        final int groupId = calls.get(GroupCalls.id(group), group, connection.needs(Right.GROUPS, group));
+        return read(QueueCalls.query(topicId, queueId, groupId, RequestProxy.OFFSET_COMMITTED), topic, queueId)
+            .queueOffset();
     }
 
     @Override
@@ -235,87 +228,88 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     @Override
     public void resetQueues(final String group, final String topic, final SortedMap<Integer, Long> queueOffsets)
     {
-        groups.reset(group, describeTopic(topic), queueOffsets);
+        reset(group, describeTopic(topic), queueOffsets);
     }
 
     @Override
     public List<TransactionInfo> listTransactions(final String group, final int maxCount)
     {
-        return transactions.list(group, maxCount);
+        return TransactionCalls.list(calls, group, maxCount);
     }
 
     @Override
     public StoredMessage halfMessage(final long transactionId)
     {
-        return transactions.read(transactionId);
+        return TransactionCalls.read(calls, transactionId);
     }
 
     @Override
     public void endTransaction(final long transactionId, final boolean isCommit)
     {
-        transactions.end(transactionId, isCommit);
+        TransactionCalls.end(calls, transactionId, isCommit);
     }
 
     @Override
     public List<BrokerInfo> replicas(final String topic)
     {
-        return new BrokerQuery(context).await(topic, timeout);
+        return new BrokerQuery(context).await(topic, calls.timeout);
     }
 
     @Override
     public Replica describeReplica()
     {
-        return await(add(() -> requests.replica(ReplicaAction.QUERY, 0)).ifDenied(NEEDS_MONITOR), "").replica();
+        return calls.get(ReplicaCalls.replica(ReplicaAction.QUERY, 0), "", NEEDS_MONITOR);
     }
 
     @Override
     public MemberState members(final int action, final int memberId, final String address)
     {
-        return await(add(() -> requests.member(action, memberId, address))
-            .ifDenied(ReplicaAction.QUERY == action ? NEEDS_MONITOR : NEEDS_ADMIN), "").member();
+        return calls.get(ReplicaCalls.member(action, memberId, address), "",
+            ReplicaAction.QUERY == action ? NEEDS_MONITOR : NEEDS_ADMIN);
     }
 
     @Override
     public Replica promote()
     {
-        return await(add(() -> requests.replica(ReplicaAction.PROMOTE, 0)).ifDenied(NEEDS_ADMIN), "").replica();
+        return calls.get(ReplicaCalls.replica(ReplicaAction.PROMOTE, 0), "", NEEDS_ADMIN);
     }
 
     @Override
     public void requireSlaves(final int count)
     {
-        await(add(() -> requests.replica(ReplicaAction.REQUIRE_SLAVES, count)).ifDenied(NEEDS_ADMIN),
-            count + " slaves");
+        calls.get(ReplicaCalls.replica(ReplicaAction.REQUIRE_SLAVES, count), count + " slaves", NEEDS_ADMIN);
     }
 
     @Override
     public List<StageLatency> stageLatencies()
     {
-        return LatencyRequests.collect(requests, this::send);
+        return ReplicaCalls.latencies(calls);
     }
 
     @Override
     public AccessStatus applyPolicy(final Policy policy)
     {
-        return access.apply(policy);
+        return calls.await(calls.start(AccessCalls.apply(policy.encode(), 0), Retry.FAILOVER, POLICY_PAUSE_NS))
+            .ifDenied(NEEDS_ADMIN).get().access();
     }
 
     @Override
     public Policy policy()
     {
-        return access.read();
+        final EncodedPolicy policy = calls.get(AccessCalls.policy(), "", NEEDS_ADMIN);
+        return EncodedPolicy.EMPTY == policy ? Policy.EMPTY : policy.decode();
     }
 
     @Override
     public AccessStatus accessStatus()
     {
-        return access.status();
+        return calls.get(AccessCalls.status(), "", NEEDS_MONITOR).access();
     }
 
     @Override
     public String protocolVersion()
     {
-        return session.handshake().protocolVersion();
+        return connection.session().handshake().protocolVersion();
     }
 
     @Override
@@ -331,174 +325,108 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
             throw new PerigeeException(ErrorCode.REQUEST_INVALID, "the number of messages must be 1 or more");
         }
         final int topicId = describeTopic(topic).topicId();
-        final LongSupplier search =
-            requests.keySearch(RequestProxy.SEARCH_KEY, topicId, key, maxCount, beginTimestampMs, endTimestampMs);
+        final Call<QueueCalls.Found> search =
+            QueueCalls.byKey(RequestProxy.SEARCH_KEY, topicId, key, maxCount, beginTimestampMs, endTimestampMs);
 
-        return searches.find(topic, search, (message) -> message.hasKey(key));
+        return searches.admit(calls,
+            () -> searches.find(calls, topic, search, (message) -> message.hasKey(key)));
     }
 
     @Override
     public FoundMessages queryByUniqueId(final String topic, final String uniqueId)
     {
         final int topicId = describeTopic(topic).topicId();
-        final LongSupplier search = requests.keySearch(
+        final Call<QueueCalls.Found> search = QueueCalls.byKey(
             RequestProxy.SEARCH_UNIQUE_ID, topicId, uniqueId, MAX_FOUND, Long.MIN_VALUE, Long.MAX_VALUE);
 
-        return searches.find(topic, search, (message) -> uniqueId.equals(message.uniqueId()));
+        return searches.admit(calls,
+            () -> searches.find(calls, topic, search, (message) -> uniqueId.equals(message.uniqueId())));
     }
 
     @Override
     public StoredMessage messageAt(final InetSocketAddress address, final long position)
     {
-        return searches.at(address, position);
+        return searches.admit(calls, () -> searches.at(calls, address, position));
     }
 
     @Override
     public StoredMessage messageAt(final long position)
     {
-        return searches.at(position);
+        return searches.admit(calls, () -> searches.at(calls, position));
     }
 
     @Override
     public MessageLocation searchOffset(final String topic, final int queueId, final long timestampMs)
     {
-        final int topicId = describeTopic(topic).topicId();
-        final PendingRequest found = searches.search(() -> requests.offsetByTime(topicId, queueId, timestampMs));
-        return check(found.ifDenied(connection.needs(Right.READ, topic)), topic + "/" + queueId).locations().get(0);
+        final Call<QueueCalls.Found> search = QueueCalls.byTime(describeTopic(topic).topicId(), queueId, timestampMs);
+        return searches.admit(calls, () -> read(search, topic, queueId)).first();
     }
 
     @Override
-    public PendingRequest requestCreateTopic(final String topic, final int queueCount)
+    public AdminRequest requestCreateTopic(final String topic, final int queueCount)
     {
-        final String name = Names.checkTopic(topic);
-        return manage(name, () -> requests.topicCreate(name, queueCount));
+        return request(TopicCalls.create(topic, queueCount, 0));
     }
 
     @Override
-    public PendingRequest requestTopic(final String topic)
+    public AdminRequest requestOwnTopic(final String topic)
     {
-        final String name = Names.checkTopic(topic);
-        return add(() -> requests.topicDescribe(name, 0)).ifDenied(connection.needs(Right.READ, name));
+        return request(TopicCalls.createOwn(topic, 0));
+    }
+
+    @Override
+    public AdminRequest requestTopic(final String topic)
+    {
+        return request(TopicCalls.describe(topic));
     }
 
     @Override
     public AdminRequest requestMaxOffset(final int topicId, final int queueId)
     {
-        return requestOffset(topicId, queueId, 0, RequestProxy.OFFSET_MAX);
+        return request(QueueCalls.query(topicId, queueId, 0, RequestProxy.OFFSET_MAX));
     }
 
     @Override
     public AdminRequest requestQueryMessage(final int topicId, final String key, final int maxCount)
     {
-        return add(requests.keySearch(RequestProxy.SEARCH_KEY, topicId, key, maxCount, Long.MIN_VALUE, Long.MAX_VALUE));
+        return request(
+            QueueCalls.byKey(RequestProxy.SEARCH_KEY, topicId, key, maxCount, Long.MIN_VALUE, Long.MAX_VALUE));
     }
 
     @Override
     public AdminRequest requestMessageAt(final long position)
     {
-        return add(() -> requests.messageAt(position));
+        return request(QueueCalls.byPosition(position));
     }
 
     @Override
     public AdminRequest requestSearchOffset(final int topicId, final int queueId, final long timestampMs)
     {
-        return add(() -> requests.offsetByTime(topicId, queueId, timestampMs));
+        return request(QueueCalls.byTime(topicId, queueId, timestampMs));
     }
 
     @Override
     public boolean isConnected()
     {
-        return session.hasHeardWithin(CONNECTED_SILENCE_NS);
+        return connection.session().hasHeardWithin(CONNECTED_SILENCE_NS);
     }
 
     @Override
     public int poll()
     {
-        if (isClosed)
-        {
-            return 0;
-        }
-
-        int workCount = connection.poll(context.nanoClock().nanoTime(), FRAME_LIMIT);
-        if (isTokenDue && session.isOpen())
-        {
-            isTokenDue = requests.authorize(context.get(ADMIN_TOKEN)) <= 0;
-        }
-        workCount += isTokenDue ? 0 : pending.write();
-
-        return workCount;
+        return session.poll(context.nanoClock().nanoTime());
     }
 
     @Override
     public void close()
     {
-        isClosed = true;
         connection.close();
-        pending.clear();
-    }
-
-    @Override
-    public void onSessionOpen()
-    {
-        isTokenDue = !context.get(ADMIN_TOKEN).isEmpty();
-        connection.clearFailures();
-    }
-
-    @Override
-    public void onSessionEnded(final ErrorCode code, final String explanation)
-    {
-        pending.onSessionEnded();
-        access.onSessionEnded();
-        if (connection.isRefused())
-        {
-            pending.onRefused(code, explanation);
-        }
-    }
-
-    @Override
-    public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
-    {
-        return pending.onFrame(templateId, buffer, offset);
-    }
-
-    Duration timeout()
-    {
-        return timeout;
-    }
-
-    /** Send a request, and wait for its answer. */
-    PendingRequest send(final LongSupplier writer)
-    {
-        return awaitDone(add(writer));
-    }
-
-    /** Afterwards the session has the version of the broker. */
-    void awaitSession()
-    {
-        pollUntil(session::isOpen);
-    }
-
-    String topicName(final int topicId)
-    {
-        return connection.namespace().strip(
-            await(add(() -> requests.topicDescribe("", topicId)), "topic id " + topicId).topic().name());
     }
 
     private LastValueInfo lastValues(final String topic, final int maxKeys, final int maxLengthBytes)
     {
-        final String name = Names.checkTopic(topic);
-        awaitSession();
-        if (session.handshake().schemaVersion() < LAST_VALUES_SCHEMA_VERSION)
-        {
-            throw new PerigeeException(ErrorCode.VERSION_UNSUPPORTED,
-                "broker " + session.handshake().brokerName() + " has no last values; they need version 0.3");
-        }
-
-        final PendingRequest request = awaitDone(add(() -> requests.lastValues(name, maxKeys, maxLengthBytes))
-            .ifDenied(connection.needs(UNCHANGED == maxKeys ? Right.READ : Right.MANAGE, name)));
-        final String detail = ErrorCode.LAST_VALUE_LIMITS_INVALID != request.status() ? topic :
-            LastValueBounds.explain(topic, maxKeys, maxLengthBytes, request.lastValues().keyCount());
-        return check(request, detail).lastValues();
+        return calls.get(TopicCalls.lastValues(topic, maxKeys, maxLengthBytes), topic,
+            connection.needs(UNCHANGED == maxKeys ? Right.READ : Right.MANAGE, topic));
     }
 
     private void resetAllQueues(final String group, final String topic, final IntToLongFunction offsetOfQueue)
@@ -509,66 +437,65 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         {
             queueOffsets.put(queueId, offsetOfQueue.applyAsLong(queueId));
         }
-        groups.reset(group, info, queueOffsets);
+        reset(group, info, queueOffsets);
+    }
+
+    private void reset(final String group, final TopicInfo topic, final SortedMap<Integer, Long> queueOffsets)
+    {
+        final int groupId = calls.get(GroupCalls.id(group), group, connection.needs(Right.MANAGE, group));
+        if (0 == groupId)
+        {
+            throw new PerigeeException(ErrorCode.GROUP_NOT_FOUND, group);
+        }
+        // The members rejoin after the last queue, and repeat what they have not committed.
+        final boolean concernsMembers = !topic.name().equals(DEAD_LETTER_TOPIC_PREFIX + group) || describeGroup(group)
+            .queues().stream().anyMatch((queue) -> topic.topicId() == queue.topicId() && !queue.owner().isEmpty());
+        for (final int queueId : queueOffsets.keySet())
+        {
+            final boolean isLast = concernsMembers && queueId == queueOffsets.lastKey();
+            calls.get(QueueCalls.reset(topic.topicId(), queueId, groupId, queueOffsets.get(queueId), isLast),
+                topic.name() + "/" + queueId, connection.needs(Right.MANAGE, group));
+        }
     }
 
     private int alterBroker(final int permission)
     {
-        return await(add(() -> requests.brokerAlter(permission))
-            .ifDenied(UNCHANGED == permission ? NEEDS_MONITOR : NEEDS_ADMIN), "").brokerPermission();
+        return calls.get(
+            ReplicaCalls.permission(permission), "", UNCHANGED == permission ? NEEDS_MONITOR : NEEDS_ADMIN);
     }
 
-    private PendingRequest requestOffset(final int topicId, final int queueId, final int groupId, final int kind)
+    /** A repeated deletion may have been executed before its session was lost. */
+    private void delete(final Call<?> call, final String name, final ErrorCode notFound)
     {
-        return add(() -> requests.offsetQuery(topicId, queueId, groupId, kind));
-    }
-
-    private PendingRequest add(final LongSupplier writer)
-    {
-        return pending.add(writer);
-    }
-
-    private PendingRequest manage(final String name, final LongSupplier writer)
-    {
-        return add(writer).ifDenied(connection.needs(Right.MANAGE, name));
-    }
-
-    private PendingRequest await(final PendingRequest request, final String detail)
-    {
-        return check(awaitDone(request), detail);
-    }
-
-    private PendingRequest awaitDone(final PendingRequest request)
-    {
-        try
+        final PendingCall<?> deletion = calls.start(call);
+        final Result<?> result = calls.await(deletion);
+        if (!deletion.isRepeated() || notFound != result.status())
         {
-            pollUntil(request::isDone);
-            return request;
-        }
-        finally
-        {
-            // A change that has failed for its caller must not be written by a later call.
-            pending.remove(request);
+            result.ifDenied(connection.needs(Right.MANAGE, name)).about(name).get();
         }
     }
 
-    private void pollUntil(final BooleanSupplier isDone)
+    private <T> T read(final Call<T> call, final String topic, final int queueId)
     {
-        if (isClosed)
-        {
-            throw new IllegalStateException("the admin is closed");
-        }
+        return calls.get(call, topic + "/" + queueId, connection.needs(Right.READ, topic));
+    }
 
-        final Deadline deadline = new Deadline(context, timeout);
-        connection.clearFault();
-        while (!isDone.getAsBoolean())
+    private QueueCalls.Found measure(final int topicId, final int queueId, final long queueOffset)
+    {
+        return calls.get(QueueCalls.search((out) -> out.backlog(topicId, queueId, queueOffset)),
+            "topic id " + topicId + ", queue " + queueId, "");
+    }
+
+    private AdminRequest request(final Call<?> call)
+    {
+        return new AdminCall(calls.start(call, Retry.NEVER, 0));
+    }
+
+    private static void onSessionEnded(final Connection connection)
+    {
+        if (connection.isRefused())
         {
-            final int workCount = poll();
-            if (!isDone.getAsBoolean())
-            {
-                connection.check(deadline);
-                deadline.idle(workCount);
-            }
+            connection.calls().failWaiting(connection.fault(), connection.explanation());
         }
     }
 }

@@ -8,8 +8,10 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.TopicRoutes;
+import io.perigee.client.internal.session.Result;
 import io.perigee.client.internal.session.RouteQueries;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Right;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 
@@ -201,27 +203,23 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
                 ErrorCode.OUTCOME_UNKNOWN != result.status();
         }
 
-        private void report()
+        private void report(final Namespace namespace)
         {
-            if (ErrorCode.OK == result.status())
+            final Result<?> answer = ((AdminCall)result).call().result()
+                .ifDenied(AccessRefusals.needs(Right.MANAGE, namespace.qualify(creation.topic)));
+            if (answer.isOk())
             {
                 creation.creators.add(brokerName);
             }
-            else if (AccessRefusals.contains(result.status()) && result instanceof final PendingRequest request)
+            else if (AccessRefusals.contains(answer.status()))
             {
-                creation.denial = new PerigeeException(result.status(),
-                    "topic " + creation.topic + " does not exist, and was not created: " + request.explanation());
+                creation.denial = new PerigeeException(answer.status(),
+                    "topic " + creation.topic + " does not exist, and was not created: " + answer.explanation());
             }
-            else if (ErrorCode.LIMIT_REACHED == result.status() && result instanceof final PendingRequest request)
+            else if (ErrorCode.LIMIT_REACHED == answer.status())
             {
-                try
-                {
-                    PendingRequest.check(request, creation.topic);
-                }
-                catch (final PerigeeException ex)
-                {
-                    creation.refusal = "Broker " + brokerName + " has not created it: " + ex.getMessage();
-                }
+                creation.refusal = "Broker " + brokerName + " has not created it: " +
+                    answer.about(creation.topic).failure().getMessage();
             }
         }
     }
@@ -285,7 +283,7 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
             final List<Request> answered = requests.stream().filter(Request::isAnswered).toList();
             close();
             topics.forEach((creation) -> creation.refusal = "");
-            answered.forEach(Request::report);
+            answered.forEach((request) -> request.report(Namespace.of(context)));
             for (final Creation creation : topics)
             {
                 if (answered.stream().anyMatch((request) -> creation == request.creation))

@@ -9,8 +9,9 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.Namespace;
-import io.perigee.client.internal.session.Connection;
-import io.perigee.client.internal.session.Deadline;
+import io.perigee.client.internal.admin.QueueCalls.Found;
+import io.perigee.client.internal.session.Call;
+import io.perigee.client.internal.session.Result;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.OffsetMessageId;
 import io.perigee.protocol.access.Right;
@@ -19,92 +20,77 @@ import io.perigee.transport.HostNames;
 import io.perigee.transport.HostPort;
 
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-
-import static io.perigee.client.internal.admin.PendingRequest.check;
+import java.util.function.Supplier;
 
 /**
  * Searches for stored messages at the broker of an admin, and reads them.
  */
 final class MessageSearches
 {
-    private static final Duration SEARCH_PAUSE = Duration.ofMillis(20);
+    /** Of the threads that share an admin. A broker has room for 16 searches of all its clients. */
+    private static final int MAX_RUNNING = 4;
 
     private final ClientContext context;
-    private final BrokerAdmin admin;
-    private final AdminProxy requests;
-    private final Connection connection;
     private final String brokerName;
     private final Function<Subscription, Subscriber> subscribers;
+    /** The first ones run, and the others wait. */
+    private final Queue<BlockingCalls> callers = new ConcurrentLinkedQueue<>();
 
     /**
      * @param brokerName of the admin; empty for any.
      */
     MessageSearches(
-        final ClientContext context,
-        final BrokerAdmin admin,
-        final AdminProxy requests,
-        final Connection connection,
-        final String brokerName,
-        final Function<Subscription, Subscriber> subscribers)
+        final ClientContext context, final String brokerName, final Function<Subscription, Subscriber> subscribers)
     {
         this.context = context;
-        this.admin = admin;
-        this.requests = requests;
-        this.connection = connection;
         this.brokerName = brokerName;
         this.subscribers = subscribers;
     }
 
-    /** Search until the broker is able to, or the timeout is over. */
-    PendingRequest search(final LongSupplier writer)
+    /** Run a search when those of earlier callers leave room for it. */
+    <T> T admit(final BlockingCalls calls, final Supplier<T> search)
     {
-        final Deadline deadline = new Deadline(context, admin.timeout());
-        PendingRequest request = admin.send(writer);
-        while (!deadline.isOver() &&
-            (ErrorCode.SEARCH_BUSY == request.status() || ErrorCode.INDEX_NOT_READY == request.status()))
+        callers.add(calls);
+        try
         {
-            final Deadline pause = new Deadline(context, SEARCH_PAUSE);
-            while (!pause.isOver())
-            {
-                pause.checkInterrupt();
-                pause.idle(admin.poll());
-            }
-            request = admin.send(writer);
+            calls.pollUntil(() -> callers.stream().limit(MAX_RUNNING).anyMatch(calls::equals));
+            return search.get();
         }
-
-        return request;
+        finally
+        {
+            callers.remove(calls);
+        }
     }
 
-    FoundMessages find(final String topic, final LongSupplier search, final Predicate<StoredMessage> predicate)
+    FoundMessages find(
+        final BlockingCalls calls, final String topic, final Call<Found> search, final Predicate<StoredMessage> filter)
     {
-        final PendingRequest found = check(search(search).ifDenied(connection.needs(Right.READ, topic)), topic);
-        final MessageFetch fetch = fetch(topic, found.locations());
-        final List<StoredMessage> messages = fetch.get(admin.timeout());
-        return new FoundMessages(messages.stream().filter(predicate).toList(), found.isCut() || fetch.isCut());
+        final Found found = calls.get(search, topic, calls.connection.needs(Right.READ, topic));
+        final FoundMessages read = fetch(calls, topic, found.locations());
+        return new FoundMessages(read.messages().stream().filter(filter).toList(), found.isCut() || read.isCut());
     }
 
-    StoredMessage at(final long position)
+    StoredMessage at(final BlockingCalls calls, final long position)
     {
-        final String detail = "position " + position;
-        return fetch(search(() -> requests.messageAt(position)), detail);
+        return fetch(calls, calls.await(calls.start(QueueCalls.byPosition(position))), "position " + position);
     }
 
     /** The message of a decoded offset message id. */
-    StoredMessage at(final InetSocketAddress address, final long position)
+    StoredMessage at(final BlockingCalls calls, final InetSocketAddress address, final long position)
     {
-        return OffsetMessageId.namesLog(address) ? inLog(address, position) : atHost(address, position);
+        return OffsetMessageId.namesLog(address) ? inLog(calls, address, position) : atHost(calls, address, position);
     }
 
     /** The id of another broker needs no request, so a silent broker does not delay the search for it. */
-    private StoredMessage inLog(final InetSocketAddress log, final long position)
+    private StoredMessage inLog(final BlockingCalls calls, final InetSocketAddress log, final long position)
     {
         final StoredMessage message =
-            brokerName.isEmpty() || OffsetMessageId.mayBeAt(log, brokerName) ? at(position) : null;
+            brokerName.isEmpty() || OffsetMessageId.mayBeAt(log, brokerName) ? at(calls, position) : null;
         if (null == message ||
             !OffsetMessageId.matches(log, message.broker().name(), message.record().bornTimestampMs()))
         {
@@ -113,11 +99,11 @@ final class MessageSearches
         return message;
     }
 
-    private StoredMessage atHost(final InetSocketAddress address, final long position)
+    private StoredMessage atHost(final BlockingCalls calls, final InetSocketAddress address, final long position)
     {
         final String detail = "position " + position + " of the broker at " + address;
-        final PendingRequest found = search(() -> requests.messageAt(position));
-        final BrokerAddress known = connection.broker().address();
+        final Result<Found> found = calls.await(calls.start(QueueCalls.byPosition(position)));
+        final BrokerAddress known = calls.connection.broker().address();
         final InetSocketAddress knownAddress = HostNames.SYSTEM.await(known.host(), known.requestPort());
         final boolean isOfThisBroker = address.getPort() == known.requestPort() &&
             (knownAddress.isUnresolved() || knownAddress.getAddress().equals(address.getAddress()));
@@ -127,18 +113,17 @@ final class MessageSearches
                 detail + ", and this one is at " + HostPort.text(known.host(), known.requestPort()));
         }
 
-        return fetch(found, detail);
+        return fetch(calls, found, detail);
     }
 
-    private StoredMessage fetch(final PendingRequest found, final String detail)
+    private StoredMessage fetch(final BlockingCalls calls, final Result<Found> found, final String detail)
     {
-        found.ifDenied(AccessRefusals.needs(Right.READ, "the topic of the message at " + detail));
-        final MessageLocation location = check(found, detail).locations().get(0);
-        final String topic =
-            check(admin.send(() -> requests.topicDescribe("", location.topicId())), detail).topic().name();
-        final Namespace namespace = connection.namespace();
+        final String need = AccessRefusals.needs(Right.READ, "the topic of the message at " + detail);
+        final MessageLocation location = found.ifDenied(need).about(detail).get().first();
+        final String topic = calls.get(TopicCalls.name(location.topicId()), detail, "");
+        final Namespace namespace = calls.connection.namespace();
         final List<StoredMessage> messages = !topic.equals(namespace.qualify(topic)) ? List.of() :
-            fetch(namespace.strip(topic), List.of(location)).get(admin.timeout());
+            fetch(calls, namespace.strip(topic), List.of(location)).messages();
         if (messages.isEmpty())
         {
             throw new PerigeeException(ErrorCode.MESSAGE_NOT_FOUND, detail);
@@ -146,10 +131,11 @@ final class MessageSearches
         return messages.get(0);
     }
 
-    private MessageFetch fetch(final String topic, final List<MessageLocation> locations)
+    private FoundMessages fetch(final BlockingCalls calls, final String topic, final List<MessageLocation> locations)
     {
-        final String name = connection.broker().name();
-        return new MessageFetch(
+        final String name = calls.connection.broker().name();
+        final MessageFetch fetch = new MessageFetch(
             context, (subscription) -> subscribers.apply(subscription.broker(name)), topic, locations);
+        return new FoundMessages(fetch.get(calls.timeout), fetch.isCut());
     }
 }

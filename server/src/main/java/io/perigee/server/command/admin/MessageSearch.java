@@ -6,7 +6,6 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.common.message.MessageDecoder;
-import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.OffsetMessageId;
 
 import java.net.InetSocketAddress;
@@ -43,7 +42,7 @@ public final class MessageSearch
     /** With a null topic, only an id that contains the place of the message is found. */
     public static List<StoredMessage> byId(final BrokerAdmins brokers, final String topic, final String id)
     {
-        return newestFirst(brokers.request((admin) -> byId(admin, topic, id)).values());
+        return newestFirst(brokers.request((admin) -> MQAdminMethods.messagesById(admin, topic, id)).values());
     }
 
     /** Why no broker has the message of an offset id with an address; null for other ids, or if one has it. */
@@ -74,34 +73,6 @@ public final class MessageSearch
         catch (final PerigeeException ex)
         {
             return ex.getMessage();
-        }
-    }
-
-    private static List<StoredMessage> byId(final Admin admin, final String topic, final String id)
-    {
-        final StoredMessage stored = byPlace(admin, id, null != topic);
-        if (null != stored && (null == topic || topic.equals(stored.topic())))
-        {
-            return List.of(stored);
-        }
-        return null == topic ? List.of() : admin.queryByUniqueId(topic, id).messages();
-    }
-
-    /** The message of an id that contains its place, or null. A unique id can look like a place that is denied. */
-    private static StoredMessage byPlace(final Admin admin, final String id, final boolean mayBeUniqueId)
-    {
-        try
-        {
-            return MQAdminMethods.storedMessage(admin, id);
-        }
-        catch (final PerigeeException ex)
-        {
-            if (ErrorCode.MESSAGE_NOT_FOUND != ex.code() && ErrorCode.REQUEST_INVALID != ex.code() &&
-                !(mayBeUniqueId && ErrorCode.ACCESS_DENIED == ex.code()))
-            {
-                throw ex;
-            }
-            return null;
         }
     }
 
