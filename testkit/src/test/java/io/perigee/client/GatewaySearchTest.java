@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.gateway.session.GroupOffset;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.gateway.session.QueueName;
 import io.perigee.protocol.ErrorCode;
@@ -23,5 +24,20 @@ class GatewaySearchTest extends ClientFixture
         passMs(500, () -> session.poll(context.nanoClock().nanoTime()));
 
         assertEquals(0, offset.getNow(-1L));
+    }
+
+    @Test
+    void shouldSeekBackwardsFromAnotherHostWithTheToken()
+    {
+        broker.store(0, "a", "b");
+        final GroupSession session = new GroupSession(client().context(), "b0", () -> {});
+
+        final CompletableFuture<Long> offset = session.committed("g", new QueueName("orders", 0))
+            .thenCompose((last) -> session.commit("g", last, 2, false))
+            .thenCompose((last) -> session.commit("g", last, 1, true))
+            .thenApply(GroupOffset::queueOffset);
+        passMs(500, () -> session.poll(context.nanoClock().nanoTime()));
+
+        assertEquals(1, offset.getNow(-1L));
     }
 }

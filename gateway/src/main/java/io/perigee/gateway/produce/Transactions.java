@@ -6,6 +6,7 @@ import io.perigee.client.TransactionInfo;
 import io.perigee.client.internal.Names;
 import io.perigee.client.internal.TransactionSession;
 import io.perigee.client.internal.producer.HalfMessage;
+import io.perigee.client.internal.session.Retry;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.client.Member;
@@ -188,12 +189,7 @@ final class Transactions
 
     private static boolean isPassing(final ErrorCode code)
     {
-        return switch (code)
-        {
-            case BROKER_UNREACHABLE, NOT_LEADER, NOT_MASTER, TERM_ENDED, OUTCOME_UNKNOWN, TRANSACTION_LOADING,
-                LIMIT_REACHED -> true;
-            default -> false;
-        };
+        return Retry.OUTAGE.covers(code) || ErrorCode.LIMIT_REACHED == code;
     }
 
     private Open remember(final long id, final String topic)

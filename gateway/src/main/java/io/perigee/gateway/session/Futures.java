@@ -3,12 +3,10 @@ package io.perigee.gateway.session;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
 
 /**
- * Moves failures into futures and out of them.
+ * Reads the failures of futures.
  */
 public final class Futures
 {
@@ -26,11 +24,5 @@ public final class Futures
     public static ErrorCode code(final Throwable failure)
     {
         return cause(failure) instanceof PerigeeException refusal ? refusal.code() : ErrorCode.INTERNAL;
-    }
-
-    /** An exception of the supplier fails the future. */
-    static <T> CompletableFuture<T> start(final Supplier<CompletableFuture<T>> supplier)
-    {
-        return CompletableFuture.completedFuture(supplier).thenCompose(Supplier::get);
     }
 }

@@ -1,31 +1,18 @@
 package io.perigee.gateway.session;
 
 import io.perigee.client.ClientContext;
-import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.Namespace;
-import io.perigee.client.internal.session.RequestProxy;
+import io.perigee.client.internal.admin.AccessCalls;
+import io.perigee.client.internal.session.Call;
 import io.perigee.gateway.cluster.Broker;
-import io.perigee.protocol.AccessQueryEncoder;
-import io.perigee.protocol.AccessReplyDecoder;
-import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.PolicyPartDecoder;
-import io.perigee.protocol.PolicyReadEncoder;
 import io.perigee.protocol.access.EncodedPolicy;
-import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.SecurityMode;
-import io.perigee.transport.session.BrokerSession;
 
-import java.io.ByteArrayOutputStream;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /** Reads the security mode and the policy of a broker. No request of a client can delay this session. */
 public final class PolicySession
 {
-    private static final int FIRST_SCHEMA_VERSION = 12;
-
-    private final RequestSession requests;
-    private final Proxy proxy;
+    private final FutureCalls requests;
 
     /**
      * The state of access control at a broker.
@@ -41,8 +28,7 @@ public final class PolicySession
 
     public PolicySession(final ClientContext context, final String brokerName)
     {
-        requests = new RequestSession(context, brokerName, () -> {});
-        proxy = new Proxy(requests.connection.session(), requests.connection.namespace());
+        requests = new FutureCalls(context, brokerName, () -> {});
     }
 
     public int poll(final long nowNs)
@@ -58,71 +44,26 @@ public final class PolicySession
     public CompletableFuture<Status> status()
     {
         return requests.run(() ->
-            requests.connection.session().handshake().schemaVersion() < FIRST_SCHEMA_VERSION ?
-            CompletableFuture.completedFuture(new Status(SecurityMode.OFF, 0, Broker.UNREPORTED, Long.MAX_VALUE)) :
-            requests.answer(proxy.accessQuery(), AccessReplyDecoder.class, PolicySession::decode));
+            requests.connection.session().handshake().schemaVersion() < AccessCalls.FIRST_VERSION ?
+            Call.value(new Status(SecurityMode.OFF, 0, Broker.UNREPORTED, Long.MAX_VALUE)) :
+            explained(AccessCalls.status()).map(PolicySession::convert));
     }
 
     public CompletableFuture<EncodedPolicy> policy()
     {
-        return requests.run(() -> readRest(new ByteArrayOutputStream(), 0));
+        return requests.run(() -> explained(AccessCalls.policy()));
     }
 
-    private CompletableFuture<EncodedPolicy> readRest(final ByteArrayOutputStream bytes, final long version)
+    private static Status convert(final AccessCalls.Status status)
     {
-        return requests.answer(proxy.policyRead(bytes.size()), PolicyPartDecoder.class, (reply) ->
-        {
-            check(reply.status());
-            if (bytes.size() > 0 && version != reply.policyVersion())
-            {
-                return readRest(new ByteArrayOutputStream(), 0);
-            }
-
-            final byte[] part = new byte[reply.partLength()];
-            reply.getPart(part, 0, part.length);
-            bytes.writeBytes(part);
-            if (part.length > 0 && bytes.size() < Math.min(reply.lengthBytes(), Policy.MAX_LENGTH_BYTES))
-            {
-                return readRest(bytes, reply.policyVersion());
-            }
-            return CompletableFuture.completedFuture(
-                0 == bytes.size() ? EncodedPolicy.EMPTY : new EncodedPolicy(bytes.toByteArray()));
-        }).thenCompose(Function.identity());
+        return new Status(status.access().mode(), status.access().policyDigest(),
+            Math.max(Broker.UNREPORTED, status.autoQueues()),
+            status.maxUserBytes() < 0 ? Long.MAX_VALUE : status.maxUserBytes());
     }
 
-    private static Status decode(final AccessReplyDecoder reply)
+    private static <T> Call<T> explained(final Call<T> call)
     {
-        check(reply.status());
-
-        return new Status(SecurityMode.values()[reply.mode()], reply.policyDigest(),
-            Math.max(Broker.UNREPORTED, reply.autoQueues()),
-            reply.maxUserWaitingBytes() < 0 ? Long.MAX_VALUE : reply.maxUserWaitingBytes());
-    }
-
-    private static void check(final int status)
-    {
-        if (ErrorCode.OK.status() != status)
-        {
-            throw new PerigeeException(ErrorCode.of(status), "the gateway needs credentials of the kind gateway");
-        }
-    }
-
-    private static final class Proxy extends RequestProxy
-    {
-        Proxy(final BrokerSession session, final Namespace namespace)
-        {
-            super(session, namespace);
-        }
-
-        long accessQuery()
-        {
-            return write(new AccessQueryEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder).encodedLength());
-        }
-
-        long policyRead(final int offset)
-        {
-            return write(new PolicyReadEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
-                .partOffset(offset).encodedLength());
-        }
+        return call.handle(
+            (result) -> Call.done(result.explained("the gateway needs credentials of the kind gateway")));
     }
 }
