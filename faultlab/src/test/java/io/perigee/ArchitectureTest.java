@@ -166,9 +166,9 @@ abstract class ArchitectureTest
             .whereLayer("testing").mayOnlyAccessLayers("thread")
             .whereLayer("message").mayNotAccessAnyLayer());
         check(noClasses().that(not(ProductionCode.CLIENT_LAYERS).and(not(name("io.perigee.client.PerigeeClient"))))
-            .and().resideOutsideOfPackage(GATEWAY)
+            .and().resideInAnyPackage(CLIENT)
             .should().dependOnClassesThat(ProductionCode.CLIENT_LAYERS)
-            .because("applications and other modules use the types of io.perigee.client, which PerigeeClient makes"));
+            .because("the other parts use the types of io.perigee.client, which PerigeeClient makes"));
     }
 
     @Test
@@ -189,6 +189,11 @@ abstract class ArchitectureTest
     {
         check(noClasses().that().resideOutsideOfPackages(CLIENT).and().resideOutsideOfPackage(GATEWAY)
             .should().dependOnClassesThat(resideInAPackage(INTERNAL + "..").and(not(ProductionCode.CLIENT_SHARED))));
+        check(noClasses().that().resideInAPackage(GATEWAY).should().dependOnClassesThat(resideInAPackage(
+            INTERNAL + "..").and(not(ProductionCode.CLIENT_SHARED.or(ProductionCode.CLIENT_FOR_GATEWAY)))));
+        check(noClasses().that().resideInAPackage(GATEWAY)
+            .should().dependOnClassesThat().haveNameMatching("io.perigee.protocol.*(En|De)coder")
+            .because("the client writes and reads all frames"));
     }
 
     @Test

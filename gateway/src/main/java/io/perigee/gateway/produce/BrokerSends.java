@@ -1,6 +1,5 @@
 package io.perigee.gateway.produce;
 
-import io.perigee.client.ClientContext;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.producer.SendQueue;
 import io.perigee.client.internal.publish.BrokerPublisher;
@@ -52,7 +51,6 @@ final class BrokerSends extends SendQueue<Send> implements Duty
 
     BrokerSends(
         final Loop loop,
-        final ClientContext context,
         final Broker broker,
         final BrokerPublisher publisher,
         final GroupSession session,
@@ -61,7 +59,7 @@ final class BrokerSends extends SendQueue<Send> implements Duty
         final Consumer<Send> toOtherBroker)
     {
         super(publisher);
-        this.newTopic = (name) -> new TopicSends(context, broker, publisher, session, name);
+        this.newTopic = (name) -> new TopicSends(broker, publisher, session, name);
         this.keyRoutes = keyRoutes;
         this.toOtherBroker = toOtherBroker;
         this.loop = loop;

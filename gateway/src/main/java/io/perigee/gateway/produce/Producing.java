@@ -65,8 +65,7 @@ public final class Producing
         {
             final GroupSession session = sessions.apply(broker);
             final BrokerPublisher sender = new BrokerPublisher(cluster.client().context(), "", broker.name(), 0, true);
-            sends.put(broker, new BrokerSends(
-                loop, cluster.client().context(), broker, sender, session, silentBrokers, keyRoutes, this::add));
+            sends.put(broker, new BrokerSends(loop, broker, sender, session, silentBrokers, keyRoutes, this::add));
             transactions.put(broker, new Transactions(loop, cluster.client(), clients, broker, session));
         });
     }

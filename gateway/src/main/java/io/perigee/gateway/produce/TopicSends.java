@@ -1,13 +1,9 @@
 package io.perigee.gateway.produce;
 
-import io.perigee.client.Admin;
-import io.perigee.client.AdminRequest;
-import io.perigee.client.ClientContext;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.producer.SendQueue;
 import io.perigee.client.internal.publish.BrokerPublisher;
-import io.perigee.client.internal.session.Deadline;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.message.IncomingMessage;
@@ -32,7 +28,6 @@ final class TopicSends
     /** Lookups for second attempts. One serves all sends that have arrived before it. */
     int lookupCount;
 
-    private final ClientContext context;
     private final Broker broker;
     private final BrokerPublisher publisher;
     private final GroupSession session;
@@ -42,14 +37,12 @@ final class TopicSends
     private ErrorCode creationStatus = ErrorCode.OK;
 
     TopicSends(
-        final ClientContext context,
         final Broker broker,
         final BrokerPublisher publisher,
         final GroupSession session,
         final String name)
     {
         this.session = session;
-        this.context = context;
         this.broker = broker;
         this.publisher = publisher;
         this.target = publisher.addTopic(name);
@@ -119,16 +112,8 @@ final class TopicSends
             SystemTopics.TRACE.equals(name) || SystemTopics.REPLY.equals(name) || SystemTopics.groupStart(name) > 0;
         isCreating = true;
         mayHaveFewerQueues = isOfClients || Broker.UNREPORTED == broker.autoQueueCount();
-        if (isOfClients)
-        {
-            broker.admin(request.caller().owner(), (admin) -> awaitCreation(admin, name),
-                (status, failure) -> onCreation(null == failure ? status : ErrorCode.BROKER_UNREACHABLE));
-        }
-        else
-        {
-            session.useTopic(name, maxQueues)
-                .whenComplete((ignored, failure) -> onCreation(null == failure ? ErrorCode.OK : Futures.code(failure)));
-        }
+        (isOfClients ? session.createTopic(name) : session.useTopic(name, maxQueues))
+            .whenComplete((ignored, failure) -> onCreation(null == failure ? ErrorCode.OK : Futures.code(failure)));
     }
 
     private void onCreation(final ErrorCode status)
@@ -136,20 +121,6 @@ final class TopicSends
         isCreating = false;
         creationStatus = status;
         target.refresh();
-    }
-
-    /**
-     * Runs on a worker.
-     */
-    private ErrorCode awaitCreation(final Admin admin, final String name)
-    {
-        final AdminRequest creation = admin.requestCreateTopic(name, 1);
-        final Deadline deadline = new Deadline(context, Admin.TIMEOUT_DEFAULT);
-        while (!creation.isDone() && !deadline.isOver())
-        {
-            deadline.idle(admin.poll());
-        }
-        return creation.isDone() ? creation.status() : ErrorCode.BROKER_UNREACHABLE;
     }
 
     Refusal refusal(final Send send, final ErrorCode code)
