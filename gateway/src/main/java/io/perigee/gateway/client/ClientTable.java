@@ -191,13 +191,15 @@ public final class ClientTable
     private void admit(final Broker broker, final String group, final Member consumer)
     {
         consumer.caller().require(Right.GROUPS, group);
-        final String barringTopic = consumer.barringTopic(consumers(broker, group));
+        final String barringTopic = consumer.barringTopic((topic) -> consumers.isRead(broker, group, topic));
         if (null != barringTopic)
         {
             consumer.caller().require(Right.READ, barringTopic);
         }
-        consumers.join(broker, group, consumer);
-        consumers.removeDenied(broker, group);
+        if (consumers.join(broker, group, consumer))
+        {
+            consumers.removeDenied(broker, group);
+        }
     }
 
     private void onUnregister(final Request request)

@@ -6,14 +6,12 @@ import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Caller;
-import io.perigee.protocol.access.Right;
 
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
@@ -28,7 +26,8 @@ final class GroupTable
     private static final long TIMEOUT_NS = SECONDS.toNanos(120);
     static final long CHECK_INTERVAL_MS = 10_000;
 
-    private final Map<Group, Map<String, Member>> membersByGroup = new HashMap<>();
+    private final Members noMembers = new Members();
+    private final Map<Group, Members> membersByGroup = new HashMap<>();
     private final Map<Connection, Map<Seat, Long>> heartbeatsNs = new HashMap<>();
     private final Loop loop;
     private final BiConsumer<Broker, String> onChange;
@@ -42,7 +41,12 @@ final class GroupTable
 
     Collection<Member> members(final Broker broker, final String group)
     {
-        return membersByGroup.getOrDefault(new Group(broker, group), Map.of()).values();
+        return membersOf(new Group(broker, group)).all();
+    }
+
+    boolean isRead(final Broker broker, final String group, final String topic)
+    {
+        return membersOf(new Group(broker, group)).isRead(topic);
     }
 
     Set<String> groups(final Broker broker)
@@ -51,7 +55,10 @@ final class GroupTable
             .collect(Collectors.toSet());
     }
 
-    void join(final Broker broker, final String group, final Member member)
+    /**
+     * Returns true if the member is the first reader of a topic in its group.
+     */
+    boolean join(final Broker broker, final String group, final Member member)
     {
         final Seat seat = new Seat(new Group(broker, group), member.clientId());
         final Member former = find(seat, member.caller());
@@ -59,13 +66,14 @@ final class GroupTable
         {
             release(seat, former);
         }
-        membersByGroup.computeIfAbsent(seat.group, (key) -> new TreeMap<>()).put(seat.clientId, member);
+        final boolean isFirstReader = membersByGroup.computeIfAbsent(seat.group, (key) -> new Members()).put(member);
         heartbeatsNs.computeIfAbsent(member.connection(), this::watch).put(seat, loop.nowNs());
         member.connection().hold(member.footprintBytes());
         if (null == former || !former.filters().equals(member.filters()))
         {
             onChange.accept(broker, group);
         }
+        return isFirstReader;
     }
 
     void leave(final Broker broker, final String group, final String clientId, final Caller caller)
@@ -87,18 +95,18 @@ final class GroupTable
 
     void removeDenied(final Broker broker, final String group)
     {
-        for (final Member member : List.copyOf(members(broker, group)))
-        {
-            if (!member.caller().may(Right.GROUPS, group) || null != member.barringTopic(members(broker, group)))
-            {
-                remove(new Seat(new Group(broker, group), member.clientId()));
-            }
-        }
+        final Group key = new Group(broker, group);
+        membersOf(key).forEachDenied(group, (member) -> remove(new Seat(key, member.clientId())));
+    }
+
+    private Members membersOf(final Group group)
+    {
+        return membersByGroup.getOrDefault(group, noMembers);
     }
 
     private Member find(final Seat seat, final Caller caller)
     {
-        final Member member = membersByGroup.getOrDefault(seat.group, Map.of()).get(seat.clientId);
+        final Member member = membersOf(seat.group).get(seat.clientId);
         if (null != member && !member.caller().name().equals(caller.name()))
         {
             throw new Refusal(ResultCode.NO_PERMISSION,
@@ -127,9 +135,9 @@ final class GroupTable
 
     private void remove(final Seat seat)
     {
-        final Map<String, Member> members = membersByGroup.get(seat.group);
+        final Members members = membersByGroup.get(seat.group);
         release(seat, members.remove(seat.clientId));
-        if (members.isEmpty())
+        if (members.all().isEmpty())
         {
             membersByGroup.remove(seat.group);
         }

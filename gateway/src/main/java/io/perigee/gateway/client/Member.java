@@ -7,11 +7,11 @@ import io.perigee.gateway.request.Request;
 import io.perigee.protocol.access.Right;
 import io.perigee.protocol.access.SystemTopics;
 
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -88,13 +88,13 @@ public record Member(
      * The topic that keeps a consumer out of its group; null for none. Clients divide the queues among all members, so
      * it must be allowed to read one of its topics, and each of them that another member reads.
      */
-    String barringTopic(final Collection<Member> members)
+    String barringTopic(final Predicate<String> isReadInGroup)
     {
         final List<String> topics =
             subscriptions.keySet().stream().filter((topic) -> !topic.startsWith(SystemTopics.RETRY_PREFIX)).toList();
         final List<String> denied = topics.stream().filter((topic) -> !reads(topic)).toList();
         return denied.stream()
-            .filter((topic) -> denied.size() == topics.size() || members.stream().anyMatch((it) -> it.reads(topic)))
+            .filter((topic) -> denied.size() == topics.size() || isReadInGroup.test(topic))
             .findFirst().orElse(null);
     }
 
