@@ -149,6 +149,17 @@ class ProducerTest
     }
 
     @Test
+    void shouldAnswerRecallWithTheRegionThatItsTraceNeeds() throws Exception
+    {
+        final Command recall = Command.request(RequestCode.RECALL_MESSAGE).with("topic", topic)
+            .with("recallHandle", fixture.producer().send(delayed(60_000)).getRecallHandle());
+        try (RawClient raw = fixture.rawBroker())
+        {
+            assertEquals("DefaultRegion", raw.call(recall).text("MSG_REGION", ""));
+        }
+    }
+
+    @Test
     void shouldNotRecallMessageOfAnotherTopic() throws Exception
     {
         final String other = fixture.newTopic(1);

@@ -32,11 +32,13 @@ import static io.perigee.common.message.MessageConst.PROPERTY_WAIT_STORE_MSG_OK;
  * The properties that RocketMQ's broker adds to a message. They are derived at delivery, so they take no room in the
  * log, and messages of Perigee's producers have them too.
  */
-final class BrokerProperties
+public final class BrokerProperties
 {
+    public static final String REGION = "DefaultRegion";
+
     /** A stored value replaces each of them. A consumer traces only messages that have a region. */
     static final Map<String, String> DEFAULTS = Map.of(
-        PROPERTY_MSG_REGION, "DefaultRegion", PROPERTY_TRACE_SWITCH, "true", PROPERTY_WAIT_STORE_MSG_OK, "true");
+        PROPERTY_MSG_REGION, REGION, PROPERTY_TRACE_SWITCH, "true", PROPERTY_WAIT_STORE_MSG_OK, "true");
     /** A message with none of these has only the defaults, unless it is a retry. */
     static final List<String> CAUSES = List.of(PROPERTY_PRODUCER_GROUP, PROPERTY_DELAY_TIME_LEVEL,
         PROPERTY_TIMER_DELAY_SEC, PROPERTY_TIMER_DELAY_MS, PROPERTY_TIMER_DELIVER_MS);

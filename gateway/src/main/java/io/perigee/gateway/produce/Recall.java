@@ -5,6 +5,8 @@ import io.perigee.client.Publisher;
 import io.perigee.client.internal.Names;
 import io.perigee.client.internal.producer.RecallHandle;
 import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.common.message.MessageConst;
+import io.perigee.gateway.message.BrokerProperties;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
@@ -56,7 +58,8 @@ final class Recall extends Send
     @Override
     void describe(final Command response, final long queueOffset, final long position)
     {
-        response.with("msgId", handle.msgId());
+        // Without a region, the client does not trace the recall.
+        response.with("msgId", handle.msgId()).with(MessageConst.PROPERTY_MSG_REGION, BrokerProperties.REGION);
     }
 
     private static RecallHandle parse(final String text)
