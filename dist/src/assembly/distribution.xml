@@ -42,6 +42,9 @@
       <source>${root.dir}/LICENSE</source>
     </file>
     <file>
+      <source>${root.dir}/THIRD-PARTY.md</source>
+    </file>
+    <file>
       <source>${root.dir}/CHANGELOG.md</source>
     </file>
   </files>
