@@ -1,0 +1,59 @@
+package io.perigee.gateway.differential;
+
+import io.perigee.gateway.RealRocketMq;
+import io.perigee.testkit.process.RocketMqServers;
+import org.agrona.CloseHelper;
+
+import java.nio.file.Path;
+
+/** Apache's broker. Like Perigee by default, it creates no topic at a first send. */
+final class RocketMqSide extends Side
+{
+    private final Path home;
+    private RocketMqServers servers;
+
+    RocketMqSide(final Path home)
+    {
+        this.home = home;
+    }
+
+    @Override
+    public String address()
+    {
+        return servers.address();
+    }
+
+    @Override
+    public String brokerAddress()
+    {
+        return servers.brokerAddress();
+    }
+
+    @Override
+    void startServers()
+    {
+        if (null == servers)
+        {
+            servers = RealRocketMq.start(home, "autoCreateTopicEnable=false", "enableSingleTopicRegister=true",
+                "transactionTimeOut=2000", "transactionCheckInterval=1000", "transactionOpBatchInterval=200",
+                "messageDelayLevel=" + PerigeeSide.DELAY_LEVELS);
+        }
+        else
+        {
+            servers.startBroker();
+        }
+    }
+
+    @Override
+    void stopServers(final boolean isFinal)
+    {
+        if (isFinal)
+        {
+            CloseHelper.close(servers);
+        }
+        else
+        {
+            servers.stopBroker();
+        }
+    }
+}
