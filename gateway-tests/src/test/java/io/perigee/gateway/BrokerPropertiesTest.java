@@ -14,6 +14,7 @@ import java.util.Map;
 
 import static io.perigee.gateway.RawConsumer.messages;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The properties that RocketMQ's broker adds to a message, and their meaning when a consumer sends it on. */
@@ -63,6 +64,32 @@ class BrokerPropertiesTest
         assertEquals(1, fixture.producer().send(due).getQueueOffset());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = { "TIMER_DELIVER_MS=1000", "TIMER_DELAY_MS=0", "TIMER_DELAY_SEC=-1", "DELAY=0" })
+    void shouldStoreMessageThatIsDueAlreadyInOrder(final String property)
+    {
+        send(consumer.topic, "", 0);
+        assertEquals(1, send(consumer.topic, property.replace('=', '\1'), 0).longValue("queueOffset"));
+
+        final MessageExt due = await(consumer.topic, 1);
+        assertEquals(property.split("=")[1], due.getProperty(property.split("=")[0]));
+        assertNull(due.getProperty("REAL_TOPIC"));
+    }
+
+    @Test
+    void shouldLetLevelOverruleTimeAndEndWithDeadLetter()
+    {
+        send(consumer.topic, "DELAY\0011\2TIMER_DELAY_SEC\0013600", 0);
+        final MessageExt due = await(consumer.topic, 0);
+        consumer.raw.call(Command.request(RequestCode.CONSUMER_SEND_MSG_BACK).with("group", consumer.group)
+            .with("offset", due.getCommitLogOffset()).with("delayLevel", -1));
+
+        final MessageExt dead = consumer.awaitDeadLetter();
+        assertNull(due.getProperty("TIMER_DELAY_SEC"));
+        assertEquals("0", dead.getProperty("DELAY"));
+        assertEquals(consumer.topic, dead.getProperty("REAL_TOPIC"));
+    }
+
     @Test
     void shouldDropPropertiesOfFormerDelivery()
     {
@@ -78,6 +105,7 @@ class BrokerPropertiesTest
     {
         send("%RETRY%" + consumer.group, "", 5);
         final MessageExt retry = await("%RETRY%" + consumer.group, 0);
+        assertEquals(retry.getTopic(), retry.getProperty("REAL_TOPIC"));
         consumer.raw.call(Command.request(RequestCode.CONSUMER_SEND_MSG_BACK).with("group", consumer.group)
             .with("offset", retry.getCommitLogOffset()).with("maxReconsumeTimes", 5));
 
@@ -86,7 +114,7 @@ class BrokerPropertiesTest
 
     private Command send(final String topic, final String properties, final int reconsumeTimes)
     {
-        return consumer.raw.call(Command.request(RequestCode.SEND_MESSAGE_V2)
+        return consumer.raw.call(Command.request(RequestCode.SEND_MESSAGE_V2).with("g", System.currentTimeMillis())
             .with("b", topic).with("e", 0).with("i", properties).with("j", reconsumeTimes).body(new byte[1]));
     }
 

@@ -126,7 +126,7 @@ class PopTest
         consumer.produce("a");
 
         assertEquals(ResultCode.TOPIC_NOT_EXIST, raw.call(pop().with("topic", "missing")).code());
-        assertEquals(ResultCode.SYSTEM_ERROR, raw.call(pop().with("queueId", 1)).code());
+        assertEquals(ResultCode.INVALID_PARAMETER, raw.call(pop().with("queueId", 1)).code());
         assertEquals(ResultCode.SYSTEM_ERROR, raw.call(pop().with("consumerGroup", "a b")).code());
         assertEquals(ResultCode.SUBSCRIPTION_PARSE_FAILED,
             raw.call(pop().with("expType", "SQL92").with("exp", "= =")).code());

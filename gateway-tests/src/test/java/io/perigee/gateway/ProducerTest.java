@@ -172,7 +172,7 @@ class ProducerTest
             for (final String text : List.of(handle, Base64.getUrlEncoder().encodeToString(forged.getBytes(UTF_8))))
             {
                 final Command recall = Command.request(RequestCode.RECALL_MESSAGE).with("recallHandle", text);
-                assertEquals(ResultCode.SYSTEM_ERROR, raw.call(recall.with("topic", other)).code());
+                assertEquals(ResultCode.ILLEGAL_OPERATION, raw.call(recall.with("topic", other)).code());
             }
         }
     }

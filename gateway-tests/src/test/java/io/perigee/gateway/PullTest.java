@@ -76,7 +76,7 @@ class PullTest
         consumer.produce("a", "b");
 
         assertEquals(ResultCode.TOPIC_NOT_EXIST, raw.call(consumer.pull(0).with("topic", "missing")).code());
-        assertEquals(ResultCode.SYSTEM_ERROR, raw.call(consumer.pull(0).with("queueId", -7)).code());
+        assertEquals(ResultCode.INVALID_PARAMETER, raw.call(consumer.pull(0).with("queueId", -7)).code());
         assertEquals(ResultCode.SYSTEM_ERROR, raw.call(consumer.pull(0).with("topic", "t".repeat(5000))).code());
         assertEquals(ResultCode.SUBSCRIPTION_NOT_EXIST, raw.call(consumer.pull(0).with("sysFlag", 0)).code());
         assertEquals(ResultCode.SUBSCRIPTION_PARSE_FAILED, raw.call(sql("TAGS = = 1")).code());

@@ -1,9 +1,14 @@
 package io.perigee.gateway.consume;
 
+import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.Names;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.QueueName;
+import io.perigee.protocol.ErrorCode;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -43,8 +48,11 @@ public final class Requests
         });
     }
 
+    /** A missing queue has RocketMQ's result here. A send keeps the one after which clients try another queue. */
     public static void fail(final Request request, final Throwable failure)
     {
-        request.fail(Futures.cause(failure));
+        final RuntimeException cause = Futures.cause(failure);
+        request.fail(cause instanceof final PerigeeException error && ErrorCode.QUEUE_NOT_FOUND == error.code() ?
+            new Refusal(ResultCode.INVALID_PARAMETER, Refusals.of(error).getMessage()) : cause);
     }
 }

@@ -15,6 +15,7 @@ import static io.perigee.common.message.MessageConst.PROPERTY_PRODUCER_GROUP;
 import static io.perigee.common.message.MessageConst.PROPERTY_REAL_QUEUE_ID;
 import static io.perigee.common.message.MessageConst.PROPERTY_REAL_TOPIC;
 import static io.perigee.common.message.MessageConst.PROPERTY_RECONSUME_TIME;
+import static io.perigee.common.message.MessageConst.PROPERTY_RETRY_TOPIC;
 import static io.perigee.common.message.MessageConst.PROPERTY_TIMER_DELAY_MS;
 import static io.perigee.common.message.MessageConst.PROPERTY_TIMER_DELAY_SEC;
 import static io.perigee.common.message.MessageConst.PROPERTY_TIMER_DELIVER_MS;
@@ -64,7 +65,8 @@ public final class BrokerProperties
     {
         final Map<String, String> all = new LinkedHashMap<>(stored);
         DEFAULTS.forEach(all::putIfAbsent);
-        if (TIMES.stream().anyMatch(stored::containsKey))
+        final boolean isTimed = isTimed(stored, record);
+        if (isTimed)
         {
             all.put(PROPERTY_TIMER_OUT_MS, Long.toString(record.storeTimestampMs()));
         }
@@ -77,8 +79,14 @@ public final class BrokerProperties
         if (record.originLength() > 0)
         {
             all.put(PROPERTY_WAIT_STORE_MSG_OK, "false");
+            all.remove(PROPERTY_DELAY_TIME_LEVEL);
         }
-        if (CAUSES.stream().anyMatch(stored::containsKey) || topic.startsWith(SystemTopics.RETRY_PREFIX))
+        final boolean hasWaited = isTimed || isTransactional(stored) || number(stored, PROPERTY_DELAY_TIME_LEVEL) > 0;
+        if (topic.startsWith(SystemTopics.DEAD_LETTER_PREFIX))
+        {
+            markDeadLetter(all, record, topic, hasWaited);
+        }
+        else if (hasWaited || topic.startsWith(SystemTopics.RETRY_PREFIX))
         {
             all.put(PROPERTY_REAL_TOPIC, topic);
             all.put(PROPERTY_REAL_QUEUE_ID, Integer.toString(record.queueId()));
@@ -87,7 +95,8 @@ public final class BrokerProperties
     }
 
     /**
-     * Remove the properties that describe the former delivery of a message that a consumer sends on.
+     * Remove the properties that describe the former delivery of a message that a consumer sends on, and the times
+     * that a delay level overrules.
      */
     static void inwards(final Map<String, String> properties)
     {
@@ -104,7 +113,46 @@ public final class BrokerProperties
             }
             OF_ELAPSED_TIMER.forEach(properties::remove);
         }
+        if (number(properties, PROPERTY_DELAY_TIME_LEVEL) > 0)
+        {
+            TIMES.forEach(properties::remove);
+        }
         properties.remove(PROPERTY_RECONSUME_TIME);
+    }
+
+    /** It has no delay when it is sent on, and names the topic for which it has waited last. */
+    private static void markDeadLetter(
+        final Map<String, String> all, final RecordView record, final String topic, final boolean hasWaited)
+    {
+        all.put(PROPERTY_DELAY_TIME_LEVEL, record.originLength() > 0 ? "0" : "-1");
+        if (record.reconsumeCount() > 1)
+        {
+            all.put(PROPERTY_REAL_TOPIC, SystemTopics.RETRY_PREFIX + topic.substring(SystemTopics.groupStart(topic)));
+            all.put(PROPERTY_REAL_QUEUE_ID, "0");
+        }
+        else if (hasWaited && all.containsKey(PROPERTY_RETRY_TOPIC))
+        {
+            all.put(PROPERTY_REAL_TOPIC, all.get(PROPERTY_RETRY_TOPIC));
+        }
+    }
+
+    private static boolean isTimed(final Map<String, String> stored, final RecordView record)
+    {
+        return number(stored, PROPERTY_TIMER_DELAY_SEC) > 0 || number(stored, PROPERTY_TIMER_DELAY_MS) > 0 ||
+            number(stored, PROPERTY_TIMER_DELIVER_MS) > Math.max(0, record.bornTimestampMs());
+    }
+
+    /** 0 for any other text, which a {@code Publisher} can store. */
+    private static long number(final Map<String, String> stored, final String name)
+    {
+        try
+        {
+            return Long.parseLong(stored.getOrDefault(name, "0"));
+        }
+        catch (final NumberFormatException ignored)
+        {
+            return 0;
+        }
     }
 
     private static long timeMs(final Map<String, String> properties, final String name)

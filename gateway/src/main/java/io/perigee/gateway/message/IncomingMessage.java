@@ -40,6 +40,7 @@ public final class IncomingMessage
     private final Map<String, String> properties;
     private final String topic;
     private final int queueId;
+    private long arrivalMs;
 
     private IncomingMessage(
         final Command command,
@@ -82,6 +83,15 @@ public final class IncomingMessage
     public IncomingMessage to(final String otherTopic, final int otherQueueId)
     {
         return new IncomingMessage(command, body, properties, otherTopic, otherQueueId);
+    }
+
+    /**
+     * Set the time up to which a due time has passed. Such a message is stored as a plain one, so it keeps its order.
+     */
+    public IncomingMessage arrivedAt(final long epochMs)
+    {
+        arrivalMs = epochMs;
+        return this;
     }
 
     public String topic()
@@ -157,10 +167,17 @@ public final class IncomingMessage
      */
     public OutgoingMessage toOutgoing()
     {
-        final OutgoingMessage message = encode(properties, flag(), transactionGroup());
-        if (Delay.NONE != message.delayKind() && 0 == SystemTopics.groupStart(topic))
+        final String group = transactionGroup();
+        final OutgoingMessage message = encode(properties, flag(), group);
+        final boolean namesDelay = Delay.NONE != message.delayKind() ||
+            null == group && properties.containsKey(MessageConst.PROPERTY_DELAY_TIME_LEVEL);
+        if (namesDelay && 0 == SystemTopics.groupStart(topic))
         {
             keepDelays(message);
+        }
+        if (namesDelay && message.delay() <= (Delay.AT == message.delayKind() ? arrivalMs : 0))
+        {
+            message.delay(Delay.NONE, 0);
         }
         return message.body(new UnsafeBuffer(body), 0, body.length);
     }

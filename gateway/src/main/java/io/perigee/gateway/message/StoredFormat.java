@@ -55,7 +55,7 @@ public final class StoredFormat
         record.buffer().getBytes(record.bodyOffset(), storedBody);
         Compression.Body body = new Compression.Body(0, storedBody);
         int flags = sysFlag;
-        byte[] text = PropertyText.tryFormat(record, added);
+        byte[] text = SystemTopics.groupStart(topic) > 0 ? null : PropertyText.tryFormat(record, added);
         if (null == text)
         {
             final Map<String, String> properties = properties(record, added);

@@ -94,7 +94,7 @@ public final class Producing
                 ErrorCode.SHUTTING_DOWN.label() + "). The message was not stored: send it again.");
         }
 
-        final IncomingMessage message = IncomingMessage.of(request.command());
+        final IncomingMessage message = IncomingMessage.of(request.command()).arrivedAt(loop.epochMs());
         request.caller().charge(message.lengthBytes());
         if (message.isBatch())
         {

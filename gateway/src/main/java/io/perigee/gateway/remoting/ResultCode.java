@@ -22,10 +22,13 @@ public final class ResultCode
     public static final int SUBSCRIPTION_NOT_EXIST = 24;
     public static final int SUBSCRIPTION_NOT_LATEST = 25;
     public static final int SUBSCRIPTION_GROUP_NOT_EXIST = 26;
+    public static final int INVALID_PARAMETER = 29;
     public static final int CONSUMER_NOT_ONLINE = 206;
+    public static final int CONSUME_MSG_TIMEOUT = 207;
     public static final int NO_MESSAGE = 208;
     public static final int POLLING_FULL = 209;
     public static final int POLLING_TIMEOUT = 210;
+    public static final int ILLEGAL_OPERATION = 604;
     public static final int GO_AWAY = 1500;
 
     private ResultCode()
