@@ -18,6 +18,7 @@ final class Report
     private final Map<String, Group> groups = new TreeMap<>();
     private final Map<String, List<KnownDifferences.Rule>> rulesByField = new ConcurrentHashMap<>();
     private final Set<KnownDifferences.Rule> used = ConcurrentHashMap.newKeySet();
+    private final Map<String, Boolean> hasSucceeded = new ConcurrentHashMap<>();
     private final LongAdder calls = new LongAdder();
     private final KnownDifferences known;
 
@@ -46,6 +47,12 @@ final class Report
                 return;
             }
             calls.increment();
+            final String error = expected.get(i).error();
+            hasSucceeded.merge(kindAt(expected, i), null == error, Boolean::logicalOr);
+            if (null != error && error.matches("Remoting.*|NullPointer.*|ClassCast.*"))
+            {
+                add("rocketmq", new Difference("no answer to " + kindAt(expected, i), error, ""), origin);
+            }
             for (final Difference difference : Difference.between(expected.get(i), actual.get(i)))
             {
                 if (!isListed(side, difference))
@@ -76,7 +83,9 @@ final class Report
 
     String totals()
     {
-        return calls + " calls compared. Rules without a use: " + known.rules.stream()
+        return calls + " calls compared.\nAlways refused by RocketMQ: " +
+            hasSucceeded.keySet().stream().filter((kind) -> !hasSucceeded.get(kind)).sorted().toList() +
+            "\nRules without a use: " + known.rules.stream()
             .filter((rule) -> !used.contains(rule)).map((rule) -> rule.side() + ' ' + rule.field()).toList();
     }
 

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 
 import static io.perigee.gateway.differential.Side.BROKER;
 import static io.perigee.gateway.differential.Side.TIMEOUT_MS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** The single requests of Apache's consumers, also with values that are out of range. */
 final class RequestScenario implements Scenario
@@ -97,8 +98,8 @@ final class RequestScenario implements Scenario
             case 1 -> run.observe("maxOffset." + target, "", () -> side.api().getMaxOffset(address, queue, TIMEOUT_MS));
             case 2 -> run.observe("offsetByTime." + target, timeMs + " " + isUpper, () -> side.api()
                 .searchOffset(address, queue, timeMs, isUpper ? BoundaryType.UPPER : BoundaryType.LOWER, TIMEOUT_MS));
-            case 3 -> run.observe("firstOffset." + target, "",
-                () -> side.committed(run.name("new"), queue.getTopic(), queue.getQueueId(), true));
+            case 3 -> run.perform("firstOffset." + target, "",
+                () -> assertEquals(0, side.committed(run.name("new"), queue.getTopic(), queue.getQueueId(), true)));
             case 4 -> commit(target, "empty".equals(target) ? 5 : run.random().nextLong(count + 1));
             case 5, 6 -> lock(queue);
             default -> run.observe("pullOnce." + target, tags + " at " + offset + " of " + count,

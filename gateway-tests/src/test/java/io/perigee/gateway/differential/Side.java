@@ -1,10 +1,12 @@
 package io.perigee.gateway.differential;
 
+import io.perigee.testkit.process.Await;
 import org.agrona.CloseHelper;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.impl.MQClientAPIImpl;
 import org.apache.rocketmq.client.impl.MQClientManager;
+import org.apache.rocketmq.client.impl.factory.MQClientInstance;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.remoting.protocol.header.QueryConsumerOffsetRequestHeader;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
@@ -60,6 +62,17 @@ public abstract class Side
         config.setInstanceName(newName("client"));
         config.setMqClientApiTimeout(TIMEOUT_MS);
         return config;
+    }
+
+    /** Apache's client uses SQL only after a heartbeat has reported the broker's version. Ignores other clients. */
+    public void introduce(final Object client)
+    {
+        if (client instanceof final ClientConfig config)
+        {
+            final MQClientInstance instance = MQClientManager.getInstance().getOrCreateMQClientInstance(config);
+            instance.updateTopicRouteInfoFromNameServer(CLUSTER);
+            Await.until(instance::sendHeartbeatToAllBrokerWithLock);
+        }
     }
 
     /** The only client of a type, which is closed before a restart. */

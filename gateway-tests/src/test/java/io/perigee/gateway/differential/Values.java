@@ -15,11 +15,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 
 /**
  * Converts results of Apache's and Perigee's clients to trees of texts, with all their fields. Ids, positions and times
- * cannot be equal on two brokers. Each becomes a placeholder only if it agrees with the earlier results of its own
- * side, so a wrong one still differs.
+ * cannot be equal on two brokers. Those of a message become placeholders only if they agree with the earlier results
+ * of their own side, so a wrong one still differs. Other times must lie within the run.
  */
 public final class Values
 {
@@ -29,14 +30,17 @@ public final class Values
     private static final long START_MS = System.currentTimeMillis();
     /** Clients and brokers read their clocks once for a cycle. */
     private static final long CLOCK_SLACK_MS = 250;
-    private static final int TRANSACTION_BITS = 12;
-    private static final int PREPARED = 4;
+    /** Below every delay of the scenarios, also after RocketMQ has rounded it down. */
+    private static final long MIN_WAIT_MS = 900;
+    private static final Set<String> DELAYED_KINDS = Set.of("level", "both", "timer");
+    private static final int COMMITTED = 8;
     private static final Pattern ID_OR_TIME = Pattern.compile("\\b([0-9A-F]{32,56}|\\d{13})\\b");
     private static final Pattern OFFSET_ID = Pattern.compile(".{16}0{8}.{8}");
     private static final Map<Class<?>, Map<String, Reader>> READERS = new ConcurrentHashMap<>();
 
     private final Map<String, Sent> sentById = new HashMap<>();
     private final Map<String, Long> positionByPlace = new HashMap<>();
+    private final Map<Long, Long> storeTimeByPosition = new HashMap<>();
     private final UnaryOperator<String> names;
 
     /** The fields of a message, and how it was sent and returned, such as {@code timer+retry}. */
@@ -130,7 +134,8 @@ public final class Values
         final Map<?, ?> properties = (Map<?, ?>)fields.get("properties");
         final String topic = (String)fields.get("topic");
         final long position = (Long)fields.get("commitLogOffset");
-        final boolean isHalf = PREPARED == ((Integer)fields.get("sysFlag") & TRANSACTION_BITS);
+        final boolean isHalf =
+            properties.containsKey("TRANSACTION_CHECK_TIMES") && 0 == ((Integer)fields.get("sysFlag") & COMMITTED);
         final boolean isRepeated = (Integer)fields.get("reconsumeTimes") > 0;
 
         // A half message and the retry of a pop show the name of a topic in which they are not stored.
@@ -140,14 +145,34 @@ public final class Values
         fields.computeIfPresent(
             "offsetMsgId", (name, id) -> position == positionOf((String)id) ? id : "<id of another position>");
 
+        final CRC32 crc = new CRC32();
+        crc.update((byte[])fields.get("body"));
+        fields.replace("bodyCRC", (int)crc.getValue() & Integer.MAX_VALUE, "<of the body>");
+
+        final String kind = (properties.containsKey(KIND) ? properties.get(KIND) : "plain") +
+            (topic.startsWith("%DLQ%") ? "+dead" : isRepeated ? "+retry" : "");
+        checkTimes(fields, properties, kind, position);
+        return new Delivered(kind, ofEntries(fields));
+    }
+
+    private void checkTimes(
+        final Map<String, Object> fields, final Map<?, ?> properties, final String kind, final long position)
+    {
         final Sent sent = sentById.get(properties.get("UNIQ_KEY"));
         final long bornMs = (Long)fields.get("bornTimestamp");
         if (null != sent && bornMs >= sent.startMs - CLOCK_SLACK_MS && bornMs <= sent.endMs + CLOCK_SLACK_MS)
         {
             fields.put("bornTimestamp", "<time of its send>");
         }
-        return new Delivered((properties.containsKey(KIND) ? properties.get(KIND) : "plain") +
-            (topic.startsWith("%DLQ%") ? "+dead" : isRepeated ? "+retry" : ""), ofEntries(fields));
+        final long storeMs = (Long)fields.get("storeTimestamp");
+        if (storeMs != storeTimeByPosition.computeIfAbsent(position, (key) -> storeMs))
+        {
+            fields.put("storeTimestamp", "<another time>");
+        }
+        if (DELAYED_KINDS.contains(kind) || kind.endsWith("+retry") && !properties.containsKey("POP_CK"))
+        {
+            fields.put("hasWaited", storeMs - bornMs >= MIN_WAIT_MS);
+        }
     }
 
     private String text(final String text)
@@ -184,10 +209,11 @@ public final class Values
         {
             for (final Field field : level.getDeclaredFields())
             {
-                if (!Modifier.isStatic(field.getModifiers()))
+                final Reader getter = getter(type, field.getName());
+                final boolean isInternal = null == getter && type.getName().startsWith("io.perigee.client");
+                if (!Modifier.isStatic(field.getModifiers()) && !isInternal)
                 {
                     field.setAccessible(true);
-                    final Reader getter = getter(type, field.getName());
                     readers.put(field.getName(), null == getter ? field::get : getter);
                 }
             }

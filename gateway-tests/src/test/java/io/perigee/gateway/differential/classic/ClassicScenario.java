@@ -18,6 +18,7 @@ import org.apache.rocketmq.common.message.MessageQueue;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import static io.perigee.gateway.GatewayFixture.newName;
@@ -31,6 +32,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 public final class ClassicScenario implements Scenario
 {
     private static final int STEPS = 12;
+    private static final Comparator<MessageExt> BY_PLACE =
+        Comparator.comparing(MessageExt::getQueueId).thenComparing(MessageExt::getQueueOffset);
     private static final MessageSelector ALL = MessageSelector.byTag("*");
 
     private final Run run;
@@ -163,7 +166,7 @@ public final class ClassicScenario implements Scenario
 
     private void lookUp() throws Exception
     {
-        final MessageClientExt message = (MessageClientExt)anyMessage(plain, delayed, committed, retries, deadLetters);
+        final MessageClientExt message = (MessageClientExt)anyMessage(plain, delayed, committed, deadLetters);
         final String topic = message.getTopic();
         final String key = run.pick("k", "other", "键", "none");
         run.observe("byOffsetId", "", () -> consumer.viewMessage(topic, message.getOffsetMsgId()));
@@ -172,7 +175,13 @@ public final class ClassicScenario implements Scenario
         final String id = sends.withShortId(plain);
         run.await(() -> null != consumer.viewMessage(plain.getTopic(), id));
         run.observe("byUniqueId", "", () -> consumer.viewMessage(plain.getTopic(), id));
-        run.observe("byKey", key, () -> consumer.queryMessage(topic, key, 64, 0, Long.MAX_VALUE).getMessageList());
+        run.observe("byKey", key, () ->
+        {
+            final List<MessageExt> found = consumer.queryMessage(topic, key, 64, 0, Long.MAX_VALUE).getMessageList();
+            final List<Long> positions = found.stream().map(MessageExt::getCommitLogOffset).toList();
+            return Map.of("messages", found.stream().sorted(BY_PLACE).toList(),
+                "isOldestFirst", positions.equals(positions.stream().sorted().toList()));
+        });
     }
 
     /** Its group continues at the offsets that it has committed in the last check. */
@@ -204,7 +213,7 @@ public final class ClassicScenario implements Scenario
             push.shutdown();
         }
         pushedCount = total;
-        messages.sort(Comparator.comparing(MessageExt::getQueueId).thenComparing(MessageExt::getQueueOffset));
+        messages.sort(BY_PLACE);
         run.observe("push", "", () -> messages);
         run.await(() -> total == run.side().committed(group, plain.getTopic(), 0, false) +
             run.side().committed(group, plain.getTopic(), 1, false));

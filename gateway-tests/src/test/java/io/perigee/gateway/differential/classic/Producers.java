@@ -2,6 +2,7 @@ package io.perigee.gateway.differential.classic;
 
 import io.perigee.gateway.differential.Side;
 import org.apache.rocketmq.client.ClientConfig;
+import org.apache.rocketmq.client.consumer.DefaultMQPullConsumer;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import static io.perigee.gateway.GatewayFixture.newName;
 
 /** The producers that all seeds of a side share. */
+@SuppressWarnings("deprecation")
 final class Producers implements AutoCloseable, TransactionListener
 {
     final TransactionMQProducer transactional = new TransactionMQProducer("transactions");
@@ -26,6 +28,8 @@ final class Producers implements AutoCloseable, TransactionListener
     private final Map<CompressionType, DefaultMQProducer> byCompression = new EnumMap<>(CompressionType.class);
     private final Map<String, Plan> planById = new ConcurrentHashMap<>();
     private final String instanceName = newName("classic");
+    /** Keeps the connections that Apache's pull consumers share. */
+    private final DefaultMQPullConsumer idleConsumer = new DefaultMQPullConsumer("idle");
     private final String address;
 
     /** @param check completes with the message of the first check; null to end the transaction at once. */
@@ -49,6 +53,9 @@ final class Producers implements AutoCloseable, TransactionListener
         transactional.setHeartbeatBrokerInterval(500);
         transactional.setTransactionListener(this);
         start(transactional);
+
+        configure(idleConsumer).start();
+        side.introduce(idleConsumer);
     }
 
     static Producers of(final Side side) throws Exception
@@ -101,6 +108,7 @@ final class Producers implements AutoCloseable, TransactionListener
     {
         byCompression.values().forEach(DefaultMQProducer::shutdown);
         transactional.shutdown();
+        idleConsumer.shutdown();
     }
 
     private static void start(final DefaultMQProducer producer) throws MQClientException

@@ -107,7 +107,7 @@ final class Sends
             case "level" -> message.setDelayTimeLevel(run.pick(1, 2));
             case "both" -> message.getProperties().putAll(Map.of("DELAY", "1", "TIMER_DELAY_SEC", "3600"));
             case "seconds" -> message.setDelayTimeSec(2);
-            case "millis" -> message.setDelayTimeMs(1500);
+            case "millis" -> message.setDelayTimeMs(2500);
             case "due" -> message.setDeliverTimeMs(System.currentTimeMillis() + 5000);
             case "past" -> message.setDeliverTimeMs(1_000_000);
             case "zero" -> message.setDelayTimeMs(run.pick(0, -1));
@@ -195,6 +195,10 @@ final class Sends
         {
             final long startMs = System.currentTimeMillis();
             final SendResult result = call.call();
+            if ("batch".equals(kind) && null != result.getTransactionId())
+            {
+                run.values().onSent(result.getTransactionId(), kind, startMs);
+            }
             messages.forEach((message) ->
                 run.values().onSent(MessageClientIDSetter.getUniqID(message), message.getProperty("n"), startMs));
             return result;
