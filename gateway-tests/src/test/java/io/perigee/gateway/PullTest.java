@@ -38,6 +38,7 @@ import static io.perigee.gateway.RawConsumer.tags;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("system")
@@ -68,6 +69,18 @@ class PullTest
         assertResult(ResultCode.PULL_OFFSET_MOVED, 3, consumer.pull(4));
         assertResult(ResultCode.PULL_OFFSET_MOVED, 0, consumer.pull(-2));
         assertResult(ResultCode.PULL_NOT_FOUND, 0, consumer.pull(0).with("topic", "%RETRY%" + consumer.group));
+    }
+
+    @Test
+    void shouldNameBatchAndFindItsMessagesOldestFirst() throws Exception
+    {
+        assertNotNull(fixture.producer().send(List.of(new Message(consumer.topic, "a", "k", new byte[1]),
+            new Message(consumer.topic, "b", "k", new byte[1]))).getTransactionId());
+
+        final Command query = consumer.request(RequestCode.QUERY_MESSAGE)
+            .with("key", "k").with("maxNum", 2).with("beginTimestamp", 0).with("endTimestamp", Long.MAX_VALUE);
+        Await.until(() -> ResultCode.SUCCESS == raw.call(query).code() && 2 == tags(raw.call(query)).size());
+        assertEquals(List.of("a", "b"), tags(raw.call(query)));
     }
 
     @Test

@@ -53,6 +53,7 @@ class TransactionTest implements TransactionListener
                 assertEquals(List.of("COMMIT_MESSAGE", "UNKNOW"),
                     fixture.readNatively("orders", 2).stream().map((message) -> message.getTags()).toList());
                 assertEquals("orders", checked.get(0).getTopic());
+                assertEquals("DefaultCluster", checked.get(0).getProperty("CLUSTER"));
                 assertArrayEquals(new byte[10_000], checked.get(0).getBody());
                 assertEquals(List.of(), fixture.admin((admin) -> admin.listTransactions("", 10)));
             }

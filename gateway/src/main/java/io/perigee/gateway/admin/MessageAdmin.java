@@ -16,6 +16,7 @@ import io.perigee.protocol.access.Right;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Finds stored messages by key, unique id or position. */
 public final class MessageAdmin
@@ -37,17 +38,18 @@ public final class MessageAdmin
     {
         request.admin((admin) -> search(admin, request.command()), (found) ->
         {
-            final List<byte[]> messages = new ArrayList<>();
+            final Map<Long, byte[]> byPosition = new TreeMap<>();
             long lengthBytes = 0;
             for (int i = 0; i < found.size() && lengthBytes < MAX_FOUND_BYTES; i++)
             {
-                messages.add(encode(request, found.get(i)));
-                lengthBytes += messages.get(i).length;
+                final byte[] message = encode(request, found.get(i));
+                byPosition.put(found.get(i).record().position(), message);
+                lengthBytes += message.length;
             }
 
             final Command response = found.isEmpty() ?
                 Command.response(ResultCode.QUERY_NOT_FOUND, "No message has this key in that time") :
-                Command.success().body(StoredFormat.join(messages));
+                Command.success().body(StoredFormat.join(new ArrayList<>(byPosition.values())));
             request.reply(response.with("indexLastUpdateTimestamp", 0).with("indexLastUpdatePhyoffset", 0));
         });
     }

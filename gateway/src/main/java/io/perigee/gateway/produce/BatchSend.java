@@ -5,6 +5,7 @@ import io.perigee.client.MessageLocation;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.message.IncomingMessage;
@@ -38,6 +39,7 @@ final class BatchSend extends Send
     private final OutgoingMessage first;
     private final int[] recordLengths;
     private final long bornTimestampMs;
+    private final String uniqueId;
     private int maxMessageLength;
     /** Of the segment that begins within the batch; 0 for none. */
     private long segmentPosition;
@@ -66,6 +68,7 @@ final class BatchSend extends Send
         first = messages.isEmpty() ? new OutgoingMessage() : messages.get(0);
         recordLengths = IntStream.of(lengths).map(RecordLayout::maxRecordLength).toArray();
         bornTimestampMs = incoming.bornTimestampMs();
+        uniqueId = incoming.properties().get(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX);
     }
 
     @Override
@@ -118,6 +121,6 @@ final class BatchSend extends Send
             ids.add(broker.messageId(next));
             next += length;
         }
-        response.with("msgId", ids).with("queueOffset", queueOffset);
+        response.with("msgId", ids).with("queueOffset", queueOffset).with("transactionId", uniqueId);
     }
 }

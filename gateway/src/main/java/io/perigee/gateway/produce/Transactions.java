@@ -375,6 +375,8 @@ final class Transactions
         {
             final String uniqueId = message.property(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX);
             final Map<String, String> added = Map.of(
+                MessageConst.PROPERTY_CLUSTER, broker.info().cluster(),
+                MessageConst.PROPERTY_WAIT_STORE_MSG_OK, "false",
                 MessageConst.PROPERTY_TRANSACTION_PREPARED, "true",
                 MessageConst.PROPERTY_TRANSACTION_CHECK_TIMES, Integer.toString(transaction.checkCount()));
             return Command.request(RequestCode.CHECK_TRANSACTION_STATE)
