@@ -206,6 +206,8 @@ abstract class ArchitectureTest
         check(noClasses().that().resideOutsideOfPackages(GATEWAY, "io.perigee.server..")
             .should().dependOnClassesThat().resideInAPackage(GATEWAY));
         check(noClasses().that().resideOutsideOfPackages("io.perigee.perf.load", "io.perigee.faultlab..")
+            // Only RocketMQ's own broker loads it.
+            .and().doNotHaveSimpleName("RocketMqWithoutReplication")
             .should().dependOnClassesThat().resideInAPackage("org.apache.rocketmq..")
             .because("its jars are not shipped"));
     }
