@@ -91,6 +91,16 @@ class BrokerPropertiesTest
     }
 
     @Test
+    void shouldDropTimeInRetry()
+    {
+        send(consumer.topic, "TIMER_DELIVER_MS\0011000", 0);
+        consumer.raw.call(Command.request(RequestCode.CONSUMER_SEND_MSG_BACK).with("group", consumer.group)
+            .with("offset", await(consumer.topic, 0).getCommitLogOffset()).with("delayLevel", 1));
+
+        assertNull(await("%RETRY%" + consumer.group, 0).getProperty("TIMER_DELIVER_MS"));
+    }
+
+    @Test
     void shouldDropPropertiesOfFormerDelivery()
     {
         send(consumer.topic, "POP_CK\1receipt\2RECONSUME_TIME\1" + 3 + "\2WAIT\1false", 0);

@@ -22,6 +22,8 @@ public final class RealRocketMq
     private static final List<String> SETTINGS = List.of("brokerName=broker-a",
         "mappedFileSizeCommitLog=67108864", "mappedFileSizeConsumeQueue=60000", "mappedFileSizeTimerLog=4194304",
         "maxHashSlotNum=100000", "maxIndexNum=1000000", "enablePropertyFilter=true", "recallMessageEnable=true",
+        // With their defaults, these two flushers take a third of a core.
+        "timerFlushIntervalMs=15000", "transactionMetricFlushInterval=500",
         // A busy machine must not cause refusals.
         "brokerFastFailureEnable=false", "osPageCacheBusyTimeOutMills=60000");
 

@@ -29,6 +29,8 @@ final class Pull
     private static final long QUERY_WAIT_MS = 200;
     /** For more messages that are on their way. */
     private static final long FILL_WAIT_MS = 20;
+    /** The same in a pull that does not wait for new messages: a tool takes a short answer for all that is stored. */
+    private static final long STORED_FILL_WAIT_MS = 1000;
     /** Until the client gets the offset after messages that do not match, so that it can commit it. */
     private static final long SKIP_WAIT_MS = 1000;
     /** For the broker, in a pull that does not wait for new messages. */
@@ -241,7 +243,7 @@ final class Pull
         {
             awaitMessages();
         }
-        else if (!reader.isFilling(batch.maxCount()) || hasWaited(FILL_WAIT_MS))
+        else if (!reader.isFilling(batch.maxCount()) || hasWaited(waitMs > 0 ? FILL_WAIT_MS : STORED_FILL_WAIT_MS))
         {
             // The policy may have changed while the pull was held.
             Consuming.CONSUME.check(request);

@@ -81,6 +81,11 @@ public final class BrokerProperties
             all.put(PROPERTY_WAIT_STORE_MSG_OK, "false");
             all.remove(PROPERTY_DELAY_TIME_LEVEL);
         }
+        if (topic.startsWith(SystemTopics.RETRY_PREFIX) || record.reconsumeCount() > 1)
+        {
+            // The level of a retry has overruled them.
+            TIMES.forEach(all::remove);
+        }
         final boolean hasWaited = isTimed || isTransactional(stored) || number(stored, PROPERTY_DELAY_TIME_LEVEL) > 0;
         if (topic.startsWith(SystemTopics.DEAD_LETTER_PREFIX))
         {
