@@ -8,6 +8,7 @@ import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.server.command.PerigeeCommand;
 import io.perigee.testkit.process.Await;
 import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.JavaCommand;
 import org.agrona.CloseHelper;
 import org.apache.rocketmq.client.producer.SendCallback;
@@ -31,7 +32,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A second broker is suspended. Until it continues, the gateway cannot distinguish it from a killed one. */
 @Tag("system")
@@ -96,13 +100,18 @@ class SilentBrokerTest
         fixture.producer().sendOneway(new Message(sharedTopic, "", "one-way", new byte[1]), queue);
         // It follows on the same connection, so the one-way send has arrived.
         assertThrows(RemotingSendRequestException.class, () -> fixture.producer().send(message, queue));
+        sendOneWayAcrossTheEndOfItsConnection("late");
         second.suspend(false);
 
         assertEquals(1, raw.nextResponse().intValue("queueOffset"));
         Await.until(() -> ResultCode.SUCCESS == raw.call(send(sharedTopic)).code());
         try (Admin admin = fixture.client().admin(SECOND))
         {
-            Await.until(() -> !admin.queryMessage(sharedTopic, "one-way", 1, 0, Long.MAX_VALUE).messages().isEmpty());
+            for (final String key : List.of("one-way", "late"))
+            {
+                assertTrue(Deadline.after(Duration.ofSeconds(20)).await(
+                    () -> !admin.queryMessage(sharedTopic, key, 1, 0, Long.MAX_VALUE).messages().isEmpty()), key);
+            }
         }
     }
 
@@ -157,6 +166,23 @@ class SilentBrokerTest
         assertEquals(ResultCode.SERVICE_NOT_AVAILABLE, raw.call(send(OWN_TOPIC)).code());
         second.suspend(false);
         closer.join();
+    }
+
+    /** The connection in use is idle for longer than the one that its client has left. */
+    private void sendOneWayAcrossTheEndOfItsConnection(final String key)
+    {
+        final String address = route(OWN_TOPIC).get(0).object("brokerAddrs").text("0");
+        final Command unserved = Command.request(0);
+        try (RawClient left = new RawClient(address); RawClient used = new RawClient(address))
+        {
+            assertEquals(ResultCode.GO_AWAY, left.call(send(sharedTopic)).code());
+            assertEquals(ResultCode.GO_AWAY, used.call(send(sharedTopic)).code());
+            left.call(unserved);
+
+            assertNull(left.nextResponse());
+            left.sendOneWay(send(sharedTopic).with("i", "KEYS\1" + key));
+            assertNotNull(used.call(unserved), "the connection in use was closed");
+        }
     }
 
     private CompletableFuture<SendResult> sendAsynchronously(final Message message) throws Exception

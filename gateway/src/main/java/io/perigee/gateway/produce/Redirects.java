@@ -7,47 +7,73 @@ import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Request;
 
-import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
  * Fails a send so that its client repeats it at another broker. Java's client repeats an asynchronous send after no
  * error, but after a failed connection. It takes GO_AWAY for one if a new connection gets it too, and leaves the former
- * connection open.
+ * connection open. Only that one may be ended: the client drops a one-way send that meets a close.
  */
 final class Redirects
 {
     private static final int VERSION_5_3_1 = 475;
     private static final int MAX_CONNECTIONS = 1024;
+    private static final int MAX_SENDS = 4096;
     private static final long IDLE_MS = 250;
-    /** Longer than a send waits, so a connection that is busy for this time is still in use. */
-    private static final long WATCH_NS = SECONDS.toNanos(60);
 
-    private final Map<Connection, Long> lastRedirectsNs = new HashMap<>();
-    private final Loop loop;
+    /** Sends that were redirected once, the oldest first. */
+    private final Map<Fingerprint, Connection> connectionBySend = new LinkedHashMap<>();
+    /** Until their clients close them, or the server's idle timeout does. */
+    private final Set<Connection> abandoned = new HashSet<>();
 
     Redirects(final Loop loop)
     {
-        this.loop = loop;
-        loop.every(IDLE_MS, () -> lastRedirectsNs.entrySet().removeIf((last) ->
-            last.getKey().closeIfIdle(MILLISECONDS.toNanos(IDLE_MS)) || loop.nowNs() - last.getValue() > WATCH_NS));
+        loop.every(IDLE_MS, () ->
+        {
+            connectionBySend.values().removeIf((connection) -> !connection.isOpen());
+            abandoned.removeIf((connection) -> !connection.isOpen());
+            abandoned.forEach((connection) -> connection.endIfIdle(MILLISECONDS.toNanos(IDLE_MS)));
+        });
     }
 
     void fail(final Request send, final Refusal refusal)
     {
         final Command command = send.command();
         if ("JAVA".equals(command.language()) && command.version() > VERSION_5_3_1 &&
-            lastRedirectsNs.size() < MAX_CONNECTIONS)
+            abandoned.size() < MAX_CONNECTIONS)
         {
-            lastRedirectsNs.put(send.connection(), loop.nowNs());
+            track(send.connection(), new Fingerprint(send.connection().remoteAddress().getHostString(),
+                send.broker().name(), command.fields().toString().hashCode()));
             send.refuse(ResultCode.GO_AWAY, refusal.getMessage());
         }
         else
         {
             send.fail(refusal);
         }
+    }
+
+    /** A send that comes again on another connection shows that the client has left the first. */
+    private void track(final Connection connection, final Fingerprint send)
+    {
+        final Connection former = connectionBySend.put(send, connection);
+        if (null != former && former != connection)
+        {
+            connectionBySend.remove(send);
+            abandoned.add(former);
+        }
+        else if (connectionBySend.size() > MAX_SENDS)
+        {
+            connectionBySend.remove(connectionBySend.keySet().iterator().next());
+        }
+    }
+
+    // The fields of a send include its unique key and its born time.
+    private record Fingerprint(String host, String broker, int fieldsHash)
+    {
     }
 }

@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.DecoderException;
@@ -53,6 +54,7 @@ public final class Connection
     private long lastActiveNs;
     private int lastOpaque;
     private boolean isPaused;
+    private boolean hasOutputEnded;
     private boolean isOpen = true;
 
     Connection(
@@ -204,15 +206,16 @@ public final class Connection
     }
 
     /**
-     * Close unless a request, a response or a member depends on the connection. Returns whether it is closed.
+     * Make the client close the connection, unless a request, a response or a member depends on it. Only the output
+     * ends, so one-way requests in flight are still served. Others fail at the client, and have no effect.
      */
-    public boolean closeIfIdle(final long idleNs)
+    public void endIfIdle(final long idleNs)
     {
-        if (0 == heldBytes && loop.nowNs() - lastActiveNs >= idleNs)
+        if (0 == heldBytes && loop.nowNs() - lastActiveNs >= idleNs && !hasOutputEnded)
         {
-            close();
+            hasOutputEnded = true;
+            ((DuplexChannel)channel).shutdownOutput();
         }
-        return !isOpen;
     }
 
     long heldBytes()
@@ -290,7 +293,7 @@ public final class Connection
         {
             endCall(command.opaque, command);
         }
-        else
+        else if (!hasOutputEnded || command.isOneWay())
         {
             handler.accept(this, command);
         }
