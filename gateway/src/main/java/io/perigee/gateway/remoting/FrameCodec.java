@@ -24,11 +24,12 @@ public final class FrameCodec
 {
     public static final int MAX_FRAME_LENGTH = 16 * 1024 * 1024;
 
+    /** The map of a send or a pull need not grow. */
+    static final int FIELDS_CAPACITY = 32;
+
     /** Holds the longest properties of a message, even if JSON escapes each character. */
     private static final int MAX_HEADER_LENGTH = 256 * 1024;
     private static final int MAX_FIELDS = 128;
-    /** The map of a send or a pull need not grow. */
-    private static final int FIELDS_CAPACITY = 32;
     /** All names and many values of a send are one of these. */
     private static final String[] CHARACTERS =
         IntStream.rangeClosed(0, Byte.MAX_VALUE).mapToObj((c) -> Character.toString(c).intern()).toArray(String[]::new);
@@ -72,7 +73,8 @@ public final class FrameCodec
         try
         {
             final byte[] header = readBytes(in.skipBytes(PREFIX_LENGTH), headerLength);
-            final Command command = JSON == format ? readJson(header) : readBinary(ByteBuffer.wrap(header));
+            final Command command =
+                JSON == format ? Json.parse(header, JsonHeader::read) : readBinary(ByteBuffer.wrap(header));
             require(command.fields().size() <= MAX_FIELDS, "a header has more than " + MAX_FIELDS + " fields");
             command.lengthBytes = (int)length;
             return command.body(readBytes(in, (int)length - PREFIX_LENGTH - headerLength));
@@ -93,37 +95,17 @@ public final class FrameCodec
         }
         else
         {
-            writeJson(command, out);
+            out.writeBytes(JsonHeader.write(command));
         }
         out.setByte(start + Integer.BYTES, command.isBinary ? BINARY : JSON);
         out.setMedium(start + Integer.BYTES + 1, out.writerIndex() - start - PREFIX_LENGTH);
         setLength(out.writeBytes(command.body()), start);
     }
 
-    private static Command readJson(final byte[] bytes)
+    /** A known name, or OTHER. */
+    static String language(final String name)
     {
-        final JsonObject header = Json.parse(bytes);
-        final Command command =
-            new Command(header.intValue("code"), header.text("remark", null), header.object("extFields").flatten());
-        command.language = language(LANGUAGES.indexOf(header.text("language", "")));
-        command.version = header.intValue("version", 0);
-        command.opaque = header.intValue("opaque", 0);
-        command.flags = header.intValue("flag", 0);
-        return command;
-    }
-
-    private static void writeJson(final Command command, final ByteBuf out)
-    {
-        final StringBuilder header = new StringBuilder(256).append("{\"code\":").append(command.code());
-        Json.append(header.append(",\"extFields\":"), command.fields())
-            .append(",\"flag\":").append(command.flags)
-            .append(",\"language\":\"").append(command.language)
-            .append("\",\"opaque\":").append(command.opaque);
-        if (null != command.remark())
-        {
-            Json.append(header.append(",\"remark\":"), command.remark());
-        }
-        out.writeBytes(header.append(",\"version\":").append(command.version).append('}').toString().getBytes(UTF_8));
+        return language(null == name ? -1 : LANGUAGES.indexOf(name));
     }
 
     private static Command readBinary(final ByteBuffer header)

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -39,13 +40,21 @@ public final class Json
      */
     public static JsonObject parse(final byte[] bytes)
     {
+        return parse(bytes, Json::readObject);
+    }
+
+    /**
+     * @param reader gets the parser after the start of the object.
+     */
+    static <T> T parse(final byte[] bytes, final Function<JsonParser, T> reader)
+    {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), bytes))
         {
             if (JsonToken.START_OBJECT != parser.nextToken())
             {
                 throw Refusal.invalid("a JSON object is missing");
             }
-            return readObject(parser);
+            return reader.apply(parser);
         }
         catch (final JacksonException ex)
         {
@@ -67,8 +76,7 @@ public final class Json
     {
         if (value instanceof final String text)
         {
-            JsonStringEncoder.getInstance().quoteAsString(text, out.append('"'));
-            return out.append('"');
+            return escape(out.append('"'), text).append('"');
         }
         if (value instanceof final Map<?, ?> map)
         {
@@ -85,6 +93,21 @@ public final class Json
         }
         final boolean isLiteral = null == value || value instanceof Number || value instanceof Boolean;
         return isLiteral ? out.append(value) : append(out, value.toString());
+    }
+
+    /** Jackson appends character by character, which few texts need. */
+    private static StringBuilder escape(final StringBuilder out, final String text)
+    {
+        for (int i = 0; i < text.length(); i++)
+        {
+            final char c = text.charAt(i);
+            if (c < ' ' || '"' == c || '\\' == c)
+            {
+                JsonStringEncoder.getInstance().quoteAsString(text, out);
+                return out;
+            }
+        }
+        return out.append(text);
     }
 
     private static StringBuilder end(final StringBuilder out, final char bracket)

@@ -60,14 +60,4 @@ public final class JsonObject implements Fields
     {
         return values.isEmpty();
     }
-
-    /**
-     * Drop nested objects and arrays, and return the other values.
-     */
-    @SuppressWarnings("unchecked")
-    Map<String, String> flatten()
-    {
-        values.values().removeIf((value) -> !(value instanceof String));
-        return (Map<String, String>)(Map<String, ?>)values;
-    }
 }

@@ -95,14 +95,20 @@ class FrameCodecTest
     @Test
     void shouldAcceptNumbersAndUnknownFields()
     {
-        final byte[] header =
-            "{\"code\":11,\"language\":\"CPP\",\"x\":[{}],\"extFields\":{\"id\":3,\"none\":null}}\n".getBytes(UTF_8);
+        final Command command = decodeJson("{'code':'11','flag':null,'remark':[1],'language':'CPP','x':[{'code':1}]," +
+            "'extFields':{'nested':{'a':'b'},'id':3,'none':null}}\n");
 
-        final Command command =
-            FrameCodec.decode(Unpooled.buffer().writeInt(4 + header.length).writeInt(header.length).writeBytes(header));
-
+        assertEquals(11, command.code());
         assertEquals("CPP", command.language());
         assertEquals(Map.of("id", "3"), command.fields());
+        assertEquals(Map.of(), decodeJson("{'extFields':null,'code':11}").fields());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "{}", "{'code':1.5}", "{'code':4294967297}", "{'code':", "{'code':1,'extFields':{'a':" })
+    void shouldRejectJsonHeaderWithoutCodeOrEnd(final String header)
+    {
+        assertThrows(CorruptedFrameException.class, () -> decodeJson(header));
     }
 
     @Test
@@ -110,6 +116,12 @@ class FrameCodecTest
     {
         final Object value = List.of(Map.of(0, "a"), Map.of(Map.of("queueId", 1), true), Map.of(), List.of());
         assertEquals("[{\"0\":\"a\"},{{\"queueId\":1}:true},{},[]]", new String(Json.write(value), UTF_8));
+    }
+
+    private static Command decodeJson(final String header)
+    {
+        final byte[] bytes = header.replace('\'', '"').getBytes(UTF_8);
+        return FrameCodec.decode(Unpooled.buffer().writeInt(4 + bytes.length).writeInt(bytes.length).writeBytes(bytes));
     }
 
     private static Command command(final Random random)
