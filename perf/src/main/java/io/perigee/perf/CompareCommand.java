@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The command {@code perf compare}: the table of docs/performance.md.
@@ -23,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 @Command(
     name = "compare",
     mixinStandardHelpOptions = true,
-    description = "Compare Perigee with Aeron Archive, Aeron Cluster and an earlier version; prints Markdown.",
+    description = "Compare Perigee with Aeron Archive, Aeron Cluster, RocketMQ and a release; prints Markdown.",
     footer = {"", "All rows take about six hours with the defaults. A missed bound is no failure."})
 final class CompareCommand implements Callable<Integer>
 {
@@ -32,12 +33,16 @@ final class CompareCommand implements Callable<Integer>
         "live, mixed, mixed-sync, mixed-lasting, placed, tail, latency, sync-placed, classic-placed, cold, " +
         "cold-archive, classic-cold, warm, warm-placed, warm-throughput, classic, polling, idle, idle-baseline, " +
         "sync, classic-async, classic-sync, raft, raft-throughput, raft-large, raft-durable, raft-cold, raft-burst, " +
-        "raft-merged, slave, loss, mirror (default: all)")
+        "raft-merged, slave, loss, mirror (default: all of these); with --rocketmq-lib also gateway, gateway-sync")
     private List<String> names;
 
     @Option(names = "--baseline", paramLabel = "DIR",
         description = "distribution or built checkout of version 0.2 or later; the bounds refer to 0.3")
     private Path baseline;
+
+    @Option(names = "--rocketmq-lib", paramLabel = "DIR",
+        description = "the jars of RocketMQ 5; the defaults are then the rows of the gateway, and a warm-up of 60s")
+    private String rocketMqLib = "";
 
     @Option(names = "--silence", paramLabel = "TIME", defaultValue = "60s", converter = Converters.Duration.class,
         description = "time without messages in the row idle (default: ${DEFAULT-VALUE})")
@@ -55,8 +60,14 @@ final class CompareCommand implements Callable<Integer>
     public Integer call()
     {
         check();
-        final List<Row> table = Rows.all(silenceNs);
-        final List<Row> chosen = null == names ? table : runs.named(table, names);
+        final List<Row> own = Rows.all(silenceNs);
+        final List<Row> gateway = Rows.gateway(rocketMqLib);
+        final List<Row> table = Stream.concat(own.stream(), gateway.stream()).toList();
+        final List<Row> chosen = null != names ? runs.named(table, names) : rocketMqLib.isEmpty() ? own : gateway;
+        if (chosen.stream().anyMatch(gateway::contains))
+        {
+            prepareRocketMq();
+        }
         final List<String> leftOut = chosen.stream()
             .filter((row) -> null == baseline && row.needsBaseline()).map(Row::name).distinct().toList();
         final String note = "the rows " + String.join(", ", leftOut) + " need --baseline DIR, an earlier release";
@@ -88,6 +99,16 @@ final class CompareCommand implements Callable<Integer>
     private boolean isPossible(final Row row)
     {
         return null != names || !row.subject().settings().isImpaired() || Shell.isRoot();
+    }
+
+    private void prepareRocketMq()
+    {
+        if (rocketMqLib.isEmpty())
+        {
+            throw runs.invalid("the rows of the gateway need --rocketmq-lib DIR, the jars of RocketMQ 5");
+        }
+        RigOptions.checkRocketMqLib(spec, rocketMqLib);
+        runs.defaultWarmup(RigOptions.ROCKETMQ_WARMUP_NS);
     }
 
     private void check()

@@ -75,6 +75,15 @@ final class PairedRuns
         return comparison;
     }
 
+    /** Has no effect if the user has chosen one. */
+    void defaultWarmup(final long timeNs)
+    {
+        if (!spec.commandLine().getParseResult().hasMatchedOption("--warmup"))
+        {
+            warmupNs = timeNs;
+        }
+    }
+
     /** Null without one. */
     Path outDirectory()
     {

@@ -26,10 +26,11 @@ import java.util.concurrent.TimeUnit;
  */
 final class RigOptions
 {
+    static final long ROCKETMQ_WARMUP_NS = TimeUnit.SECONDS.toNanos(60);
+
     private static final long MAX_SIZE_BYTES = 4L << 20;
     private static final long DEFAULT_RATE = 50_000;
     private static final long DEFAULT_ROCKETMQ_RATE = 1_000;
-    private static final long ROCKETMQ_WARMUP_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long MAX_WINDOW = 1L << 16;
     private static final long MAX_SUBSCRIBERS = 64;
     private static final long MAX_ROUND_TRIP_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -386,10 +387,15 @@ final class RigOptions
         {
             throw invalid("--api rocketmq needs 'run e2e' or throughput, without " + String.join(", ", excluded));
         }
+        checkRocketMqLib(spec, rocketMqLib);
+    }
+
+    static void checkRocketMqLib(final CommandSpec spec, final String rocketMqLib)
+    {
         final String[] jars = new File(rocketMqLib).list((directory, name) -> name.startsWith("rocketmq-broker-5"));
         if (null == jars || 0 == jars.length)
         {
-            throw invalid(
+            throw new ParameterException(spec.commandLine(),
                 "--rocketmq-lib " + rocketMqLib + " has no rocketmq-broker-5*.jar; see docs/reference/perf.md");
         }
     }

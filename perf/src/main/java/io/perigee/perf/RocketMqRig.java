@@ -2,6 +2,7 @@ package io.perigee.perf;
 
 import io.perigee.perf.load.BrokerCommand;
 import io.perigee.perf.process.Workspace;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
@@ -26,9 +27,13 @@ import static io.perigee.perf.load.BrokerCommand.HOST;
 final class RocketMqRig implements AutoCloseable
 {
     private static final int PORT_COUNT = BrokerCommand.PORTS + RocketMqServers.PORTS;
-    /** By default a heartbeat that times out behind a full window closes the connection of the sends. */
-    private static final List<String> CLIENT_FLAGS =
-        List.of("-Xms1g", "-Xmx1g", "-Dcom.rocketmq.remoting.client.closeSocketIfTimeout=false");
+    private static final List<String> CLIENT_FLAGS = List.of("-Xms1g", "-Xmx1g");
+    /**
+     * RocketMQ's own benchmarks use binary headers, too. By default a heartbeat that times out behind a full window
+     * closes the connection of the sends.
+     */
+    private static final List<String> TUNING =
+        List.of("-Drocketmq.serialize.type=ROCKETMQ", "-Dcom.rocketmq.remoting.client.closeSocketIfTimeout=false");
     /** Those of RocketMQ's runbroker.sh, with a quarter of its heap. */
     private static final List<String> BROKER_FLAGS = List.of("-Xms2g", "-Xmx2g", "-XX:-UseSerialGC", "-XX:+UseG1GC",
         "-XX:G1HeapRegionSize=16m", "-XX:G1ReservePercent=25", "-XX:InitiatingHeapOccupancyPercent=30",
@@ -48,10 +53,11 @@ final class RocketMqRig implements AutoCloseable
         this.workspace = workspace;
         this.settings = settings;
         perigeeFlags = jvmFlags;
-        // RocketMQ keeps its data and logs in the home directory. Its own benchmarks use binary headers, too.
+        // RocketMQ keeps its data and logs in the home directory.
         apacheFlags = jvmFlags.after(settings.rocketMqLib() + File.separator + "*").within(List.of(),
             List.of("-Duser.home=" + settings.dataDirectory(), "-Drocketmq.home.dir=" + settings.dataDirectory(),
-            "-Drocketmq.serialize.type=ROCKETMQ", "-XX:+UseTransparentHugePages"));
+            "-XX:+UseTransparentHugePages"))
+            .within(List.of(), settings.has(LoadFlag.CLIENT_DEFAULTS) ? List.of() : TUNING);
     }
 
     LoadResult run()

@@ -76,6 +76,8 @@ class PerfCommandTest
         "compare --rows lunch",
         "compare --rows ,",
         "compare --rows mixed",
+        "compare --rows gateway",
+        "compare --rocketmq-lib .",
         "compare --pairs 0",
         "sweep --rows lunch",
         "sweep --p99 2",

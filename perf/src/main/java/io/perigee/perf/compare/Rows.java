@@ -40,6 +40,9 @@ public final class Rows
     private static final LoadStep RATE_100K = new LoadStep(100_000, 4096);
     private static final LoadStep WINDOW_256 = new LoadStep(LoadSettings.MAX_RATE, 256);
     private static final LoadStep WINDOW_1 = new LoadStep(LoadSettings.MAX_RATE, 1);
+    /** A cold broker must answer a whole window within the default timeout of Apache's client. */
+    private static final LoadStep GATEWAY_FULL_LOAD = new LoadStep(LoadSettings.MAX_RATE, 1024);
+    private static final LoadStep GATEWAY_RATE = new LoadStep(1_000, 256);
     private static final long BROKER_P99_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long GROUP_P99_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
@@ -72,6 +75,20 @@ public final class Rows
         table.addWithoutBounds();
         table.addGroups();
         table.addNetworks();
+        return List.copyOf(table.rows);
+    }
+
+    /**
+     * The rows of Apache's client with its default settings. Only full load gets its code compiled, so the rate follows
+     * in the same run.
+     *
+     * @param rocketMqLib directory with the jars of RocketMQ.
+     */
+    public static List<Row> gateway(final String rocketMqLib)
+    {
+        final Rows table = new Rows();
+        table.addGateway("gateway", async().rocketMqLib(rocketMqLib));
+        table.addGateway("gateway-sync", sync().rocketMqLib(rocketMqLib));
         return List.copyOf(table.rows);
     }
 
@@ -271,6 +288,17 @@ public final class Rows
         final LoadSettings far = async().workload(Workload.ACK).sizeBytes(1024).messages(2 * 1024 * 1024)
             .with(LoadFlag.MIRRORED, true).network(TimeUnit.MILLISECONDS.toNanos(20), 0);
         add("mirror", "first copy, round trip 20 ms", FULL_LOAD, MEGABYTES, perigee(far), baseline(far), null);
+    }
+
+    private void addGateway(final String name, final LoadSettings setUp)
+    {
+        final Side perigee = perigee(setUp.with(LoadFlag.CLIENT_DEFAULTS, true));
+        final Side rocketMq = new Side(perigee.settings().copy().peer(Peer.ROCKETMQ), false);
+        final String load = "Apache's client, " + setUp.flush() + ", ";
+        add(name, load + "window 1,024", GATEWAY_FULL_LOAD, THOUSANDS, perigee, rocketMq, new Bound(1.5, 1.5));
+        add(name, load + text(GATEWAY_RATE), GATEWAY_RATE, P50, perigee, rocketMq, new Bound(0.5, 0.5));
+        add(name, load + text(GATEWAY_RATE), GATEWAY_RATE, P99, perigee, rocketMq, null);
+        add(name, load + text(GATEWAY_RATE), GATEWAY_RATE, CORES, perigee, rocketMq, null);
     }
 
     private void addPercentiles(final String name, final String load, final Side subject, final Side reference)

@@ -1,6 +1,7 @@
 package io.perigee.perf.load;
 
 import io.perigee.perf.scenario.AllocationSnapshot;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.protocol.ClusterName;
 import io.perigee.testkit.process.Deadline;
@@ -46,15 +47,20 @@ final class RocketMqTarget implements LoadTarget
     private final DefaultMQProducer producer = new DefaultMQProducer(NAME);
     private final String nameServer;
     private final int window;
+    private final boolean isTuned;
 
     @SuppressWarnings("deprecation")
     RocketMqTarget(final LoadSettings settings)
     {
         nameServer = settings.nameserver();
         window = settings.window();
+        isTuned = !settings.has(LoadFlag.CLIENT_DEFAULTS);
         producer.setNamesrvAddr(nameServer);
-        producer.setSendMsgTimeout((int)TIMEOUT.toMillis());
-        producer.setRetryTimesWhenSendAsyncFailed(0);
+        if (isTuned)
+        {
+            producer.setSendMsgTimeout((int)TIMEOUT.toMillis());
+            producer.setRetryTimesWhenSendAsyncFailed(0);
+        }
         try
         {
             producer.start();
@@ -195,7 +201,7 @@ final class RocketMqTarget implements LoadTarget
         }
     }
 
-    /** One thread of the consumer calls the handler, with all messages of a pull. */
+    /** A tuned consumer has one thread, which takes all messages of a pull. By default 20 take one each. */
     private final class PushSubscriber implements LoadSubscriber, MessageListenerConcurrently
     {
         private final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(NAME);
@@ -216,7 +222,7 @@ final class RocketMqTarget implements LoadTarget
         }
 
         @Override
-        public ConsumeConcurrentlyStatus consumeMessage(
+        public synchronized ConsumeConcurrentlyStatus consumeMessage(
             final List<MessageExt> messages, final ConsumeConcurrentlyContext context)
         {
             for (final MessageExt message : messages)
@@ -238,9 +244,12 @@ final class RocketMqTarget implements LoadTarget
         {
             consumer.setNamesrvAddr(nameServer);
             consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
-            consumer.setConsumeThreadMin(1);
-            consumer.setConsumeThreadMax(1);
-            consumer.setConsumeMessageBatchMaxSize(consumer.getPullBatchSize());
+            if (isTuned)
+            {
+                consumer.setConsumeThreadMin(1);
+                consumer.setConsumeThreadMax(1);
+                consumer.setConsumeMessageBatchMaxSize(consumer.getPullBatchSize());
+            }
             consumer.registerMessageListener(this);
             try
             {

@@ -23,6 +23,8 @@ public enum LoadFlag
     MERGED,
     /** The classic API runs callbacks and listeners on its polling thread. */
     POLLING,
+    /** Apache's client keeps its default headers, timeouts, retries, threads and batch sizes. */
+    CLIENT_DEFAULTS,
     /** The servers require TLS, and the load is a user under a policy. */
     SECURE,
     /** The run does not wait for the broker to publish its allocations, and reports none. */
