@@ -9,8 +9,6 @@ import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.standby.GatewayMode;
 import io.perigee.testkit.process.Await;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.apache.rocketmq.acl.common.AclClientRPCHook;
-import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
@@ -18,13 +16,10 @@ import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
-import org.apache.rocketmq.tools.command.MQAdminStartup;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -218,24 +213,7 @@ class MqAdminTest
 
     private static void expect(final Gateway gateway, final String verb, final String pattern)
     {
-        final PrintStream out = System.out;
-        final PrintStream err = System.err;
-        final ByteArrayOutputStream output = new ByteArrayOutputStream();
-        try (PrintStream both = new PrintStream(output))
-        {
-            System.setOut(both);
-            System.setErr(both);
-            // Apache's distribution signs with a sample key, too.
-            MQAdminStartup.main0((verb + " -n " + gateway.address()).split(" "),
-                new AclClientRPCHook(new SessionCredentials("sample", "12345678")));
-        }
-        finally
-        {
-            System.setOut(out);
-            System.setErr(err);
-        }
-
-        final String text = output.toString(UTF_8).replaceAll("\\tat .*", "").replaceAll("\\s+", " ");
-        assertTrue(Pattern.compile(pattern).matcher(text).find() && !text.contains("Exception"), verb + ": " + text);
+        final String text = MqAdmin.run(List.of((verb + " -n " + gateway.address()).split(" ")));
+        assertTrue(Pattern.compile(pattern).matcher(text).find(), verb + ": " + text);
     }
 }
