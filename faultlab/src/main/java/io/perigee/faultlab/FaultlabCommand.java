@@ -10,6 +10,7 @@ import io.perigee.faultlab.group.ConnectsCommand;
 import io.perigee.faultlab.group.DelaysDueCommand;
 import io.perigee.faultlab.group.FailoverCommand;
 import io.perigee.faultlab.group.GatewayCommand;
+import io.perigee.faultlab.group.GatewayKillsCommand;
 import io.perigee.faultlab.group.PartitionCommand;
 import io.perigee.faultlab.group.PauseCommand;
 import io.perigee.faultlab.group.SteadyCommand;
@@ -56,6 +57,7 @@ import picocli.CommandLine.Spec;
         EnospcCommand.class,
         FailoverCommand.class,
         GatewayCommand.class,
+        GatewayKillsCommand.class,
         HostileCommand.class,
         Kill9Command.class,
         LimitsCommand.class,

@@ -4,11 +4,6 @@ import io.perigee.client.Admin;
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
-import io.perigee.perf.load.BrokerCommand;
-import io.perigee.server.FreePorts;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -27,8 +22,6 @@ import java.util.List;
     mixinStandardHelpOptions = true)
 public final class GatewayCommand extends GroupFaultCommand
 {
-    private static final String HOST = "127.0.0.1";
-    private static final int PORT_COUNT = 4;
     private static final int QUEUE_COUNT = 4;
     private static final long WARM_UP_MS = 5_000;
 
@@ -60,17 +53,9 @@ public final class GatewayCommand extends GroupFaultCommand
         {
             admin.createTopic(RocketMqLoad.NAME, QUEUE_COUNT);
         }
-        final int port = FreePorts.find(HOST, PORT_COUNT);
-        final List<String> command = JavaCommand.of(
-            List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:-UsePerfData"), BrokerCommand.MAIN_CLASS,
-            List.of("gateway", "--nameserver", rig.nameServers(), "--http", "off", "--port", Integer.toString(port),
-            "--broker-port", Integer.toString(port + PORT_COUNT - 1)));
-        rig.own(new ChildProcess("the gateway", Shell.inOwnSession(command), rig.file("gateway.out")))
-            .awaitLine("ready ", GroupRig.TIMEOUT);
-
-        System.setProperty("rocketmq.log.root", rig.file("rocketmq").toString());
+        final GatewayProcess gateway = GatewayProcess.launch(rig, List.of());
         load = rig.own(new RocketMqLoad());
-        load.start(HOST + ":" + port);
+        load.start(gateway.address());
         rig.await(load.progress(), "RocketMQ's clients do not start");
         rig.hold(WARM_UP_MS);
     }

@@ -5,6 +5,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.io.File;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /**
  * The database of the producers: a mapped file with the local outcome of each numbered transaction. The first outcome
@@ -48,6 +49,11 @@ final class TransactionLedger
     int count()
     {
         return (buffer.capacity() - OUTCOMES_OFFSET) / Integer.BYTES;
+    }
+
+    long count(final int outcome)
+    {
+        return IntStream.range(0, count()).filter((number) -> outcome == outcome(number)).count();
     }
 
     /** The number of the next transaction; the count or more after the last one. */

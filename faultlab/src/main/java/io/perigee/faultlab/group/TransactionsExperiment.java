@@ -1,33 +1,30 @@
 package io.perigee.faultlab.group;
 
-import io.perigee.client.Admin;
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.protocol.access.Principal.Kind;
 import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.JavaCommand;
 import io.perigee.testkit.process.RunException;
 import io.perigee.testkit.process.Shell;
 import io.perigee.testkit.process.Shutdown;
 import io.perigee.transport.aeron.AeronClientContext;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.AgentRunner;
-import org.agrona.concurrent.SleepingMillisIdleStrategy;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 
 /** Each run makes transactions at a new Raft group, and kills producers and leaders until all have begun. */
 final class TransactionsExperiment implements Experiment, GroupFault
 {
+    /** Checks come soon, and the members leave the cores to processes that start. */
+    static final List<String> MEMBER_OPTIONS = List.of("-Dperigee.broker.transaction.timeout=1s",
+        "-Dperigee.broker.transaction.check.interval=1s", "-Dperigee.broker.idle.strategy=backoff");
+
     private static final int PRODUCERS = 2;
-    private static final int QUEUES = 4;
     private static final int MAX_PAUSE_MS = 1_000;
-    private static final int POLL_MS = 200;
 
     private final ChildProcess[] producers = new ChildProcess[PRODUCERS];
     private final GroupOptions options;
@@ -47,12 +44,10 @@ final class TransactionsExperiment implements Experiment, GroupFault
         this.perSecond = perSecond;
     }
 
-    /** Checks come soon, and the members leave the cores to processes that start. */
     @Override
     public List<String> jvmOptions()
     {
-        return List.of("-Dperigee.broker.transaction.timeout=1s", "-Dperigee.broker.transaction.check.interval=1s",
-            "-Dperigee.broker.idle.strategy=backoff");
+        return MEMBER_OPTIONS;
     }
 
     @Override
@@ -104,28 +99,20 @@ final class TransactionsExperiment implements Experiment, GroupFault
     private void transact(final GroupRig rig, final ExperimentRun run)
     {
         ledger = TransactionLedger.create(rig.file("ledger").toFile(), count);
-        try (Admin admin = rig.client().admin(GroupRig.NAME).timeout(GroupRig.TIMEOUT))
+        final TransactionReader reader = TransactionReader.launch(rig, ledger);
+        for (int i = 0; i < PRODUCERS; i++)
         {
-            admin.createTopic(TransactionHost.TOPIC, QUEUES);
+            producers[i] = startProducer(rig);
         }
-        final TransactionReader reader = new TransactionReader(rig.client(), ledger);
-        try (AgentRunner runner = new AgentRunner(new SleepingMillisIdleStrategy(), reader::onError, null, reader))
+        while (!ledger.haveAllBegun())
         {
-            AgentRunner.startOnThread(runner);
-            for (int i = 0; i < PRODUCERS; i++)
-            {
-                producers[i] = startProducer(rig);
-            }
-            while (!ledger.haveAllBegun())
-            {
-                inject(rig, run);
-                rig.hold(run.random().nextInt(MAX_PAUSE_MS));
-                check(reader);
-            }
-            awaitOutcomes(rig, reader);
-            run.counts().add("bytes equal in all logs", rig.compareLogs());
-            report(reader, run.counts());
+            inject(rig, run);
+            rig.hold(run.random().nextInt(MAX_PAUSE_MS));
+            check(reader);
         }
+        reader.awaitOutcomes(rig, () -> check(reader));
+        run.counts().add("bytes equal in all logs", rig.compareLogs());
+        report(reader, run.counts());
     }
 
     private ChildProcess startProducer(final GroupRig rig)
@@ -143,24 +130,6 @@ final class TransactionsExperiment implements Experiment, GroupFault
             rig.file("producer-" + startCount++ + ".out"));
     }
 
-    private void awaitOutcomes(final GroupRig rig, final TransactionReader reader)
-    {
-        try (Admin admin = rig.client().admin(GroupRig.NAME).timeout(GroupRig.TIMEOUT))
-        {
-            final boolean areEnded = Deadline.after(GroupRig.TIMEOUT).await(() ->
-            {
-                rig.hold(POLL_MS);
-                check(reader);
-                return admin.listTransactions("", 1).isEmpty() && reader.count() == count(TransactionLedger.COMMITTED);
-            });
-            if (!areEnded)
-            {
-                throw new AssertionError(count(TransactionLedger.COMMITTED) + " transactions are committed, and " +
-                    reader.count() + " delivered; open are " + admin.listTransactions("", PRODUCERS));
-            }
-        }
-    }
-
     private void check(final TransactionReader reader)
     {
         reader.count();
@@ -169,19 +138,14 @@ final class TransactionsExperiment implements Experiment, GroupFault
 
     private void report(final TransactionReader reader, final Counts counts)
     {
-        if (reader.count() != count(TransactionLedger.COMMITTED))
+        if (reader.count() != ledger.count(TransactionLedger.COMMITTED))
         {
             throw new AssertionError("a transaction was committed after the last one had ended, and is not delivered");
         }
         counts.add("transactions", count);
         counts.add("transactions committed and delivered once", reader.count());
-        counts.add("transactions rolled back", count(TransactionLedger.ROLLED_BACK));
-        counts.add("transactions without a stored half message", count(TransactionLedger.UNDECIDED));
+        counts.add("transactions rolled back", ledger.count(TransactionLedger.ROLLED_BACK));
+        counts.add("transactions without a stored half message", ledger.count(TransactionLedger.UNDECIDED));
         counts.add("checks", ledger.checks());
-    }
-
-    private long count(final int outcome)
-    {
-        return IntStream.range(0, count).filter((number) -> outcome == ledger.outcome(number)).count();
     }
 }

@@ -33,6 +33,18 @@ class FailoverTest
     }
 
     @Test
+    void shouldEndTransactionsOnceWhenGatewaysAreKilled(@TempDir final Path state)
+    {
+        final StringWriter out = new StringWriter();
+
+        final int exitCode = FaultlabCommand.newCommandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(out))
+            .execute("gateway-kills", "--kills", "1", "--rate", "100", "--state", state.toString());
+
+        assertEquals(ExitCode.OK, exitCode, out::toString);
+        assertTrue(out.toString().contains("commits answered with success across a kill"), out::toString);
+    }
+
+    @Test
     void shouldKeepTheLeaderWhenManyClientsConnect(@TempDir final Path state)
     {
         final StringWriter out = new StringWriter();

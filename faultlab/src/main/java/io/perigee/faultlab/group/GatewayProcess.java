@@ -1,0 +1,81 @@
+package io.perigee.faultlab.group;
+
+import io.perigee.perf.load.BrokerCommand;
+import io.perigee.server.FreePorts;
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.JavaCommand;
+import io.perigee.testkit.process.Shell;
+import org.agrona.CloseHelper;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+import static io.perigee.perf.load.BrokerCommand.HOST;
+
+/** A gateway for the group of a rig, in its own JVM. It keeps its ports over restarts. */
+final class GatewayProcess implements AutoCloseable
+{
+    private static final int PORT_COUNT = 4;
+
+    private final int port = FreePorts.find(HOST, PORT_COUNT);
+    private final int brokerPort = port + PORT_COUNT - 1;
+    private final GroupRig rig;
+    private final List<String> flags;
+    private ChildProcess process;
+    private int startCount;
+
+    private GatewayProcess(final GroupRig rig, final List<String> jvmOptions)
+    {
+        this.rig = rig;
+        this.flags =
+            Stream.concat(Stream.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:-UsePerfData"), jvmOptions.stream()).toList();
+    }
+
+    /** Start one that the rig owns. RocketMQ's clients in this JVM log into the directory of the rig. */
+    static GatewayProcess launch(final GroupRig rig, final List<String> jvmOptions)
+    {
+        System.setProperty("rocketmq.log.root", rig.file("rocketmq").toString());
+        final GatewayProcess gateway = rig.own(new GatewayProcess(rig, jvmOptions));
+        gateway.start();
+        return gateway;
+    }
+
+    void start()
+    {
+        final List<String> command = JavaCommand.of(flags, BrokerCommand.MAIN_CLASS,
+            List.of("gateway", "--nameserver", rig.nameServers(), "--http", "off", "--port", Integer.toString(port),
+            "--broker-port", Integer.toString(brokerPort)));
+        process = new ChildProcess(
+            "the gateway", Shell.inOwnSession(command), rig.file("gateway-" + port + "-" + startCount++ + ".out"));
+        process.awaitLine("ready ", GroupRig.TIMEOUT);
+    }
+
+    void kill()
+    {
+        process.checkAlive();
+        process.kill();
+    }
+
+    /** As a NameServer. */
+    String address()
+    {
+        return HOST + ":" + port;
+    }
+
+    String brokerAddress()
+    {
+        return HOST + ":" + brokerPort;
+    }
+
+    /** Since its last start. */
+    boolean hasStoodBy()
+    {
+        return process.errors().contains("standing by");
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.close(process);
+    }
+}
