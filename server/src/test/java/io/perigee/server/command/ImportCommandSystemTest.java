@@ -90,6 +90,15 @@ class ImportCommandSystemTest
     }
 
     @Test
+    void shouldKeepTheTotalOrderOfATopicWithOneQueue() throws IOException
+    {
+        importAs("one", 1, "--apply").expect(ExitCode.OK);
+
+        assertHas("one-orders 1 rw 0", run("topics").out());
+        assertHas("nothing to change", importAs("one", 1).out());
+    }
+
+    @Test
     void shouldUndoAllChangesWhenTheSecondBrokerRefusesOne() throws IOException
     {
         final String error = importAs("undo", 10, "--apply").expect(ExitCode.FAILED).err();

@@ -9,9 +9,12 @@ import io.perigee.protocol.Permission;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.terminal.CommandException;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -39,17 +42,24 @@ public final class BrokerImport
     {
         final Map<String, List<TopicInfo>> topics = brokers.request(Admin::listTopics);
         brokers.checkAllAnswered("an import needs all brokers");
-        topics.forEach((broker, present) ->
-            brokers.request(broker, (admin) -> new BrokerImport(plan, client, broker, admin).add(metadata, present)));
+        final Set<String> placed = new HashSet<>();
+        topics.values().forEach((present) -> present.forEach((topic) -> placed.add(topic.name())));
+        topics.forEach((broker, present) -> brokers.request(
+            broker, (admin) -> new BrokerImport(plan, client, broker, admin).add(metadata, present, placed)));
     }
 
-    private void add(final Metadata metadata, final List<TopicInfo> topics)
+    /** An undivided topic is left out if it is placed at another broker. */
+    private void add(final Metadata metadata, final List<TopicInfo> topics, final Set<String> placed)
     {
         final Map<String, Metadata.Queues> present = topics.stream().collect(Collectors.toMap(TopicInfo::name,
             (topic) -> new Metadata.Queues(topic.readQueueCount(), topic.writeQueueCount(), topic.permission())));
-        metadata.topics.forEach((name, topic) -> addTopic(name, topic.queues(), present.get(name)));
+        final Map<String, Metadata.Topic> wanted = new TreeMap<>(metadata.topics);
+        wanted.keySet().removeIf((name) ->
+            wanted.get(name).isTotal() && placed.contains(name) && !present.containsKey(name));
+        placed.addAll(wanted.keySet());
+        wanted.forEach((name, topic) -> addTopic(name, topic.queues(), present.get(name)));
 
-        metadata.topics.forEach((name, topic) ->
+        wanted.forEach((name, topic) ->
         {
             if (!ImportedSettings.ANY_TYPE.equals(topic.messageType()))
             {

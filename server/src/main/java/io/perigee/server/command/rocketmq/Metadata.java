@@ -48,13 +48,17 @@ public final class Metadata
         return metadata;
     }
 
-    /** Divide the queues of a whole cluster among some brokers. */
+    /** Divide the queues of a whole cluster among some brokers. An only write queue stays one, to keep its order. */
     public Metadata perBroker(final int brokerCount, final Omissions omissions)
     {
         topics.replaceAll((name, topic) ->
         {
             final int divisor = topic.isTotal ? brokerCount : 1;
             final Queues all = topic.queues;
+            if (1 == all.writeCount)
+            {
+                return new Topic(all, true, topic.messageType);
+            }
             if (0 != all.readCount % divisor || 0 != all.writeCount % divisor)
             {
                 omissions.add("topic " + name, "The number of queues is rounded up, to be equal at all brokers.");
