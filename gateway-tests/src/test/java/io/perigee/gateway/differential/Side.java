@@ -70,8 +70,11 @@ public abstract class Side
         if (client instanceof final ClientConfig config)
         {
             final MQClientInstance instance = MQClientManager.getInstance().getOrCreateMQClientInstance(config);
-            instance.updateTopicRouteInfoFromNameServer(CLUSTER);
-            Await.until(instance::sendHeartbeatToAllBrokerWithLock);
+            Await.until(() ->
+            {
+                instance.updateTopicRouteInfoFromNameServer(CLUSTER);
+                return instance.sendHeartbeatToAllBrokerWithLock();
+            });
         }
     }
 
@@ -112,6 +115,7 @@ public abstract class Side
         producer.setSendMsgTimeout(TIMEOUT_MS);
         producer.start();
         api = MQClientManager.getInstance().getOrCreateMQClientInstance(producer).getMQClientAPIImpl();
+        Await.until(() -> admin.examineBrokerClusterInfo().getBrokerAddrTable().containsKey(BROKER));
     }
 
     void stop(final boolean isFinal)

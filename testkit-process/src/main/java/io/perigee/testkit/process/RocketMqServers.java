@@ -84,7 +84,7 @@ public final class RocketMqServers implements AutoCloseable
         }
     }
 
-    /** Start the broker again, with the same ports and data. */
+    /** Start the broker again, with the same ports and data. Its routes can follow 10 s later. */
     public void startBroker()
     {
         // The replication port is one in use, so a version that ignores the replaced service fails to start.
