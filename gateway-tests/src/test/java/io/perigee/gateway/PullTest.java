@@ -159,10 +159,13 @@ class PullTest
         consumer.produce("a", "b", "c");
         consumer.join("CONSUME_PASSIVELY");
         consumer.commit(3);
+        final long startNs = System.nanoTime();
         raw.send(waiting(3, 20_000));
+        assertEquals(ResultCode.PULL_NOT_FOUND, raw.call(consumer.pull(3)).code());
 
         consumer.reset(1);
         assertEquals(ResultCode.PULL_OFFSET_MOVED, raw.nextResponse().code());
+        assertTrue(System.nanoTime() - startNs >= 2_000_000_000L, "the reset has ended the held pull at once");
         consumer.commit(3);
         assertResult(ResultCode.PULL_OFFSET_MOVED, 1, consumer.pull(3).with("sysFlag", 5).with("commitOffset", 3));
 

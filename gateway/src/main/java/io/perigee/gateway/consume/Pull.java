@@ -37,6 +37,8 @@ final class Pull
     private static final long BROKER_WAIT_MS = 5000;
     /** Until it makes room for another pull, if its client has too many. */
     private static final long TURN_MS = 1000;
+    /** Until a held pull reports a reset, so that its client rebalances once for the resets at all brokers. */
+    private static final long RESET_WAIT_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_WAIT_MS = 60_000;
 
     private final Pulls pulls;
@@ -58,6 +60,7 @@ final class Pull
     private long returnOffset = GroupOffset.NONE;
     /** Of the queue when the pull came, unless it waits for new messages. */
     private long endOffset = Long.MAX_VALUE;
+    private long resetDueNs;
     private boolean awaitsBroker;
     private boolean isOver;
 
@@ -72,6 +75,7 @@ final class Pull
         flags = command.intValue("sysFlag");
         offset = command.longValue("queueOffset");
         startNs = pulls.loop.nowNs();
+        resetDueNs = startNs;
         waitMs = has(WAITS) ? Math.min(MAX_WAIT_MS, command.longValue("suspendTimeoutMillis", 0)) : 0;
     }
 
@@ -198,11 +202,21 @@ final class Pull
         }
         else if (movedOffset >= 0)
         {
-            moveTo(movedOffset);
+            moveUnlessHeld(movedOffset);
         }
         else
         {
             deliver();
+        }
+    }
+
+    /** After a reset, RocketMQ holds a pull until a message comes or its time ends. */
+    private void moveUnlessHeld(final long nextOffset)
+    {
+        final boolean isAtEnd = reader.movedOffset() < 0 && offset == reader.maxOffset();
+        if (!isAtEnd || hasWaited(waitMs) || pulls.loop.nowNs() - resetDueNs >= 0)
+        {
+            moveTo(nextOffset);
         }
     }
 
@@ -260,6 +274,7 @@ final class Pull
     {
         final boolean isAtEnd = offset <= endOffset && reader.offset() >= endOffset;
         final boolean hasSkipped = reader.offset() > offset;
+        resetDueNs = pulls.loop.nowNs() + RESET_WAIT_NS;
         if (waitMs <= 0 && Long.MAX_VALUE == endOffset)
         {
             await(groups.session().range(key.queue()).thenAccept((range) -> endOffset = range.maxOffset()));
