@@ -150,6 +150,23 @@ class SilentBrokerTest
     }
 
     @Test
+    @Tag("long")
+    void shouldNotReportEmptyQueueToPopBeforeTheBrokerHasAnswered()
+    {
+        final Command pop = Command.request(RequestCode.POP_MESSAGE).with("consumerGroup", "risk")
+            .with("topic", sharedTopic).with("queueId", 0).with("maxMsgNums", 1).with("invisibleTime", 60_000);
+        try (RawClient first = fixture.rawBroker())
+        {
+            second.suspend(true);
+            raw.send(pop);
+            assertEquals(ResultCode.POLLING_TIMEOUT, first.call(pop.with("pollTime", 300)).code());
+            second.suspend(false);
+        }
+
+        assertEquals(ResultCode.SUCCESS, raw.nextResponse().code());
+    }
+
+    @Test
     void shouldRefuseSendsWhileTheGatewayStops() throws Exception
     {
         final Message message = new Message(sharedTopic, new byte[1]);

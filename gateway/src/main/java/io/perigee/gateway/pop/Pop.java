@@ -16,8 +16,10 @@ final class Pop
 {
     static final int ALL_QUEUES = -1;
 
-    /** The first pop of a queue needs this time to reach the broker. */
+    /** For a message that was just stored. */
     private static final long MIN_WAIT_MS = 200;
+    /** For the broker's answers about a queue; below the 3 s after which clients give up. */
+    private static final long BROKER_WAIT_MS = 2000;
     private static final long MAX_WAIT_MS = 120_000;
     private static final int MAX_ATTEMPT_ID_LENGTH = 255;
 
@@ -29,6 +31,7 @@ final class Pop
     final int queueId;
     final long invisibleMs;
     final long deadlineNs;
+    final long brokerDeadlineNs;
     final boolean isOrderly;
     /** Where a new group starts: at the first message, or else at the end. */
     final boolean startsAtFirst;
@@ -48,6 +51,7 @@ final class Pop
         queueId = Math.max(ALL_QUEUES, command.intValue("queueId"));
         deadlineNs = nowNs + TimeUnit.MILLISECONDS.toNanos(
             Math.max(MIN_WAIT_MS, Math.min(MAX_WAIT_MS, command.longValue("pollTime", 0))));
+        brokerDeadlineNs = nowNs + TimeUnit.MILLISECONDS.toNanos(BROKER_WAIT_MS);
         isOrderly = command.isTrue("order");
         startsAtFirst = 0 == command.intValue("initMode", 0);
         attemptId = isOrderly ? command.text("attemptId", "") : "";

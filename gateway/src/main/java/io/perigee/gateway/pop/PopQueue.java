@@ -139,6 +139,13 @@ final class PopQueue
         return group.flush();
     }
 
+    /** Whether an answer of the broker may still bring a stored message. */
+    boolean awaitsBroker()
+    {
+        return null != joining && !joining.isDone() || null != backlog && !backlog.isDone() ||
+            null != reader && reader.isLoading();
+    }
+
     long remainingCount()
     {
         return null == reader ? 0 : Math.max(0, reader.maxOffset() - reader.offset());

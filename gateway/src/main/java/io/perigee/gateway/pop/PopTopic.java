@@ -160,12 +160,18 @@ final class PopTopic
             }
         }
 
-        final boolean isDue = pop.hasResult() || loop.nowNs() - pop.deadlineNs >= 0;
+        final boolean isDue = pop.hasResult() || loop.nowNs() - pop.deadlineNs >= 0 && !awaitsBroker(pop);
         if (isDue)
         {
             pop.reply(loop.epochMs(), queues.stream().mapToLong(PopQueue::remainingCount).sum());
         }
         return isDue;
+    }
+
+    private boolean awaitsBroker(final Pop pop)
+    {
+        return loop.nowNs() - pop.brokerDeadlineNs < 0 &&
+            (queues.isEmpty() || !groups.session().isOpen() || queues.stream().anyMatch(PopQueue::awaitsBroker));
     }
 
     private void fill(final Pop pop)

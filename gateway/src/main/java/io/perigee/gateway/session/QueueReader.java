@@ -103,6 +103,13 @@ public final class QueueReader
         return messages.size() < wantedCount && position.nextOffset() < maxOffset() && pull.hasCredit();
     }
 
+    /** Whether it has no message yet, although the queue may have one. */
+    public boolean isLoading()
+    {
+        return messages.isEmpty() &&
+            (null == queue ? pulls.nowNs - pauseEndNs >= 0 : position.nextOffset() < maxOffset());
+    }
+
     /** All messages before this offset were removed, or do not match. */
     public long offset()
     {
