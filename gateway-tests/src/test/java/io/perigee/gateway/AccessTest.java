@@ -2,7 +2,9 @@ package io.perigee.gateway;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.ClientContext;
+import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.Publisher;
 import io.perigee.gateway.access.Loopback;
 import io.perigee.gateway.access.PlainSignatures;
 import io.perigee.gateway.remoting.Command;
@@ -24,6 +26,7 @@ import io.perigee.transport.aeron.ChannelPreference;
 import io.perigee.transport.tls.CredentialsFile;
 import io.perigee.transport.tls.TestAuthority;
 import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
@@ -47,12 +50,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.reflect.Field;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -189,6 +194,31 @@ class AccessTest
 
             final Command drain = request(RequestCode.WIPE_WRITE_PERM_OF_BROKER).with("brokerName", "b0");
             assertTrue(raw.call(sign("ops", drain)).remark().contains("ops is not an admin"));
+        }
+    }
+
+    @Test
+    void shouldLeaveRoomForTheSettingsOfOtherUsers()
+    {
+        final BiFunction<String, String, Command> put = (user, key) -> sign(user, Command
+            .request(RequestCode.PUT_KV_CONFIG).with("namespace", "bob-1").with("key", key).with("value", user));
+        try (RawClient raw = fixture.rawNameServer())
+        {
+            assertEquals(SUCCESS, raw.call(put.apply("bob", "first")).code());
+            final int keyCount = fixture.admin((admin) -> admin.describeLastValues(SystemTopics.GATEWAY)).keyCount();
+            writeSettings(4095 - keyCount, 1);
+            try
+            {
+                assertTrue(String.valueOf(raw.call(put.apply("bob", "second")).remark()).contains("bob has its share"));
+                assertTrue(call("bob", Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
+                    .json(Map.of("groupName", "bob-9", "retryMaxTimes", 1))).remark().contains("bob has its share"));
+                assertThrows(PerigeeException.class, () -> fixture.admin((admin) -> admin.describeGroup("bob-9")));
+            }
+            finally
+            {
+                writeSettings(100, 0);
+            }
+            assertEquals(SUCCESS, raw.call(put.apply("bob", "second")).code());
         }
     }
 
@@ -450,6 +480,21 @@ class AccessTest
     }
 
     /** The names of bob make the policy longer than a frame. */
+    private static void writeSettings(final int count, final int lengthBytes)
+    {
+        try (Publisher publisher = fixture.client().addPublisher(SystemTopics.GATEWAY, 0))
+        {
+            for (int i = 0; i < count; i++)
+            {
+                final UnsafeBuffer key = new UnsafeBuffer(("order:" + i).getBytes(UTF_8));
+                final OutgoingMessage message = new OutgoingMessage().topic(publisher.topic()).queueId(0)
+                    .keys(key, 0, key.capacity()).body(key, 0, lengthBytes);
+                Await.until(() -> publisher.poll() >= 0 && publisher.offer(message) >= 0);
+            }
+            publisher.awaitAnswers(Duration.ofSeconds(30));
+        }
+    }
+
     private static void apply(final String namesOfAnn, final Quotas quotasOfAnn, final String... revoked)
     {
         final List<String> ann = List.of(namesOfAnn);

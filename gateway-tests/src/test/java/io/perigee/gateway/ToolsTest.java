@@ -12,6 +12,9 @@ import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.protocol.admin.ConsumeStats;
+import org.apache.rocketmq.remoting.protocol.admin.OffsetWrapper;
+import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
+import org.apache.rocketmq.remoting.protocol.body.ProducerInfo;
 import org.apache.rocketmq.remoting.protocol.subscription.CustomizedRetryPolicy;
 import org.apache.rocketmq.remoting.protocol.subscription.ExponentialRetryPolicy;
 import org.apache.rocketmq.remoting.protocol.subscription.GroupRetryPolicyType;
@@ -76,6 +79,135 @@ class ToolsTest
             .map((groups) -> groups.get(group)).filter(Objects::nonNull).flatMap(List::stream)
             .map(ConsumeStats::computeTotalDiff).toList());
         assertEquals(Set.of(topic), api.queryTopicsByConsumer(broker, group, WAIT_MS).getTopicList());
+    }
+
+    @Test
+    void shouldReportMessagesInFlightAndExactStoreTimes() throws Exception
+    {
+        consumer.produce("a", "a", "a");
+        heartbeat();
+        final var pulled = RawConsumer.messages(consumer.raw.call(consumer.pull(0)));
+        consumer.raw.call(consumer.pull(pulled.size()).with("sysFlag", 5).with("commitOffset", 1));
+
+        final OffsetWrapper row = api.getConsumeStats(broker, group, WAIT_MS).getOffsetTable().get(queue(0));
+        assertEquals(1, row.getConsumerOffset());
+        assertTrue(row.getPullOffset() >= Math.max(2, pulled.size()));
+        assertEquals(pulled.get(0).getStoreTimestamp(), row.getLastTimestamp());
+    }
+
+    @Test
+    void shouldLeaveOutLagOfTopicThatMembersHaveGivenUp() throws Exception
+    {
+        final String former = fixture.newTopic(1);
+        fixture.producer().send(new Message(former, new byte[1]));
+        consumer.raw.call(
+            consumer.request(RequestCode.UPDATE_CONSUMER_OFFSET).with("topic", former).with("commitOffset", 0));
+        assertEquals(1, api.getConsumeStats(broker, group, WAIT_MS).computeTotalDiff());
+
+        heartbeat();
+        assertEquals(0, api.getConsumeStats(broker, group, WAIT_MS).computeTotalDiff());
+        assertEquals(1, api.getConsumeStats(broker, group, List.of(former), WAIT_MS).computeTotalDiff());
+    }
+
+    @Test
+    void shouldTakeMissingQueueForAnEmptyOne() throws Exception
+    {
+        for (final MessageQueue queue : List.of(queue(7), new MessageQueue(group, fixture.brokerName(), 0)))
+        {
+            assertEquals(0, api.getMinOffset(broker, queue, WAIT_MS));
+            assertEquals(0, api.getMaxOffset(broker, queue, WAIT_MS));
+            assertEquals(0, api.searchOffset(broker, queue, 1, WAIT_MS));
+            assertEquals(-1, api.getEarliestMsgStoretime(broker, queue, WAIT_MS));
+        }
+    }
+
+    @Test
+    void shouldRefuseNamesWithRocketMqsResults() throws Exception
+    {
+        for (final String name : List.of("", "a b", "x".repeat(128), "TBW102", "DefaultCluster", "rmq_sys_a"))
+        {
+            assertEquals(29, assertThrows(MQClientException.class, () -> update(new TopicConfig(name, 1, 1, 6)), name)
+                .getResponseCode(), name);
+        }
+        assertEquals(ResultCode.SUBSCRIPTION_GROUP_NOT_EXIST,
+            consumer.raw.call(Command.request(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG).with("group", "a b")).code());
+        assertEquals(ResultCode.TOPIC_NOT_EXIST, assertThrows(MQClientException.class,
+            () -> api.getTopicRouteInfoFromNameServer("", WAIT_MS)).getResponseCode());
+        assertEquals(Map.of(), api.getConsumeStats(broker, "a b", WAIT_MS).getOffsetTable());
+        api.deleteSubscriptionGroup(broker, "a b", true, WAIT_MS);
+    }
+
+    @Test
+    void shouldKeepNoPartOfRefusedChange() throws Exception
+    {
+        final TopicConfig config = new TopicConfig(topic, 100_000, 1, 6);
+        config.setOrder(true);
+        assertThrows(MQClientException.class, () -> update(config));
+        assertFalse(api.getTopicConfig(broker, topic, WAIT_MS).isOrder());
+
+        assertRefused("name", Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
+            .json(Map.of("groupName", "a.b", "retryMaxTimes", 1)));
+        assertNull(api.getAllSubscriptionGroup(broker, WAIT_MS).getSubscriptionGroupTable().get("a.b"));
+    }
+
+    @Test
+    void shouldResetOnlyReadQueuesAndMoveNamedQueueForward() throws Exception
+    {
+        update(new TopicConfig(topic, 1, 2, 6));
+        send(0, 2);
+        assertEquals(ResultCode.SUBSCRIPTION_GROUP_NOT_EXIST, reset(9).code());
+        api.createSubscriptionGroup(broker, groupConfig(), WAIT_MS);
+
+        assertEquals(Map.of(queue(0), 0L), api.invokeBrokerToResetOffset(broker, topic, group, 0, true, WAIT_MS));
+        reset(-1);
+        assertEquals(2, consumer.committed());
+    }
+
+    @Test
+    void shouldSetOffsetRightAfterAReset() throws Exception
+    {
+        send(0, 2);
+        consumer.commit(2);
+        reset(0);
+        consumer.commit(1);
+
+        assertEquals(1, consumer.committed());
+    }
+
+    @Test
+    void shouldDescribeClientsAsRocketMqDoes() throws Exception
+    {
+        heartbeat();
+        final ProducerInfo producer = api.getAllProducerInfo(broker, WAIT_MS).getData().get(group).get(0);
+        assertEquals(System.currentTimeMillis(), producer.getLastUpdateTimestamp(), 60_000.0);
+        assertTrue(producer.getRemoteIP().startsWith("/127.0.0.1:"));
+
+        consumer.join("CONSUME_ACTIVELY");
+        assertEquals(Set.of("a".hashCode()),
+            api.getConsumerConnectionList(broker, group, WAIT_MS).getSubscriptionTable().get(topic).getCodeSet());
+        assertEquals(ResultCode.SYSTEM_ERROR,
+            consumer.raw.call(consumer.request(RequestCode.GET_CONSUMER_RUNNING_INFO).with("clientId", "gone")).code());
+    }
+
+    @Test
+    void shouldCountSendsUntilTopicIsDeleted() throws Exception
+    {
+        send(0, 1);
+        final TopicStatsTable stats = api.getTopicStatsInfo(broker, topic, WAIT_MS);
+        assertTrue(stats.getTopicPutTps() > 0);
+
+        api.deleteTopicInBroker(broker, topic, WAIT_MS);
+        assertThrows(MQClientException.class, () -> lastMinute("TOPIC_PUT_NUMS", topic));
+        assertThrows(MQClientException.class, () -> lastMinute("BROKER_PUT_NUMS", "other"));
+    }
+
+    @Test
+    void shouldKeepEmptyValuesAndSeparateNamespaces() throws Exception
+    {
+        api.putKVConfigValue(topic + ":a", "b", "other", WAIT_MS);
+        api.putKVConfigValue(topic, "a key", "", WAIT_MS);
+
+        assertEquals(Map.of("a key", ""), api.getKVListByNamespace(topic, WAIT_MS).getTable());
     }
 
     @Test
@@ -181,7 +313,7 @@ class ToolsTest
         update(config);
         heartbeat();
 
-        config.setAttributes(Map.of("message.type", "MIXED"));
+        assertEquals(Map.of("message.type", "MIXED"), api.getTopicConfig(broker, topic, WAIT_MS).getAttributes());
         assertEquals(config, api.getAllTopicConfig(broker, WAIT_MS).getTopicConfigTable().get(topic));
         assertTrue(api.getTopicsByCluster("DefaultCluster", WAIT_MS).getTopicList().contains(topic));
         assertEquals(Set.of(), api.getTopicsByCluster("other", WAIT_MS).getTopicList());

@@ -69,9 +69,9 @@ final class Features
         new ClusterAdmin(loop, cluster, brokerCalls, clients).addRequests(requests);
         new KeyValueAdmin(brokerCalls, settings).addRequests(requests);
         new TopicAdmin(loop, cluster, settings).addRequests(requests);
-        new OffsetReports(loop, clients, settings).addRequests(requests);
+        new OffsetReports(clients, settings, consuming, traffic).addRequests(requests);
         new OffsetAdmin(groups, consuming).addRequests(requests);
-        new ClientAdmin(clients).addRequests(requests);
+        new ClientAdmin(loop, clients).addRequests(requests);
         MessageAdmin.addRequests(requests);
     }
 }

@@ -86,7 +86,7 @@ public final class Assignments
                 {
                     admin.describeTopic(topic);
                 }
-                return table.putPopShare(admin, group, topic, share);
+                return table.put(admin, request.caller().name(), SettingsTable.popShareOf(group, topic, share));
             },
             (hasChanged) ->
             {

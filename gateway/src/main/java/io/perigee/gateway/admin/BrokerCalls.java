@@ -48,12 +48,24 @@ public final class BrokerCalls
         final BiFunction<Broker, Admin, T> call,
         final Consumer<List<Answer<T>>> onAnswers)
     {
-        next(request, brokers, call, new ArrayList<>(), onAnswers);
+        // A signature covers the body, which the request drops after its dispatch.
+        again(request, brokers.stream().map((broker) -> new Answer<>(broker, caller(request, broker), "")).toList(),
+            call, onAnswers);
+    }
+
+    /** The same with the brokers and callers of earlier answers. */
+    <T> void again(
+        final Request request,
+        final List<? extends Answer<?>> earlier,
+        final BiFunction<Broker, Admin, T> call,
+        final Consumer<List<Answer<T>>> onAnswers)
+    {
+        next(request, earlier, call, new ArrayList<>(), onAnswers);
     }
 
     private <T> void next(
         final Request request,
-        final List<Broker> brokers,
+        final List<? extends Answer<?>> brokers,
         final BiFunction<Broker, Admin, T> call,
         final List<Answer<T>> answers,
         final Consumer<List<Answer<T>>> onAnswers)
@@ -64,8 +76,8 @@ public final class BrokerCalls
             return;
         }
 
-        final Broker broker = brokers.get(answers.size());
-        final Caller caller = caller(request, broker);
+        final Broker broker = brokers.get(answers.size()).broker();
+        final Caller caller = brokers.get(answers.size()).caller();
         broker.admin(caller.owner(), (admin) -> call.apply(broker, admin), (value, failure) -> request.attempt(() ->
         {
             if (null != failure)

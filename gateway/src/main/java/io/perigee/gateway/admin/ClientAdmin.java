@@ -3,6 +3,7 @@ package io.perigee.gateway.admin;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.client.Member;
 import io.perigee.gateway.client.Selector;
+import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
@@ -17,6 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,10 +30,12 @@ public final class ClientAdmin
     /** An IPv4 or IPv6 address, a port, and the position. */
     private static final Pattern OFFSET_ID = Pattern.compile("(?:\\p{XDigit}{16}|\\p{XDigit}{40})(\\p{XDigit}{16})");
 
+    private final Loop loop;
     private final ClientTable clients;
 
-    public ClientAdmin(final ClientTable clients)
+    public ClientAdmin(final Loop loop, final ClientTable clients)
     {
+        this.loop = loop;
         this.clients = clients;
     }
 
@@ -49,8 +53,8 @@ public final class ClientAdmin
     private void onAllProducers(final Request request)
     {
         final Map<String, Object> groups = new TreeMap<>();
-        clients.producerGroups(request.broker()).forEach(
-            (group) -> groups.put(group, connections(clients.producers(request.broker(), group), "remoteIP")));
+        clients.producerGroups(request.broker()).forEach((group) ->
+            groups.put(group, clients.producers(request.broker(), group).stream().map(this::producerInfo).toList()));
         request.reply(Command.success().json(Map.of("data", groups)));
     }
 
@@ -61,20 +65,20 @@ public final class ClientAdmin
         {
             throw new Refusal(ResultCode.SYSTEM_ERROR, "No producer of this group is connected to the gateway");
         }
-        request.reply(Command.success().json(Map.of("connectionSet", connections(members, "clientAddr"))));
+        request.reply(Command.success().json(Map.of("connectionSet", connections(members))));
     }
 
     private void onConsumers(final Request request)
     {
         final Collection<Member> members = consumers(request);
-        final Member first = members.stream().findFirst().orElseThrow(ClientAdmin::notOnline);
+        final Member first = members.stream().findFirst().orElseThrow(() -> notOnline(ResultCode.CONSUMER_NOT_ONLINE));
         final Map<String, Object> subscriptions = new TreeMap<>();
         members.forEach((member) -> member.subscriptions()
             .forEach((topic, selector) -> subscriptions.put(topic, subscription(topic, selector))));
         subscriptions.keySet().removeIf((topic) -> !request.caller().seesTopic(topic));
 
         request.reply(Command.success().json(Map.of(
-            "connectionSet", connections(members, "clientAddr"),
+            "connectionSet", connections(members),
             "subscriptionTable", subscriptions,
             "consumeType", first.consumeType(),
             "messageModel", first.messageModel(),
@@ -112,7 +116,7 @@ public final class ClientAdmin
         final Member member = namedConsumer(request);
         command.with("consumerGroup", request.command().text("consumerGroup")).with("clientId", member.clientId());
         member.connection().call(command, CONSUMER_TIMEOUT_MS, (answer) -> request.reply(null == answer ?
-            Command.response(ResultCode.SYSTEM_ERROR, "The consumer has not answered") :
+            Command.response(ResultCode.CONSUME_MSG_TIMEOUT, "The consumer has not answered") :
             Command.response(answer.code(), answer.remark()).body(answer.body())));
     }
 
@@ -121,7 +125,7 @@ public final class ClientAdmin
         final String clientId = request.command().text("clientId");
 
         return consumers(request).stream().filter((one) -> clientId.equals(one.clientId()))
-            .findAny().orElseThrow(ClientAdmin::notOnline);
+            .findAny().orElseThrow(() -> notOnline(ResultCode.SYSTEM_ERROR));
     }
 
     private Collection<Member> consumers(final Request request)
@@ -133,23 +137,34 @@ public final class ClientAdmin
     {
         final boolean hasTags = "TAG".equals(selector.type()) && !"*".equals(selector.expression());
         final List<String> tags = !hasTags ? List.of() :
-            Stream.of(selector.expression().split("\\|\\|")).map(String::strip).toList();
+            Stream.of(selector.expression().split("\\|\\|")).map(String::strip).filter((tag) -> !tag.isEmpty())
+                .toList();
 
         return Map.of("topic", topic, "expressionType", selector.type(), "subString", selector.expression(),
-            "subVersion", selector.version(), "tagsSet", tags);
+            "subVersion", selector.version(), "tagsSet", tags, "codeSet", tags.stream().map(String::hashCode).toList());
     }
 
-    private static List<?> connections(final Collection<Member> members, final String addressField)
+    private Object producerInfo(final Member member)
+    {
+        return Map.of(
+            "clientId", member.clientId(),
+            "remoteIP", "/" + member.connection().source(),
+            "language", member.language(),
+            "version", member.version(),
+            "lastUpdateTimestamp", loop.epochMs() - TimeUnit.NANOSECONDS.toMillis(loop.nowNs() - member.heartbeatNs()));
+    }
+
+    private static List<?> connections(final Collection<Member> members)
     {
         return members.stream().map((member) -> Map.of(
             "clientId", member.clientId(),
-            addressField, member.connection().source(),
+            "clientAddr", member.connection().source(),
             "language", member.language(),
             "version", member.version())).toList();
     }
 
-    private static Refusal notOnline()
+    private static Refusal notOnline(final int resultCode)
     {
-        return new Refusal(ResultCode.CONSUMER_NOT_ONLINE, "The consumer is not online at the gateway");
+        return new Refusal(resultCode, "The consumer is not online at the gateway");
     }
 }

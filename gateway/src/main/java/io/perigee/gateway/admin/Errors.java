@@ -1,6 +1,8 @@
 package io.perigee.gateway.admin;
 
 import io.perigee.client.PerigeeException;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.request.Refusals;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.function.Supplier;
@@ -25,6 +27,36 @@ final class Errors
                 throw ex;
             }
             return otherwise;
+        }
+    }
+
+    /** Returns null if the topic, queue or group of the call does not exist, or its name is not valid. */
+    static <T> T orNull(final Supplier<T> call)
+    {
+        try
+        {
+            return call.get();
+        }
+        catch (final PerigeeException ex)
+        {
+            return switch (ex.code())
+            {
+                case TOPIC_NOT_FOUND, TOPIC_NAME_INVALID, QUEUE_NOT_FOUND, GROUP_NOT_FOUND, GROUP_NAME_INVALID -> null;
+                default -> throw ex;
+            };
+        }
+    }
+
+    /** Give an error the result that RocketMQ has for it in this request. */
+    static <T> T withResult(final ErrorCode error, final int resultCode, final Supplier<T> call)
+    {
+        try
+        {
+            return call.get();
+        }
+        catch (final PerigeeException ex)
+        {
+            throw error == ex.code() ? new Refusal(resultCode, Refusals.of(ex).getMessage()) : ex;
         }
     }
 

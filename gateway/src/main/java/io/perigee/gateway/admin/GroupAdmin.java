@@ -7,7 +7,9 @@ import io.perigee.gateway.consume.Consuming;
 import io.perigee.gateway.consume.Requests;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.JsonObject;
+import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
@@ -67,8 +69,10 @@ public final class GroupAdmin
         final JsonObject config = request.command().json();
         final String group = Names.checkGroup(config.text("groupName"));
         GroupSettings.checkSupported(config);
-        store(request, group, GroupSettings.of(config),
-            () -> create(request, group, () -> request.reply(Command.success())));
+        final GroupSettings settings = GroupSettings.of(config);
+        final SettingsTable table = tables.at(request.broker());
+        request.admin((admin) -> table.check(admin, request.caller().name(), change(group, settings)), (changes) ->
+            create(request, group, () -> store(request, group, settings, () -> request.reply(Command.success()))));
     }
 
     /** A broker creates a group for its first member. */
@@ -120,7 +124,7 @@ public final class GroupAdmin
 
     private static Admin.Group find(final Admin admin, final String group)
     {
-        return Errors.orElse(ErrorCode.GROUP_NOT_FOUND, () -> admin.describeGroup(group), null);
+        return Errors.orNull(() -> admin.describeGroup(group));
     }
 
     private static boolean isUnused(final Admin.Group group)
@@ -130,15 +134,19 @@ public final class GroupAdmin
 
     private static boolean delete(final Admin admin, final String group)
     {
-        return Errors.ignore(ErrorCode.GROUP_NOT_FOUND, () -> admin.deleteGroup(group));
+        return null != find(admin, group) && Errors.ignore(ErrorCode.GROUP_NOT_FOUND, () -> admin.deleteGroup(group));
+    }
+
+    private static SettingsTable.Change change(final String group, final GroupSettings settings)
+    {
+        return SettingsTable.groupOf(group, GroupSettings.DEFAULT.equals(settings) ? null : settings);
     }
 
     private void store(final Request request, final String group, final GroupSettings settings, final Runnable then)
     {
         final SettingsTable table = tables.at(request.broker());
-        final boolean isDefault = GroupSettings.DEFAULT.equals(settings);
         request.admin(
-            (admin) -> isDefault ? table.removeGroup(admin, group) : table.putGroup(admin, group, settings),
+            (admin) -> table.put(admin, request.caller().name(), change(group, settings)),
             (hasChanged) ->
             {
                 if (hasChanged)
@@ -149,9 +157,15 @@ public final class GroupAdmin
             });
     }
 
+    /** Each name that RocketMQ would create automatically has the defaults. */
     private void onDescribe(final Request request)
     {
-        final String group = Names.checkGroup(request.command().text("group"));
+        final String group = request.command().text("group");
+        if (!group.matches("[%|\\w-]{1,255}"))
+        {
+            throw new Refusal(ResultCode.SUBSCRIPTION_GROUP_NOT_EXIST,
+                Refusals.of(ErrorCode.GROUP_NAME_INVALID, "").getMessage());
+        }
         request.admin(tables.at(request.broker())::refresh,
             (table) -> request.reply(Command.success().json(table.group(group).toJson(group))));
     }

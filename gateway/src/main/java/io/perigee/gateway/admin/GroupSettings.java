@@ -43,7 +43,10 @@ record GroupSettings(int maxRetries, boolean isOrderly, Map<String, ?> retryPoli
         refuseIf(0 != config.longValue("brokerId", 0), "a brokerId other than 0: the gateway chooses the replica");
         refuseIf("false".equals(config.text("notifyConsumerIdsChangedEnable", "")),
             "notifyConsumerIdsChangedEnable=false: leave it out");
-        refuseIf(!config.object("attributes").isEmpty(), "attributes of groups: leave them out");
+        if (!config.object("attributes").isEmpty())
+        {
+            throw Refusal.invalid("groups have no attributes, so leave them out");
+        }
     }
 
     /** A part of RocketMQ's {@code SubscriptionGroupConfig}. */

@@ -55,14 +55,8 @@ public final class ImportedSettings
     /** @param group null removes the settings, but not the offsets. */
     public void putGroup(final String name, final Group group)
     {
-        if (null == group)
-        {
-            table.removeGroup(admin, name);
-        }
-        else
-        {
-            table.putGroup(admin, name, new GroupSettings(group.maxRetries, group.isOrderly));
-        }
+        table.put(admin, SettingsTable.NO_USER,
+            SettingsTable.groupOf(name, null == group ? null : new GroupSettings(group.maxRetries, group.isOrderly)));
     }
 
     public String messageType(final String topic)
@@ -72,7 +66,7 @@ public final class ImportedSettings
 
     public void putMessageType(final String topic, final String type)
     {
-        table.putMessageType(admin, topic, type);
+        table.put(admin, SettingsTable.NO_USER, SettingsTable.messageTypeOf(topic, type));
     }
 
     /** On demand, because only admins may read the table. */

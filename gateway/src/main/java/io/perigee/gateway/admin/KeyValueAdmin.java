@@ -3,7 +3,6 @@ package io.perigee.gateway.admin;
 import io.perigee.client.internal.Names;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.remoting.Command;
-import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Need;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** The key-value store of RocketMQ's NameServer. Perigee's NameServers store nothing, so each broker keeps a copy. */
 public final class KeyValueAdmin
@@ -43,12 +43,7 @@ public final class KeyValueAdmin
 
     private void onPut(final Request request)
     {
-        final String value = request.command().text("value");
-        if (value.isEmpty())
-        {
-            throw Refusal.invalid("value is empty");
-        }
-        write(request, value);
+        write(request, request.command().text("value"));
     }
 
     private void onGet(final Request request)
@@ -72,7 +67,7 @@ public final class KeyValueAdmin
         {
             if (values.containsKey(key))
             {
-                write(request, "");
+                write(request, null);
             }
             else
             {
@@ -81,23 +76,26 @@ public final class KeyValueAdmin
         });
     }
 
+    /** The newest copy counts, because a broker misses the changes while it is down. */
     private void read(final Request request, final Consumer<Map<String, String>> onValues)
     {
         final String namespace = namespace(request);
         calls.each(request, brokers(), (broker, admin) -> tables.at(broker).refresh(admin), (answers) ->
         {
-            final Map<String, String> visible = new TreeMap<>();
-            answers.forEach((answer) -> answer.value().values(namespace).forEach((key, value) ->
+            final Map<String, SettingsTable.Row> visible = new TreeMap<>();
+            answers.forEach((answer) -> answer.value().values(namespace).forEach((key, row) ->
             {
                 if (answer.caller().seesTopic(nameInPolicy(namespace, key)))
                 {
-                    visible.putIfAbsent(key, value);
+                    visible.merge(key, row, (one, other) -> one.writtenMs() < other.writtenMs() ? other : one);
                 }
             }));
-            onValues.accept(visible);
+            onValues.accept(
+                visible.keySet().stream().collect(Collectors.toMap((key) -> key, (key) -> visible.get(key).value())));
         });
     }
 
+    /** Checks all brokers before it changes one. A null value deletes the key. */
     private void write(final Request request, final String value)
     {
         final String namespace = namespace(request);
@@ -106,12 +104,18 @@ public final class KeyValueAdmin
         final List<Broker> brokers = brokers();
         brokers.forEach((broker) -> calls.caller(request, broker).require(Right.MANAGE, name));
 
-        calls.each(request, brokers, (broker, admin) -> tables.at(broker).putValue(admin, namespace, key, value),
-            (answers) ->
-            {
-                answers.get(0).caller().onChange("value-alter", name);
-                request.reply(Command.success());
-            });
+        final Map<Broker, String> users = brokers.stream()
+            .collect(Collectors.toMap((broker) -> broker, (broker) -> calls.caller(request, broker).name()));
+        final SettingsTable.Change change = SettingsTable.valueOf(namespace, key, value);
+        final Consumer<List<BrokerCalls.Answer<Boolean>>> reply = (answers) ->
+        {
+            answers.get(0).caller().onChange("value-alter", name);
+            request.reply(Command.success());
+        };
+
+        calls.each(request, brokers, (broker, admin) -> tables.at(broker).check(admin, users.get(broker), change),
+            (checked) -> calls.again(
+                request, checked, (broker, admin) -> tables.at(broker).put(admin, users.get(broker), change), reply));
     }
 
     private List<Broker> brokers()

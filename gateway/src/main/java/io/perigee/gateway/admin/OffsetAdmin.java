@@ -12,6 +12,7 @@ import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.session.GroupOffset;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 
 import java.util.List;
@@ -48,25 +49,28 @@ public final class OffsetAdmin
         {
             request.caller().onChange(
                 "offset-reset", "topic " + command.text("topic") + " group " + command.text("group"));
-            consuming.followReset(request.broker(), command.text("group"), () -> QueueTables.reply(request, offsets));
+            consuming.followReset(request.broker(), command.text("group"),
+                () -> request.reply(Command.success().json(Map.of("offsetTable", QueueTables.of(request, offsets)))));
         });
     }
 
-    /** Returns the offsets of the group afterwards. Without {@code isForce}, a time moves no offset forward. */
+    /** Returns the group's new offsets. Without {@code isForce}, a reset of all queues moves none forward. */
     private static Map<Integer, Long> reset(final Admin admin, final TopicInfo info, final Command command)
     {
+        final String group = command.text("group");
+        Errors.withResult(
+            ErrorCode.GROUP_NAME_INVALID, ResultCode.SUBSCRIPTION_GROUP_NOT_EXIST, () -> admin.describeGroup(group));
         if (TopicAdmin.IMPLIED_ID == info.topicId())
         {
-            return Map.of();
+            return Map.of(0, 0L);
         }
 
-        final String group = command.text("group");
         final String topic = info.name();
         final int onlyQueueId = command.intValue("queueId", UNSET);
         final long offset = onlyQueueId < 0 ? UNSET : command.longValue("offset", UNSET);
         final long timestampMs = command.longValue("timestamp");
         final List<Integer> queueIds =
-            onlyQueueId >= 0 ? List.of(onlyQueueId) : IntStream.range(0, info.queueCount()).boxed().toList();
+            onlyQueueId >= 0 ? List.of(onlyQueueId) : IntStream.range(0, info.readQueueCount()).boxed().toList();
 
         final Map<Integer, Long> offsets = new TreeMap<>();
         final SortedMap<Integer, Long> moves = new TreeMap<>();
@@ -77,7 +81,7 @@ public final class OffsetAdmin
                 admin.searchOffset(topic, queueId, timestampMs).queueOffset();
             final long committed = admin.committedOffset(group, topic, queueId);
             offsets.put(queueId, committed);
-            if (UNSET != offset || command.isTrue("isForce") || GroupOffset.NONE == committed || target < committed)
+            if (onlyQueueId >= 0 || command.isTrue("isForce") || GroupOffset.NONE == committed || target < committed)
             {
                 moves.put(queueId, target);
             }

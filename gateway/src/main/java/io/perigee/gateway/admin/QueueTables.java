@@ -1,6 +1,5 @@
 package io.perigee.gateway.admin;
 
-import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.request.Request;
 
 import java.util.LinkedHashMap;
@@ -18,11 +17,12 @@ final class QueueTables
         return Map.of("brokerName", request.broker().name(), "queueId", queueId, "topic", topic);
     }
 
-    /** Respond with a row for each queue id of the request's topic. */
-    static void reply(final Request request, final Map<Integer, ?> rows)
+    /** From a row for each queue id of the request's topic. */
+    static Object of(final Request request, final Map<Integer, ?> rows)
     {
         final Map<Object, Object> table = new LinkedHashMap<>();
         rows.forEach((queueId, row) -> table.put(key(request, request.command().text("topic"), queueId), row));
-        request.reply(Command.success().json(Map.of("offsetTable", table)));
+
+        return table;
     }
 }

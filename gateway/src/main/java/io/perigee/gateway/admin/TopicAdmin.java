@@ -2,11 +2,16 @@ package io.perigee.gateway.admin;
 
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
+import io.perigee.client.internal.Names;
+import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
@@ -18,6 +23,7 @@ import io.perigee.protocol.access.Right;
 
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -28,6 +34,11 @@ public final class TopicAdmin
 {
     /** The id of a topic that has a route without being stored, such as a retry topic before the first retry. */
     static final int IMPLIED_ID = 0;
+
+    /** A route of the first makes producers send to missing topics. They refuse to send to most of the others. */
+    private static final Set<String> RESERVED = Set.of(Cluster.DEFAULT_TOPIC, "SCHEDULE_TOPIC_XXXX", "SELF_TEST_TOPIC",
+        "RMQ_SYS_TRANS_HALF_TOPIC", "RMQ_SYS_TRANS_OP_HALF_TOPIC", "TRANS_CHECK_MAX_TIME_TOPIC", "OFFSET_MOVED_EVENT",
+        "CHECKPOINT_TOPIC");
 
     private final RouteChanges routes;
     private final StoredSettings tables;
@@ -56,8 +67,20 @@ public final class TopicAdmin
         final String name = request.command().text("topic");
         final int impliedCount = Routes.impliedQueueCount(name, request.broker(), true);
 
-        return (admin) -> next.apply(admin, 0 == impliedCount ? admin.describeTopic(name) : Errors.orElse(
-            ErrorCode.TOPIC_NOT_FOUND, () -> admin.describeTopic(name), new TopicInfo(name, IMPLIED_ID, impliedCount)));
+        return (admin) ->
+        {
+            final TopicInfo stored = find(admin, name);
+            if (null == stored && 0 == impliedCount)
+            {
+                throw Refusals.of(ErrorCode.TOPIC_NOT_FOUND, String.format("%.255s", name));
+            }
+            return next.apply(admin, null == stored ? new TopicInfo(name, IMPLIED_ID, impliedCount) : stored);
+        };
+    }
+
+    private static TopicInfo find(final Admin admin, final String topic)
+    {
+        return Errors.orNull(() -> admin.describeTopic(Names.checkTopic(topic)));
     }
 
     /** A topic always has queues, so a count of 0 keeps them and takes their permission away. */
@@ -77,17 +100,19 @@ public final class TopicAdmin
         }
 
         request.admin(
-            (admin) ->
+            change(request, (admin, exists) ->
             {
+                final String formerType = exists ? table.refresh(admin).messageType(topic) : SettingsTable.ANY_TYPE;
+                final SettingsTable.Change[] settings =
+                    settings(topic, Objects.requireNonNullElse(type, formerType), command.isTrue("order"));
+                table.check(admin, request.caller().name(), settings);
+
                 Errors.ignore(ErrorCode.TOPIC_EXISTS,
                     () -> admin.createTopic(topic, Math.max(1, Math.max(readCount, writeCount))));
-                if (null != type)
-                {
-                    table.putMessageType(admin, topic, type);
-                }
-                table.putOrdered(admin, topic, command.isTrue("order"));
-                return admin.alterTopic(topic, readCount, writeCount, permission);
-            },
+                final TopicInfo stored = admin.alterTopic(topic, readCount, writeCount, permission);
+                table.put(admin, request.caller().name(), settings);
+                return stored;
+            }),
             (stored) ->
             {
                 request.caller().onChange("topic-alter", "topic " + topic);
@@ -101,13 +126,14 @@ public final class TopicAdmin
     {
         final String topic = request.command().text("topic");
         final SettingsTable table = tables.at(request.broker());
-        final Function<Admin, Boolean> delete = (admin) ->
+        final Function<Admin, Boolean> delete = change(request, (admin, exists) ->
         {
-            final boolean existed = Errors.ignore(ErrorCode.TOPIC_NOT_FOUND, () -> admin.deleteTopic(topic));
-            table.putMessageType(admin, topic, SettingsTable.ANY_TYPE);
-            table.putOrdered(admin, topic, false);
+            final boolean existed = exists && Errors.ignore(ErrorCode.TOPIC_NOT_FOUND, () -> admin.deleteTopic(topic));
+            // Settings that stay are replaced when the gateway creates the topic again.
+            Errors.ignore(ErrorCode.BROKER_DRAINED,
+                () -> table.put(admin, request.caller().name(), settings(topic, SettingsTable.ANY_TYPE, false)));
             return existed;
-        };
+        });
 
         request.admin(delete, (existed) ->
         {
@@ -119,6 +145,36 @@ public final class TopicAdmin
         });
     }
 
+    /** A blocking call that checks the name of the request's topic, and continues with whether the topic exists. */
+    private static <T> Function<Admin, T> change(final Request request, final BiFunction<Admin, Boolean, T> next)
+    {
+        final String topic = request.command().text("topic");
+        final Broker broker = request.broker();
+        final boolean isReserved = RESERVED.contains(topic) || topic.startsWith("rmq_sys_") ||
+            topic.equals(broker.name()) || topic.equals(broker.info().cluster()) || topic.equals(broker.replyTopic());
+
+        return (admin) -> Errors.withResult(ErrorCode.TOPIC_NAME_INVALID, ResultCode.INVALID_PARAMETER, () ->
+        {
+            if (topic.isBlank())
+            {
+                throw new PerigeeException(ErrorCode.TOPIC_NAME_INVALID, "it is blank");
+            }
+            final boolean exists = null != find(admin, topic);
+            if (isReserved && !exists)
+            {
+                throw new Refusal(ResultCode.INVALID_PARAMETER,
+                    "RocketMQ reserves the name " + topic + " for a system topic: choose another one");
+            }
+            return next.apply(admin, exists);
+        });
+    }
+
+    private static SettingsTable.Change[] settings(final String topic, final String type, final boolean isOrdered)
+    {
+        return new SettingsTable.Change[]{
+            SettingsTable.messageTypeOf(topic, type), SettingsTable.orderOf(topic, isOrdered) };
+    }
+
     private void replyWhenRouted(final Request request, final Predicate<BrokerInfo> isExpected)
     {
         routes.await(
@@ -128,7 +184,7 @@ public final class TopicAdmin
     private void onDescribe(final Request request)
     {
         final SettingsTable table = tables.at(request.broker());
-        request.admin(describeRouted(request, (admin, topic) -> toJson(topic, table.refresh(admin))),
+        request.admin(describeRouted(request, (admin, topic) -> toJson(topic, table.refresh(admin), true)),
             (config) -> request.reply(Command.success().json(config)));
     }
 
@@ -137,20 +193,26 @@ public final class TopicAdmin
         request.admin(tables.at(request.broker())::refresh, (table) -> request.admin(Admin::listTopics, (topics) ->
         {
             final Map<String, Object> configs = topics.stream().filter((one) -> request.caller().seesTopic(one.name()))
-                .collect(Collectors.toMap(TopicInfo::name, (topic) -> toJson(topic, table)));
+                .collect(Collectors.toMap(TopicInfo::name, (topic) -> toJson(topic, table, false)));
             request.reply(Command.success().json(Map.of("topicConfigTable", configs)));
         }));
     }
 
-    /** RocketMQ's {@code TopicConfig}. */
-    private static Object toJson(final TopicInfo topic, final SettingsTable table)
+    /**
+     * RocketMQ's {@code TopicConfig}.
+     *
+     * @param needsType for Apache's proxy, which refuses a topic without one. RocketMQ would refuse to import MIXED.
+     */
+    private static Object toJson(final TopicInfo topic, final SettingsTable table, final boolean needsType)
     {
+        final String type = table.messageType(topic.name());
+
         return Map.of(
             "topicName", topic.name(),
             "readQueueNums", topic.readQueueCount(),
             "writeQueueNums", topic.writeQueueCount(),
             "perm", topic.permission(),
             "order", table.isOrdered(topic.name()),
-            "attributes", Map.of("message.type", table.messageType(topic.name())));
+            "attributes", needsType || !SettingsTable.ANY_TYPE.equals(type) ? Map.of("message.type", type) : Map.of());
     }
 }

@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
  * @param caller           of the heartbeat.
  * @param language         of the client.
  * @param version          of the client.
+ * @param heartbeatNs      when it arrived.
  * @param consumeType      CONSUME_ACTIVELY (pull), CONSUME_PASSIVELY (push) or CONSUME_POP.
  * @param messageModel     BROADCASTING or CLUSTERING.
  * @param consumeFromWhere such as CONSUME_FROM_LAST_OFFSET.
@@ -33,6 +34,7 @@ public record Member(
     Caller caller,
     String language,
     int version,
+    long heartbeatNs,
     String consumeType,
     String messageModel,
     String consumeFromWhere,
@@ -55,6 +57,7 @@ public record Member(
             heartbeat.caller(),
             heartbeat.command().language(),
             heartbeat.command().version(),
+            heartbeat.startNs(),
             constant(data.text("consumeType", ""), TYPES, PUSH),
             constant(data.text("messageModel", ""), MODELS, "CLUSTERING"),
             constant(data.text("consumeFromWhere", ""), STARTS, "CONSUME_FROM_LAST_OFFSET"),
@@ -63,8 +66,8 @@ public record Member(
 
     Member withSubscriptions(final List<JsonObject> items)
     {
-        return new Member(clientId, connection, caller, language, version, consumeType, messageModel, consumeFromWhere,
-            selectors(items));
+        return new Member(clientId, connection, caller, language, version, heartbeatNs, consumeType, messageModel,
+            consumeFromWhere, selectors(items));
     }
 
     /** A push consumer cannot seek. */

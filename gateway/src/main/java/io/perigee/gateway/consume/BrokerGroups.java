@@ -156,6 +156,23 @@ public final class BrokerGroups
         return groups.getOrDefault(group, Map.of()).get(name);
     }
 
+    /** Completes when the broker has answered the commits that a group has made so far. */
+    public CompletableFuture<?> settle(final String group)
+    {
+        return CompletableFuture.allOf(groups.getOrDefault(group, Map.of()).values().stream()
+            .map(GroupQueue::settle).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** A copy of how far a group has pulled each queue, while it has members. */
+    public Map<QueueName, Long> pulledOffsets(final String group)
+    {
+        final Map<QueueName, Long> offsets = new HashMap<>();
+        groups.getOrDefault(group, Map.of()).forEach((name, queue) -> offsets.put(name, queue.pulledOffset()));
+        offsets.values().removeIf((offset) -> offset < 0);
+
+        return offsets;
+    }
+
     public Collection<Member> members(final String group)
     {
         return clients.consumers(broker, group);
@@ -183,6 +200,15 @@ public final class BrokerGroups
     {
         return CompletableFuture.allOf(groups.getOrDefault(group, Map.of()).values().stream()
             .map(GroupQueue::reload).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Leave a group in which only a tool has set offsets. */
+    CompletableFuture<?> releaseIfIdle(final String group)
+    {
+        final Collection<GroupQueue> queues = groups.getOrDefault(group, Map.of()).values();
+
+        return queues.stream().anyMatch((queue) -> queue.isInUse() || NONE != queue.pulledOffset()) ?
+            completedFuture(null) : release(group);
     }
 
     CompletableFuture<?> release(final String group)

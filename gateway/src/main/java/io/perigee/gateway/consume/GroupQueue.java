@@ -99,6 +99,12 @@ public final class GroupQueue
         }
     }
 
+    /** The end of the messages that the group has pulled; negative before its first pull. */
+    long pulledOffset()
+    {
+        return !hasPull ? NONE : NONE == resetOffset ? reachedOffset : resetOffset;
+    }
+
     void onPulled(final long offset, final long nextOffset)
     {
         reachedOffset = isAhead(offset) ? reachedOffset : Math.max(reachedOffset, nextOffset);
@@ -226,6 +232,12 @@ public final class GroupQueue
     CompletableFuture<?> close()
     {
         isClosed = true;
+        return settle();
+    }
+
+    /** Completes when the commits so far are answered. */
+    CompletableFuture<?> settle()
+    {
         sendUnsent();
         return lastStep;
     }

@@ -7,9 +7,11 @@ import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestTable;
+import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.GroupOffset;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.gateway.session.QueueName;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 
 import java.util.concurrent.CompletableFuture;
@@ -44,9 +46,9 @@ final class Offsets
         requests.atBroker(RequestCode.UPDATE_CONSUMER_OFFSET, Consuming.CONSUME, this::commit);
         requests.atBroker(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, SEE_TOPIC, this::search);
         requests.atBroker(RequestCode.GET_MIN_OFFSET, SEE_TOPIC, (request) ->
-            then(request, range(request), (range) -> answerQueueQuery(request, range.minOffset())));
+            answerQueueQuery(request, range(request).thenApply(GroupSession.Range::minOffset)));
         requests.atBroker(RequestCode.GET_MAX_OFFSET, SEE_TOPIC, (request) ->
-            then(request, range(request), (range) -> answerQueueQuery(request, range.maxOffset())));
+            answerQueueQuery(request, range(request).thenApply(GroupSession.Range::maxOffset)));
     }
 
     private void query(final Request request)
@@ -79,11 +81,26 @@ final class Offsets
         reply(request, offset);
     }
 
-    private void answerQueueQuery(final Request request, final long offset)
+    /** As in RocketMQ, a missing queue counts as empty. */
+    private void answerQueueQuery(final Request request, final CompletableFuture<Long> query)
     {
-        brokers.apply(request.broker()).staleOffsets().onQueueQuery(
-            request.connection(), Requests.queue(request), RequestCode.GET_MIN_OFFSET == request.command().code());
-        reply(request, offset);
+        query.whenComplete((offset, failure) -> request.attempt(() ->
+        {
+            if (null == failure)
+            {
+                brokers.apply(request.broker()).staleOffsets().onQueueQuery(request.connection(),
+                    Requests.queue(request), RequestCode.GET_MIN_OFFSET == request.command().code());
+                reply(request, offset);
+                return;
+            }
+
+            final ErrorCode code = Futures.code(failure);
+            if (ErrorCode.TOPIC_NOT_FOUND != code && ErrorCode.QUEUE_NOT_FOUND != code)
+            {
+                throw Futures.cause(failure);
+            }
+            reply(request, 0);
+        }));
     }
 
     /** A push consumer cannot seek: its lower offset is a late commit, which must not move the group back. */
@@ -96,8 +113,13 @@ final class Offsets
         // Consumers commit one-way; a tool that sets an offset awaits the response.
         final GroupQueue queue = request.command().isOneWay() ?
             groups.resume(request, group, name, offset, false) : groups.queue(request.caller().owner(), group, name);
-        then(request, queue.commit(offset, !groups.hasPushConsumer(group)),
-            (stored) -> request.reply(Command.success()));
+        then(request, queue.commit(offset, !groups.hasPushConsumer(group)), (stored) ->
+        {
+            // A group that stayed joined would ignore the tool's next commit after a reset or a recreation.
+            final CompletableFuture<?> left =
+                request.command().isOneWay() ? CompletableFuture.completedFuture(null) : groups.releaseIfIdle(group);
+            left.whenComplete((ignored, failure) -> request.reply(Command.success()));
+        });
     }
 
     /** The upper boundary is the last message of a time or before it. */
@@ -105,8 +127,8 @@ final class Offsets
     {
         final int upper = "upper".equalsIgnoreCase(request.command().text("boundaryType", "")) ? 1 : 0;
         final long timestampMs = Math.min(request.command().longValue("timestamp"), Long.MAX_VALUE - 1);
-        then(request, brokers.apply(request.broker()).session().offsetAt(Requests.queue(request), timestampMs + upper),
-            (offset) -> answerQueueQuery(request, Math.max(0, offset - upper)));
+        answerQueueQuery(request, brokers.apply(request.broker()).session()
+            .offsetAt(Requests.queue(request), timestampMs + upper).thenApply((offset) -> Math.max(0, offset - upper)));
     }
 
     private CompletableFuture<GroupSession.Range> range(final Request request)

@@ -1,7 +1,6 @@
 package io.perigee.gateway.route;
 
 import io.perigee.client.BrokerInfo;
-import io.perigee.client.internal.Names;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.remoting.Command;
@@ -61,7 +60,12 @@ public final class Routes
 
     private void onRoute(final Request request)
     {
-        final String topic = Names.checkTopic(request.command().text("topic"));
+        final String topic = request.command().text("topic", "");
+        if (topic.isEmpty())
+        {
+            throw new Refusal(ResultCode.TOPIC_NOT_EXIST, "The name of the topic is empty");
+        }
+
         final int permission = Permission.READ_WRITE | (Cluster.DEFAULT_TOPIC.equals(topic) ? INHERIT : 0);
         lookUp(request, topic, (code, route) ->
         {
@@ -78,7 +82,7 @@ public final class Routes
                 queueData(info.name(), info.readQueueCount(), info.writeQueueCount(), info.permission())));
             if (queuesByBroker.isEmpty())
             {
-                request.refuse(ErrorCode.OK == code ? ErrorCode.NO_BROKER : code, topic);
+                request.refuse(ErrorCode.OK == code ? ErrorCode.NO_BROKER : code, String.format("%.255s", topic));
                 return;
             }
             final Collection<Broker> brokers = present(queuesByBroker.keySet().stream().map(cluster::broker).toList());

@@ -26,6 +26,9 @@ public final class BrokerStatus
         "sendThreadPoolQueueSize", "sendThreadPoolQueueCapacity", "sendThreadPoolQueueHeadWaitTimeMills",
         "pullThreadPoolQueueSize", "pullThreadPoolQueueCapacity", "pullThreadPoolQueueHeadWaitTimeMills",
         "queryThreadPoolQueueSize", "queryThreadPoolQueueCapacity", "queryThreadPoolQueueHeadWaitTimeMills",
+        "litePullThreadPoolQueueSize", "litePullThreadPoolQueueCapacity", "litePullThreadPoolQueueHeadWaitTimeMills",
+        "ackThreadPoolQueueSize", "ackThreadPoolQueueCapacity", "ackThreadPoolQueueHeadWaitTimeMills",
+        "EndTransactionQueueSize", "EndTransactionThreadPoolQueueCapacity",
         "pageCacheLockTimeMills", "dispatchMaxBuffer", "remainTransientStoreBufferNumbs",
         "startAcceptSendRequestTimeStamp");
 

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /** Counts sends, deliveries and retries from their responses, and serves the statistics of topics and groups. */
@@ -47,6 +48,14 @@ public final class Traffic
         requests.atBroker(RequestCode.VIEW_BROKER_STATS_DATA, Need.right(Right.MONITOR), this::onQuery);
     }
 
+    /** The messages per second that were sent to a topic in the last minute. */
+    public double sendRate(final Broker broker, final String topic)
+    {
+        final Meter meter = meters.get(new Key(broker, Kind.SENT, topic, ""));
+
+        return null == meter ? 0 : meter.in(Meter.Window.MINUTE).perSecond(Meter.Counts::messages);
+    }
+
     BrokerTraffic at(final Broker broker)
     {
         return brokers.get(broker);
@@ -61,6 +70,8 @@ public final class Traffic
             case RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE, RequestCode.POP_MESSAGE ->
                 onPull(request, response);
             case RequestCode.CONSUMER_SEND_MSG_BACK -> onSendBack(request, response);
+            case RequestCode.DELETE_TOPIC_IN_BROKER -> onDelete(request, response, "topic", Key::topic);
+            case RequestCode.DELETE_SUBSCRIPTIONGROUP -> onDelete(request, response, "groupName", Key::group);
             default ->
             {
             }
@@ -118,6 +129,16 @@ public final class Traffic
         }
     }
 
+    private void onDelete(
+        final Request request, final Command response, final String field, final Function<Key, String> nameOf)
+    {
+        final String name = request.command().text(field);
+        if (ResultCode.SUCCESS == response.code() && !name.isEmpty())
+        {
+            meters.keySet().removeIf((key) -> request.broker() == key.broker && name.equals(nameOf.apply(key)));
+        }
+    }
+
     private Meter meter(final Key key)
     {
         final Meter meter = meters.computeIfAbsent(key, (absent) -> new Meter());
@@ -154,8 +175,8 @@ public final class Traffic
 
         return switch (name)
         {
-            case "BROKER_PUT_NUMS" -> at(broker).sends;
-            case "BROKER_GET_NUMS" -> at(broker).foundPulls;
+            case "BROKER_PUT_NUMS" -> key.equals(broker.info().cluster()) ? at(broker).sends : null;
+            case "BROKER_GET_NUMS" -> key.equals(broker.info().cluster()) ? at(broker).foundPulls : null;
             case "TOPIC_PUT_NUMS", "TOPIC_PUT_SIZE" -> meters.get(new Key(broker, Kind.SENT, key, ""));
             case "GROUP_GET_NUMS", "GROUP_GET_SIZE" -> meters.get(new Key(broker, Kind.DELIVERED, parts[0], group));
             case "SNDBCK_PUT_NUMS" -> meters.get(new Key(broker, Kind.SENT_BACK, parts[0], group));

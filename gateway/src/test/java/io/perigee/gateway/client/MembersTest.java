@@ -77,6 +77,7 @@ class MembersTest
                 checkCount++;
                 return !deniedNames.contains(arguments[1]);
             });
-        return new Member(clientId, null, caller, "JAVA", 0, Member.PUSH, "CLUSTERING", "", Map.of("a", ALL, "b", ALL));
+        return new Member(
+            clientId, null, caller, "JAVA", 0, 0, Member.PUSH, "CLUSTERING", "", Map.of("a", ALL, "b", ALL));
     }
 }
