@@ -87,6 +87,7 @@ class DifferentialTest
         all.put(CLASSIC, ClassicScenario::new);
         all.put("requests", RequestScenario::new);
         all.put("pop", PopScenario::new);
+        all.put("admin", AdminScenario::new);
         all.keySet().removeIf((name) -> !name.matches(System.getProperty("scenario", ".*")));
         return all;
     }

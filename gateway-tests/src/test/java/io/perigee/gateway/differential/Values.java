@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -211,7 +212,7 @@ public final class Values
             {
                 final Reader getter = getter(type, field.getName());
                 final boolean isInternal = null == getter && type.getName().startsWith("io.perigee.client");
-                if (!Modifier.isStatic(field.getModifiers()) && !isInternal)
+                if (!Modifier.isStatic(field.getModifiers()) && !isInternal && Random.class != field.getType())
                 {
                     field.setAccessible(true);
                     readers.put(field.getName(), null == getter ? field::get : getter);
