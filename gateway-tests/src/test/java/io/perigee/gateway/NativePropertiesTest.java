@@ -2,7 +2,11 @@ package io.perigee.gateway;
 
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,6 +49,29 @@ class NativePropertiesTest
 
                 assertEquals(expected, fixture.pull(topic, seed).getProperties(), "seed " + seed);
             }
+        }
+    }
+
+    @Test
+    void shouldFindMessageWithoutUniqueIdByTheIdThatClientsShow()
+    {
+        final String topic = fixture.newTopic(1);
+        try (Publisher publisher = fixture.client().addPublisher(topic, 0); RawClient raw = fixture.rawBroker())
+        {
+            publisher.awaitConnected(TIMEOUT);
+            assertTrue(publisher.offer(new OutgoingMessage()) > 0);
+            publisher.awaitAnswers(TIMEOUT);
+            final String id = ((MessageExt)fixture.pull(topic, 0)).getMsgId();
+            final Command query =
+                Command.request(RequestCode.QUERY_MESSAGE).with("topic", topic).with("_UNIQUE_KEY_QUERY", true);
+
+            assertEquals(id, RawConsumer.messages(raw.call(query.with("key", id))).get(0).getMsgId());
+            for (final String other : List.of("x", "0" + id.substring(1), id.substring(0, 16) + "7".repeat(16)))
+            {
+                assertEquals(ResultCode.QUERY_NOT_FOUND, raw.call(query.with("key", other)).code(), other);
+            }
+            assertEquals(ResultCode.QUERY_NOT_FOUND,
+                raw.call(query.with("key", id).with("topic", fixture.newTopic(1))).code());
         }
     }
 

@@ -3,6 +3,7 @@ package io.perigee.gateway.admin;
 import io.perigee.client.Admin;
 import io.perigee.client.FoundMessages;
 import io.perigee.client.StoredMessage;
+import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.message.Compression;
 import io.perigee.gateway.message.StoredFormat;
 import io.perigee.gateway.remoting.Command;
@@ -11,9 +12,11 @@ import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestTable;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,7 +39,7 @@ public final class MessageAdmin
 
     private static void onSearch(final Request request)
     {
-        request.admin((admin) -> search(admin, request.command()), (found) ->
+        request.admin((admin) -> search(admin, request.broker(), request.command()), (found) ->
         {
             final Map<Long, byte[]> byPosition = new TreeMap<>();
             long lengthBytes = 0;
@@ -54,7 +57,7 @@ public final class MessageAdmin
         });
     }
 
-    private static List<StoredMessage> search(final Admin admin, final Command query)
+    private static List<StoredMessage> search(final Admin admin, final Broker broker, final Command query)
     {
         final String topic = query.text("topic");
         final String key = query.text("key");
@@ -62,7 +65,24 @@ public final class MessageAdmin
             admin.queryMessage(topic, key, query.intValue("maxNum"),
                 query.longValue("beginTimestamp"), query.longValue("endTimestamp"));
 
-        return found.messages();
+        return found.messages().isEmpty() && query.isTrue("_UNIQUE_KEY_QUERY") ?
+            withOffsetId(admin, broker, topic, key) : found.messages();
+    }
+
+    /** Clients use the offset id in place of a missing unique id. */
+    private static List<StoredMessage> withOffsetId(
+        final Admin admin, final Broker broker, final String topic, final String id)
+    {
+        final String digits = id.substring(Math.max(0, id.length() - 2 * Long.BYTES));
+        final long position =
+            digits.chars().allMatch(HexFormat::isHexDigit) ? HexFormat.fromHexDigitsToLong(digits) : -1;
+        if (position < 0 || !id.equals(broker.messageId(position)))
+        {
+            return List.of();
+        }
+
+        final StoredMessage message = Errors.orElse(ErrorCode.MESSAGE_NOT_FOUND, () -> admin.messageAt(position), null);
+        return null != message && topic.equals(message.topic()) ? List.of(message) : List.of();
     }
 
     /** The record's topic decides about the right, whichever topic the request names. */
