@@ -194,6 +194,10 @@ class AccessTest
 
             final Command drain = request(RequestCode.WIPE_WRITE_PERM_OF_BROKER).with("brokerName", "b0");
             assertTrue(raw.call(sign("ops", drain)).remark().contains("ops is not an admin"));
+
+            final Command end = request(RequestCode.END_TRANSACTION).with("bname", "b0").with("producerGroup", "ann");
+            assertEquals(NO_PERMISSION, raw.call(end).code());
+            assertEquals(NO_PERMISSION, raw.call(sign("bob", end)).code());
         }
     }
 

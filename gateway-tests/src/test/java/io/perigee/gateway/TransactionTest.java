@@ -65,6 +65,26 @@ class TransactionTest implements TransactionListener
     }
 
     @Test
+    void shouldCommitAtThePortOfTheNameServer() throws Exception
+    {
+        final GatewayFixture fixture = GatewayFixture.shared();
+        final String topic = fixture.newTopic(1);
+        final Message half = new Message(topic, "half", new byte[1]);
+        half.getProperties().putAll(Map.of("TRAN_MSG", "true", "PGROUP", topic));
+        final Command end = Command.request(RequestCode.END_TRANSACTION).with("producerGroup", topic)
+            .with("tranStateTableOffset", fixture.producer().send(half).getQueueOffset())
+            .with("commitOrRollback", 8).with("fromTransactionCheck", true);
+        try (RawClient raw = fixture.rawNameServer())
+        {
+            assertEquals(ResultCode.REQUEST_CODE_NOT_SUPPORTED, raw.call(end).code());
+            assertEquals(ResultCode.REQUEST_CODE_NOT_SUPPORTED, raw.call(end.with("bname", "other")).code());
+            assertEquals(ResultCode.SUCCESS, raw.call(end.with("bname", fixture.brokerName())).code());
+        }
+
+        assertEquals("half", fixture.pull(topic, 0).getTags());
+    }
+
+    @Test
     @Tag("long")
     void shouldCheckTransactionThatBeganElsewhere()
     {

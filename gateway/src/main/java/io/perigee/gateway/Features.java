@@ -40,7 +40,7 @@ final class Features
     {
         access = new AccessControl(loop, cluster, context.get(GatewayContext.SECRETS),
             context.get(GatewayContext.PLAIN_SIGNATURES), context.get(GatewayContext.LOOPBACK), context.auditHandler());
-        requests = new RequestTable(loop, access);
+        requests = new RequestTable(loop, cluster, access);
 
         clients = new ClientTable(loop);
         clients.addRequests(requests);

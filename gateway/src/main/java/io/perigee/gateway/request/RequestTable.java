@@ -1,6 +1,7 @@
 package io.perigee.gateway.request;
 
 import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Refusal;
@@ -29,15 +30,17 @@ public final class RequestTable
     private final Map<Integer, Entry> atNameServer = new HashMap<>();
     private final Map<Integer, Entry> atBroker = new HashMap<>();
     private final Loop loop;
+    private final Cluster cluster;
     private final Access access;
     private final OneWayRefusals oneWayRefusals;
     private Need commonNeed = Need.USER;
     private BiConsumer<Request, Command> observer = (request, response) -> {};
     private long requestCount;
 
-    public RequestTable(final Loop loop, final Access access)
+    public RequestTable(final Loop loop, final Cluster cluster, final Access access)
     {
         this.loop = loop;
+        this.cluster = cluster;
         this.access = access;
         oneWayRefusals = new OneWayRefusals(loop);
     }
@@ -75,7 +78,8 @@ public final class RequestTable
         server.listen(socket, access::initChannel, (connection, command) ->
         {
             requestCount++;
-            final Request request = new Request(loop, connection, command, broker, oneWayRefusals);
+            final Broker target = null == broker ? namedBroker(command) : broker;
+            final Request request = new Request(loop, connection, command, target, oneWayRefusals);
             request.attempt(() -> dispatch(request));
             // A request that waits can outlive its connection, and with it the count of its memory.
             command.dropBody();
@@ -93,6 +97,17 @@ public final class RequestTable
     public Map<String, Long> oneWayRefusals()
     {
         return oneWayRefusals.counts();
+    }
+
+    /**
+     * A Java client without a route sends the end of a transaction to its NameServer. Flink's committer has no route,
+     * and ignores a refusal.
+     *
+     * @return null for other requests, and for an unknown broker.
+     */
+    private Broker namedBroker(final Command command)
+    {
+        return RequestCode.END_TRANSACTION == command.code() ? cluster.broker(command.text("bname", "")) : null;
     }
 
     private void dispatch(final Request request)
