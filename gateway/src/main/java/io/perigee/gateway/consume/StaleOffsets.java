@@ -31,6 +31,8 @@ final class StaleOffsets
 
     /** Queries for the offsets of a queue name no group. */
     private static final String NO_GROUP = "";
+    /** RocketMQ's tools read as this group, and choose the offset of each pull. */
+    private static final String TOOLS_GROUP = "TOOLS_CONSUMER";
     private static final long UNKNOWN_TERM = -1;
     private static final long READ_WAIT_MS = 2000;
 
@@ -77,7 +79,7 @@ final class StaleOffsets
     {
         final boolean isJustChosen = hasQueriedQueue(connection, name) &&
             loop.nowNs() - of(connection, NO_GROUP, name).queueQueryNs < CHOICE_NS;
-        if (!isJustChosen)
+        if (!isJustChosen && !TOOLS_GROUP.equals(group))
         {
             reports.add(group + ' ' + name.topic(),
                 "group '" + group + "' at " + connection.source() + " continues in " + name +
