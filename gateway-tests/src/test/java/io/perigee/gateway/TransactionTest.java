@@ -24,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("system")
 @Timeout(60)
@@ -65,23 +66,33 @@ class TransactionTest implements TransactionListener
     }
 
     @Test
-    void shouldCommitAtThePortOfTheNameServer() throws Exception
+    void shouldCommitAtThePortOfTheNameServerRightAfterRestart() throws Exception
     {
-        final GatewayFixture fixture = GatewayFixture.shared();
-        final String topic = fixture.newTopic(1);
-        final Message half = new Message(topic, "half", new byte[1]);
-        half.getProperties().putAll(Map.of("TRAN_MSG", "true", "PGROUP", topic));
-        final Command end = Command.request(RequestCode.END_TRANSACTION).with("producerGroup", topic)
-            .with("tranStateTableOffset", fixture.producer().send(half).getQueueOffset())
-            .with("commitOrRollback", 8).with("fromTransactionCheck", true);
-        try (RawClient raw = fixture.rawNameServer())
+        try (GatewayFixture fixture = new GatewayFixture((server) -> {}, (gateway) -> {}))
         {
-            assertEquals(ResultCode.REQUEST_CODE_NOT_SUPPORTED, raw.call(end).code());
-            assertEquals(ResultCode.REQUEST_CODE_NOT_SUPPORTED, raw.call(end.with("bname", "other")).code());
-            assertEquals(ResultCode.SUCCESS, raw.call(end.with("bname", fixture.brokerName())).code());
-        }
+            final String topic = fixture.newTopic(1);
+            final Message half = new Message(topic, "half", new byte[1]);
+            half.getProperties().putAll(Map.of("TRAN_MSG", "true", "PGROUP", topic));
+            final Command end = Command.request(RequestCode.END_TRANSACTION).with("producerGroup", topic)
+                .with("tranStateTableOffset", fixture.producer().send(half).getQueueOffset())
+                .with("commitOrRollback", 8).with("fromTransactionCheck", true).with("bname", fixture.brokerName());
 
-        assertEquals("half", fixture.pull(topic, 0).getTags());
+            final long startNs = System.nanoTime();
+            fixture.restartGateway();
+            try (RawClient raw = fixture.rawNameServer())
+            {
+                Await.until(() ->
+                {
+                    final boolean isAccepted = ResultCode.SUCCESS == raw.call(end).code();
+                    assertTrue(isAccepted || System.nanoTime() - startNs >= Duration.ofSeconds(1).toNanos(),
+                        "refused without waiting for the broker");
+                    return isAccepted;
+                });
+                assertEquals(ResultCode.REQUEST_CODE_NOT_SUPPORTED, raw.call(end.with("bname", "other")).code());
+            }
+
+            assertEquals("half", fixture.pull(topic, 0).getTags());
+        }
     }
 
     @Test

@@ -26,6 +26,9 @@ public final class Gateway implements AutoCloseable
 {
     private static final long STATUS_TIMEOUT_S = 3;
 
+    /** The NameServer's port waits this long for the brokers. A client's request times out after 3 s. */
+    private static final long FIRST_CONTACT_WAIT_MS = 1000;
+
     private final Loop loop;
     private final String address;
     private final Supplier<GatewayStatus> status;
@@ -52,7 +55,12 @@ public final class Gateway implements AutoCloseable
         final Features features = new Features(context, loop, cluster, server);
         access = features.access;
         status = () -> GatewayStatus.of(cluster, server, features);
-        features.requests.serve(server, nameServer, null);
+
+        // A request that needs a broker would be refused before the first contact.
+        final CompletableFuture<Void> contact = new CompletableFuture<>();
+        contact.thenRun(() -> loop.execute(() -> features.requests.serve(server, nameServer, null)));
+        cluster.route("", (code, route) -> access.whenAllReady(() -> contact.complete(null)));
+        loop.after(FIRST_CONTACT_WAIT_MS, () -> contact.complete(null));
         cluster.onBroker((broker) -> access.whenReady(
             broker, () -> broker.sockets().forEach((socket) -> features.requests.serve(server, socket, broker))));
     }
