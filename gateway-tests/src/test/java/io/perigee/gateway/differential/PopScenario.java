@@ -35,7 +35,6 @@ final class PopScenario implements Scenario
     private final String tags;
     private final boolean isOrderly;
     private long count;
-    private boolean hasOpenMessage;
 
     private static final class Answer implements PopCallback, AckCallback
     {
@@ -91,21 +90,17 @@ final class PopScenario implements Scenario
         }
         run.observe("pop.noQueue", "", () -> pop(1, 1, LONG_MS));
 
-        hasOpenMessage = 0 == run.random().nextInt(4);
-        if (hasOpenMessage)
+        if (0 == run.random().nextInt(4))
         {
             popSome(send(1), SHORT_MS);
+            // Not in the next phase: after a minute without pops, the gateway has forgotten the retry count.
+            popSome(32, LONG_MS).forEach(this::acknowledge);
         }
     }
 
     @Override
     public void check()
     {
-        if (hasOpenMessage)
-        {
-            hasOpenMessage = false;
-            popSome(32, LONG_MS).forEach(this::acknowledge);
-        }
         run.await(() -> count == side.committed(group, topic, 0, false));
     }
 

@@ -36,6 +36,8 @@ final class RocketMqSide extends Side
         {
             servers = RealRocketMq.start(home, "autoCreateTopicEnable=false", "enableSingleTopicRegister=true",
                 "transactionTimeOut=2000", "transactionCheckInterval=1000", "transactionOpBatchInterval=200",
+                // A heartbeat that overtakes a shutdown leaves a member, whose expiry would close a shared connection.
+                "channelExpiredTimeout=3600000",
                 "messageDelayLevel=" + PerigeeSide.DELAY_LEVELS);
         }
         else

@@ -79,7 +79,8 @@ final class Producers implements AutoCloseable, TransactionListener
         client.setNamesrvAddr(address);
         client.setInstanceName(instanceName);
         client.setMqClientApiTimeout(Side.TIMEOUT_MS);
-        client.setHeartbeatBrokerInterval(Integer.MAX_VALUE);
+        // RocketMQ closes a connection after 120 s without a heartbeat.
+        client.setHeartbeatBrokerInterval(90_000);
         return client;
     }
 
