@@ -109,6 +109,23 @@
     <data name="payload" id="11" type="bytes"/>
   </sbe:message>
 
+  <sbe:message name="SendStep" id="130" sinceVersion="13" description="Messages for any queues, conditions and offsets, stored all or none; answered by SendAck">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="bornTimestampMs" id="3" type="int64"/>
+    <field name="producerId" id="4" type="int64" description="0 if the producer is not idempotent, and for a step with inputs"/>
+    <field name="producerSequence" id="5" type="int64" description="Of the first message; its complement as in Send"/>
+    <field name="producerEpoch" id="6" type="int32"/>
+    <field name="conditionCount" id="7" type="int32"/>
+    <field name="inputCount" id="8" type="int32"/>
+    <field name="messageCount" id="9" type="int32"/>
+    <field name="payloadLengthBytes" id="10" type="int32" description="Of the whole step, all parts together"/>
+    <field name="epoch" id="11" type="int32" description="A refusal also refuses the later steps of this epoch in the session; -1 is always refused"/>
+    <field name="logId" id="12" type="int64" description="That the broker must have; 0 for any"/>
+    <field name="term" id="13" type="int64" description="That the broker must have; 0 for any"/>
+    <field name="groupId" id="14" type="int32" description="Of the inputs"/>
+    <data name="payload" id="15" type="bytes"/>
+  </sbe:message>
   <sbe:message name="SendPart" id="12" description="A further part of a large message or batch">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
@@ -819,6 +836,8 @@
     <field name="formatVersion" id="18" type="int32" sinceVersion="12" description="Of the records in its log"/>
     <field name="supportedVersion" id="19" type="int32" sinceVersion="12" description="Highest version of the records that it supports"/>
     <field name="delayedMessages" id="20" type="int64" sinceVersion="12" description="Delayed messages and retries that are not due yet"/>
+    <field name="storedSteps" id="21" type="int64" sinceVersion="13" description="Steps that it has appended since its start"/>
+    <field name="refusedSteps" id="22" type="int64" sinceVersion="13" description="Steps that it has refused since its start"/>
   </sbe:message>
 
   <!-- Raft. -->

@@ -202,6 +202,25 @@ public enum ErrorCode
     TRANSACTIONS_UNSUPPORTED(2027, "the broker cannot be sure that it and all its replicas support transactions",
         "Send again 6 s after a start or an election, or an hour after a promotion (perigee.broker.slave.absence). " +
         "Otherwise upgrade and start all replicas, and leave perigee.broker.max.record.version at 0."),
+    /** A condition of a step does not hold. */
+    CONDITION_FAILED(2040, "a queue does not end where the step expects it",
+        "Nothing of the step is stored. Read the new messages of the queue, rewind, and send a new step."),
+    /** A step may depend on an earlier one that has failed. */
+    STEP_AFTER_REFUSAL(2041, "an earlier step has failed",
+        "Nothing of this step is stored. Rewind, and continue from the first step that has failed."),
+    /** The broker, or one of its replicas, may not support steps. */
+    STEPS_UNSUPPORTED(2042, "the broker cannot be sure that it and all its replicas support steps",
+        "Send again 6 s after a start or an election, or an hour after a promotion (perigee.broker.slave.absence). " +
+        "Otherwise upgrade and start all replicas, and leave perigee.broker.max.record.version at 0."),
+    /** The inputs of a step do not start at the offset of the group. */
+    INPUT_MOVED(2043, "the group is not at the offset at which the inputs of the step start",
+        "Nothing of the step is stored. Continue at the committed offset."),
+    /** A step expects another term. */
+    TERM_CHANGED(2044, "the broker is in another term than the step expects",
+        "Nothing of the step is stored. Check that its inputs are still in the log, rewind, and send it again."),
+    /** A plain commit would skip inputs of steps. */
+    COMMIT_BESIDE_STEPS(2045, "steps move the offset of this queue, so a commit may not",
+        "Send a step without messages instead."),
     /** A message without a key was sent to a topic that keeps last values. */
     KEY_MISSING(2035, "the topic keeps last values, and the message has no key", "Give the message a key."),
     /** A message is longer than the last values of its topic may be. */

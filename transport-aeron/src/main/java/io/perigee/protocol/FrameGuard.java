@@ -33,7 +33,7 @@ public final class FrameGuard
     private static final int TEMPLATE_SHIFT = 16;
     private static final int VERSION_SHIFT = 48;
     private static final int FIRST_VERSION = 1;
-    private static final int TEMPLATE_LIMIT = 128;
+    private static final int TEMPLATE_LIMIT = 160;
     private static final int NONE = -1;
     private static final int VERSION_COUNT = MessageHeaderDecoder.SCHEMA_VERSION + 1;
 
@@ -59,6 +59,7 @@ public final class FrameGuard
         texts(CloseSessionDecoder.TEMPLATE_ID, CloseSessionDecoder.BLOCK_LENGTH, 1);
         bytes(SendDecoder.TEMPLATE_ID, SendDecoder.BLOCK_LENGTH);
         bytes(SendBatchDecoder.TEMPLATE_ID, SendBatchDecoder.BLOCK_LENGTH);
+        bytes(SendStepDecoder.TEMPLATE_ID, SendStepDecoder.BLOCK_LENGTH);
         bytes(SendDelayedDecoder.TEMPLATE_ID, SendDelayedDecoder.BLOCK_LENGTH);
         bytes(SendPartDecoder.TEMPLATE_ID, SendPartDecoder.BLOCK_LENGTH);
         texts(SendAckDecoder.TEMPLATE_ID, SendAckDecoder.BLOCK_LENGTH, 0);
@@ -156,6 +157,7 @@ public final class FrameGuard
         grown(13, AccessReplyDecoder.TEMPLATE_ID, AccessReplyDecoder.autoQueuesEncodingOffset());
         grown(13, GroupInfoDecoder.TEMPLATE_ID, GroupInfoDecoder.nextGroupIdEncodingOffset());
         grown(12, GroupInfoDecoder.TEMPLATE_ID, GroupInfoDecoder.waitingRetriesEncodingOffset());
+        grown(13, ReplicaReplyDecoder.TEMPLATE_ID, ReplicaReplyDecoder.storedStepsEncodingOffset());
         grown(12, ReplicaReplyDecoder.TEMPLATE_ID, ReplicaReplyDecoder.logLengthBytesEncodingOffset());
         grown(12, RouteReplyDecoder.TEMPLATE_ID, RouteReplyDecoder.partialEncodingOffset());
         grown(12, BrokerRegisterDecoder.TEMPLATE_ID, BrokerRegisterDecoder.beatIntervalMsEncodingOffset());
