@@ -94,7 +94,8 @@ final class WindowPublisher
                 .sequence(session.nextSendSequence++)
                 .epoch(isLocal ? epoch : 0)
                 .lengthBytes(windowLength)
-                .recordVersion(Math.min(versions.required(), WindowLayout.READER_VERSION))
+                .recordVersion(versions.hasPackedRecords() ? WindowLayout.READER_VERSION :
+                Math.min(versions.required(), WindowLayout.UNPACKED_READER_VERSION))
                 .putPath(shownPath, 0, shownPath.length);
             link.commit();
             session.isWindowReplyDue = false;
@@ -111,7 +112,7 @@ final class WindowPublisher
     {
         final DeliverySession session = pull.session();
         if (!session.hasWindow || pull.isCatchingUp || 0 == pull.sentBytes || 0 != pull.partOffset ||
-            !session.readsPacked && versions.isPacked())
+            !session.readsPacked && versions.hasPackedRecords())
         {
             return false;
         }

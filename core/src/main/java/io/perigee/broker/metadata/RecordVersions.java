@@ -20,6 +20,7 @@ public final class RecordVersions implements ReplicatedTable
     private volatile int committed = RecordFormat.FIRST_VERSION;
     private volatile int appended = RecordFormat.FIRST_VERSION;
     private volatile int ofSlaves;
+    private volatile boolean hasPackedRecords;
 
     public RecordVersions(final RecordFormat format)
     {
@@ -43,6 +44,21 @@ public final class RecordVersions implements ReplicatedTable
     public boolean isPacked()
     {
         return committed >= RecordFormat.PACKED_VERSION;
+    }
+
+    /** Whether a packed batch record was dispatched since the start. */
+    public boolean hasPackedRecords()
+    {
+        return hasPackedRecords;
+    }
+
+    /** Called by the dispatcher. */
+    public void onPackedRecord()
+    {
+        if (!hasPackedRecords)
+        {
+            hasPackedRecords = true;
+        }
     }
 
     /** The version that a replica needs for the whole log. It rises before the record that raises it can be read. */
