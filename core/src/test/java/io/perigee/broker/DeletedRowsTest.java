@@ -91,7 +91,8 @@ class DeletedRowsTest
     void shouldVerifyTheQueuesOfATopicThatWasCreatedAgain(final int maxRows)
     {
         fixture = new BrokerFixture(
-            FlushMode.SYNC, (ctx) -> context = ctx.set(BrokerContext.MAX_DELETED_ROWS, maxRows));
+            FlushMode.SYNC, (ctx) -> context = ctx.set(BrokerContext.MAX_DELETED_ROWS, maxRows)
+            .set(BrokerContext.FOUNDING_VERSION, 5));
         client = new TestMember(fixture, 1);
         send(1);
         create("again");

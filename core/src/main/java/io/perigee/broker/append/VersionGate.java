@@ -9,7 +9,7 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Holds back the records of a new version until a committed record has raised the log to it. That record is appended
  * when the version is first needed and every replica supports it, so older programs can open a log that needs nothing
- * new. A new log starts with all record types that its founders support and a request can need. Part of the sequencer.
+ * new. A new log starts at the highest version that its founders support. Part of the sequencer.
  */
 public final class VersionGate
 {
@@ -34,6 +34,7 @@ public final class VersionGate
     private final ReplicaState replica;
     private final NanoClock nanoClock;
     private final int maxVersion;
+    private final int foundingVersion;
     private final int maxDeletedRows;
     private final long connectNs;
     /** Null without a Raft group. */
@@ -49,6 +50,7 @@ public final class VersionGate
         nanoClock = ctx.nanoClock();
         final int setting = ctx.get(BrokerContext.MAX_RECORD_VERSION);
         maxVersion = 0 == setting ? versions.format().version() : Math.min(setting, versions.format().version());
+        foundingVersion = Math.min(maxVersion, ctx.get(BrokerContext.FOUNDING_VERSION));
         maxDeletedRows = ctx.get(BrokerContext.MAX_DELETED_ROWS);
         connectNs = connectTimeNs(ctx);
     }
@@ -64,10 +66,10 @@ public final class VersionGate
         group = members;
     }
 
-    /** The version of a new log, if all founders support it. A later version holds no request back. */
+    /** The version of a new log, if all founders support it. */
     public int foundingVersion()
     {
-        return versions.format().lowestWithTypesOf(maxVersion);
+        return foundingVersion;
     }
 
     /** Try to raise the log once snapshots list many deleted topics or groups. May append; no request waits for it. */

@@ -212,6 +212,8 @@ public class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Double> PRODUCERS_SHARE = internal(1.0);
     /** Deleted topics or groups at which the log is raised. Fewer are no reason to exclude older programs. */
     public static final Setting<Integer> MAX_DELETED_ROWS = internal(1024);
+    /** Highest record version that a new log starts at. Tests lower it to get the log of an older release. */
+    public static final Setting<Integer> FOUNDING_VERSION = internal(Integer.MAX_VALUE);
     /** Searches for messages that may run at once. */
     public static final Setting<Integer> MAX_SEARCHES =
         internal(16).formerly("perigee.broker.max.searches");

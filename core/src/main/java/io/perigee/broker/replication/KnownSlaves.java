@@ -74,7 +74,7 @@ final class KnownSlaves
         storageIo = ctx.journal().storageIo();
         path = ctx.journal().get(JournalContext.DIRECTORY).resolve(DirectoryLayout.ASIDE).resolve(FILE_NAME);
         absenceNs = ctx.get(BrokerContext.SLAVE_ABSENCE);
-        allTypesVersion = versions.format().lowestWithTypesOf(versions.format().version());
+        allTypesVersion = Math.min(versions.format().version(), ctx.get(BrokerContext.FOUNDING_VERSION));
         // No older program has used a new log.
         reportedVersion = 0 == ctx.positions().append().get() ? allTypesVersion : versions.committed();
         final long nowNs = ctx.nanoClock().nanoTime();

@@ -216,7 +216,7 @@ class VersionGateTest extends ReplicationFixture
         slave.isHeld = false;
 
         assertRefused(slave);
-        assertEquals(InventedRecord.FORMAT.lowestWithTypesOf(NEXT - 1), version(master));
+        assertEquals(NEXT - 1, version(master));
     }
 
     @Test

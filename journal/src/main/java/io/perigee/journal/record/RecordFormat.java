@@ -3,7 +3,6 @@ package io.perigee.journal.record;
 import org.agrona.DirectBuffer;
 
 import java.util.Arrays;
-import java.util.stream.IntStream;
 
 /**
  * The record types that a build supports, each with the version of the records that has introduced it. A log starts in
@@ -23,6 +22,8 @@ public final class RecordFormat
     public static final int SPARSE_IDS_VERSION = 6;
     /** From this version on batch records and blocks of consume queues may be packed. */
     public static final int PACKED_VERSION = 6;
+    /** From this version on a record of offsets may start a step, and continue with its messages. */
+    public static final int STEPS_VERSION = 6;
 
     /** The records of Perigee 0.2. */
     public static final RecordFormat FIRST = new RecordFormat().next(
@@ -73,13 +74,6 @@ public final class RecordFormat
     public int version()
     {
         return version;
-    }
-
-    /** The lowest version that has all types of a version that a request can need. Packing only saves space. */
-    public int lowestWithTypesOf(final int maxVersion)
-    {
-        return IntStream.range(0, TYPE_LIMIT).filter((type) -> RecordType.PACKED_BATCH != type).map(this::versionOf)
-            .filter((ofType) -> ofType <= maxVersion).max().orElse(FIRST_VERSION);
     }
 
     /** The version that has introduced a type; higher than any version if the type is unknown. */
