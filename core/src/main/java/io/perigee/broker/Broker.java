@@ -33,6 +33,7 @@ import io.perigee.broker.request.LargePayloadPool;
 import io.perigee.broker.search.Searcher;
 import io.perigee.broker.sequencer.LogSequencer;
 import io.perigee.broker.sequencer.MessageAppender;
+import io.perigee.broker.sequencer.StepAppender;
 import io.perigee.broker.session.SessionPublisher;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.DeferredReporter;
@@ -447,9 +448,10 @@ public final class Broker implements AutoCloseable
         final UncommittedMetadata uncommitted = new UncommittedMetadata(tables.all, replay);
         writer = new RecordWriter(ctx, commitLog, space, uncommitted, tables.clock);
         final Features features = new Features(ctx, commitLog, tables, writer, uncommitted);
-        final LogSequencer sequencer = new LogSequencer(
-            ctx, stages[0], ring, writer,
-            new MessageAppender(writer, topics, tables.producers, tables.lastValues, slab, largePayloads),
+        final MessageAppender messages =
+            new MessageAppender(writer, topics, tables.producers, tables.lastValues, slab, largePayloads);
+        final LogSequencer sequencer = new LogSequencer(ctx, stages[0], ring, writer,
+            new StepAppender(ctx.counters(), writer, messages, features.stepInputs, commitLog.logId()),
             uncommitted, new GroupCommit(flushGate), features.all);
         role = BrokerRole.of(ctx, commitLog, sequencer, flushGate, tables.members);
         monitor = new BrokerMonitor(ctx, role, tables, features.timers, commitLog, space);

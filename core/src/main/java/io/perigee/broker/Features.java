@@ -9,11 +9,13 @@ import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.delay.DelayCoordinator;
 import io.perigee.broker.group.GroupCoordinator;
+import io.perigee.broker.group.StepOffsets;
 import io.perigee.broker.lastvalue.LastValuesRequest;
 import io.perigee.broker.member.MemberRequest;
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.RequestTable;
 import io.perigee.broker.request.SendKind;
+import io.perigee.broker.request.StepInputs;
 import io.perigee.broker.retry.RetryCoordinator;
 import io.perigee.broker.search.SearchRequestPool;
 import io.perigee.broker.sequencer.LogSequencer;
@@ -36,6 +38,7 @@ final class Features
     final TimerLoader timerLoader;
     final TimerCoordinator timers;
     final TransactionCoordinator transactions;
+    final StepInputs stepInputs;
     /** In the order in which they start a term. */
     final List<Feature> all;
     private final BrokerContext ctx;
@@ -64,6 +67,7 @@ final class Features
         timers = new TimerCoordinator(ctx, log, writer, tables.topics, tables.timers, timerLoader, loader);
         final GroupCoordinator groups =
             new GroupCoordinator(ctx, writer, tables.groups, tables::waiting, uncommitted, log.logId());
+        stepInputs = new StepOffsets(groups);
         final TopicCoordinator topics = new TopicCoordinator(
             ctx, writer, tables.topics, uncommitted, groups, (topicId) -> null != tables.lastValues.topic(topicId));
         final RetryCoordinator retries =

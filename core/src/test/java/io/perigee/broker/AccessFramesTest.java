@@ -210,6 +210,12 @@ class AccessFramesTest extends AccessFixture
         return Stream.of(
             new Case("Send", "write:orders", ONLY, (t, c) -> c.send(1, 0, "m")),
             new Case("SendBatch", "write:orders", ONLY, (t, c) -> c.sendBatch(1, 0, 0, 8)),
+            new Case("SendStep", "write:orders write:secret", ANY, (t, c) ->
+                new StepClient(c).messages(1, 1, 0, 8).messages(1, 2, 0, 8).send()),
+            new Case("SendStep with a condition", "write:orders read:secret", ANY, (t, c) ->
+                new StepClient(c).messages(1, 1, 0, 8).condition(2, 0, 0).send()),
+            new Case("SendStep of a member", "groups:risk read:orders", ONLY, (t, c) ->
+                new StepClient(c).member(1, t.generation).input(1, 0, -1, 1).send()),
             new Case("SendPart", "write:orders", ONLY, (t, c) -> c.sendInParts(new byte[3000], 1000, 3)),
             new Case("SendDelayed", "write:orders", ONLY, (t, c) -> c.sendDelayed(1, "m", Delay.AFTER, 9000, 0)),
             new Case("SendDelayed of a recall", "write:orders", ONLY, (t, c) ->

@@ -112,6 +112,18 @@ class QuotaTest extends AccessFixture
     }
 
     @Test
+    void shouldPaceStepsLikeOtherSends()
+    {
+        apply(policy("write:*", new Quotas(Quotas.UNSET, RATE, Quotas.UNSET)));
+        final StepClient steps = new StepClient(connect(ANN));
+        IntStream.range(0, 300).forEach((i) -> steps.messages(1, 1, 0, 420).messages(1, 2, 0, 420).send());
+
+        fixture.pass(4 * SECOND_NS);
+        assertEquals(85, messageCount(1), 15);
+        assertEquals(messageCount(1), messageCount(2));
+    }
+
+    @Test
     void shouldShareTheRateAmongPulls()
     {
         apply(policy(ORDINARY, new Quotas(Quotas.UNSET, RATE, Quotas.UNSET)));

@@ -55,6 +55,7 @@ class TestClient
     final UnsafeBuffer buffer = new UnsafeBuffer(new byte[64 * 1024]);
     long sessionId;
     long previousSessionId;
+    int sessionTimeoutMs = 5_000;
     long nextSequence = 1;
     int maxCount;
     long logId;
@@ -139,7 +140,8 @@ class TestClient
     {
         final ConnectEncoder connect = new ConnectEncoder().wrapAndApplyHeader(buffer, 0, header);
         connect.incarnation(42).protocolVersion(version).lane(lane.code()).maxInFlight(maxInFlight)
-            .sessionTimeoutMs(5_000).previousSessionId(previousSessionId).clientId("test").clientVersion("1");
+            .sessionTimeoutMs(sessionTimeoutMs).previousSessionId(previousSessionId)
+            .clientId("test").clientVersion("1");
         deliver(connect.encodedLength());
     }
 

@@ -402,7 +402,8 @@ public final class RecordWriter
         return 0;
     }
 
-    private int claimMetadata(final int type, final int topicId, final int length)
+    /** {@link #claim(int)} for a record that is not a message, with its header. */
+    public int claimMetadata(final int type, final int topicId, final int length)
     {
         final int record = claim(length);
         if (record >= 0)

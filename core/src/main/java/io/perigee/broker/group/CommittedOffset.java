@@ -86,6 +86,19 @@ public final class CommittedOffset
         return true;
     }
 
+    /** {@link #moveTo} within the epoch, for messages that were consumed. */
+    boolean advance(final long newQueueOffset, final long nowMs)
+    {
+        final long before = currentOffset;
+        final boolean isMoved = moveTo(resetEpoch, newQueueOffset);
+        if (isMoved && before >= 0)
+        {
+            rate.add(newQueueOffset - before, nowMs);
+        }
+
+        return isMoved;
+    }
+
     /** Apply a committed record. */
     public void apply(final int epoch, final long newQueueOffset)
     {

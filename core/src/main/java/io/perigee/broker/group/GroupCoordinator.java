@@ -12,6 +12,7 @@ import io.perigee.broker.topic.Lease;
 import io.perigee.broker.topic.TopicCoordinator;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.record.RecordType;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Limit;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -196,6 +197,21 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
         offset.owner.onLost(nowNs);
 
         return true;
+    }
+
+    /** Why a session may not move an offset; OK if it has the queue's lease, or is the only member and owns all. */
+    ErrorCode ownerStatus(
+        final ClientSession session, final Group group, final int topicId, final int queueId, final long generation)
+    {
+        final GroupMembers.Member member = null == group ? null : members.find(session, group.id());
+        if (null == member || 0 == member.memberId() && generation != member.generation())
+        {
+            return ErrorCode.NOT_A_MEMBER;
+        }
+        final CommittedOffset offset = group.offset(topicId, queueId);
+        final boolean hasLease = null != offset && null != offset.owner && offset.owner.isOwner(session, generation);
+
+        return 0 == member.memberId() || hasLease ? ErrorCode.OK : ErrorCode.QUEUE_TAKEN;
     }
 
     /** Refuses the request if there is no room. */

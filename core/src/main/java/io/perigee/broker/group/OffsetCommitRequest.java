@@ -47,24 +47,19 @@ final class OffsetCommitRequest extends QueueRequest
         {
             return true;
         }
-        finish(ownerStatus(group));
+        finish(coordinator.ownerStatus(session, group, topicId, queueId, generation));
         if (ErrorCode.OK.status() != status || !hasRoom(group))
         {
             return true;
         }
 
         final CommittedOffset offset = group.committed(topicId, queueId);
-        final long before = offset.currentOffset();
         // The member may have read further at the master.
         target = server.writesLog() ? target : Math.min(target, queue.nextAppendOffset);
         final ErrorCode code = commitStatus(queue, offset);
-        if (ErrorCode.OK == code && offset.moveTo(offset.resetEpoch(), target))
+        if (ErrorCode.OK == code && offset.advance(target, coordinator.writer.storeTimestampMs()))
         {
             coordinator.changedOffsets.add(offset);
-            if (before >= 0)
-            {
-                offset.rate.add(target - before, coordinator.writer.storeTimestampMs());
-            }
         }
         finish(code);
         queueOffset = offset.currentOffset();
@@ -72,20 +67,6 @@ final class OffsetCommitRequest extends QueueRequest
         final long end = isDurable ? coordinator.appendChanged() : 0;
 
         return end >= 0 || refuseAppend(end);
-    }
-
-    /** Why the session may not commit; OK if it has the lease of the queue, or is the only member and owns all. */
-    private ErrorCode ownerStatus(final Group group)
-    {
-        final GroupMembers.Member member = null == group ? null : members.find(session, groupId);
-        if (null == member || 0 == member.memberId() && generation != member.generation())
-        {
-            return ErrorCode.NOT_A_MEMBER;
-        }
-        final CommittedOffset offset = group.offset(topicId, queueId);
-        final boolean hasLease = null != offset && null != offset.owner && offset.owner.isOwner(session, generation);
-
-        return 0 == member.memberId() || hasLease ? ErrorCode.OK : ErrorCode.QUEUE_TAKEN;
     }
 
     /** A group that was moved past the end of a queue would miss what comes there. */
@@ -98,6 +79,11 @@ final class OffsetCommitRequest extends QueueRequest
         if (resetEpoch >= 0 && resetEpoch != offset.resetEpoch())
         {
             return ErrorCode.OFFSETS_RESET;
+        }
+        final QueueOwner owner = offset.owner;
+        if (null != owner && owner.hasSteps && owner.isOwner(session, generation) && target > offset.currentOffset())
+        {
+            return ErrorCode.COMMIT_BESIDE_STEPS;
         }
 
         return target < 0 ? ErrorCode.OFFSET_TOO_SMALL :

@@ -18,6 +18,8 @@ final class QueueOwner
     GroupMembers.Member[] waitingAmong;
     /** Whether the owner is to be notified when another member asks for the queue. */
     boolean isOffered;
+    /** Whether a step has moved the offset under this lease. */
+    boolean hasSteps;
 
     /**
      * @param session of the owner; null if it is lost.

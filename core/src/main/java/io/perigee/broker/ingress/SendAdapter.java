@@ -21,6 +21,8 @@ import io.perigee.protocol.SendBatchDecoder;
 import io.perigee.protocol.SendDecoder;
 import io.perigee.protocol.SendDelayedDecoder;
 import io.perigee.protocol.SendPartDecoder;
+import io.perigee.protocol.SendStepDecoder;
+import io.perigee.protocol.StepLayout;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -44,6 +46,7 @@ public final class SendAdapter
     private final SendPartDecoder partDecoder = new SendPartDecoder();
     private final SendDelayedDecoder delayedDecoder = new SendDelayedDecoder();
     private final SendBatchDecoder batchDecoder = new SendBatchDecoder();
+    private final SendStepDecoder stepDecoder = new SendStepDecoder();
     private final PayloadSlab slab;
     private final RunAdapter runs;
     private final SendKind.All kinds;
@@ -82,7 +85,8 @@ public final class SendAdapter
     static boolean isSend(final int templateId)
     {
         return SendDecoder.TEMPLATE_ID == templateId || SendBatchDecoder.TEMPLATE_ID == templateId ||
-            SendPartDecoder.TEMPLATE_ID == templateId || SendDelayedDecoder.TEMPLATE_ID == templateId;
+            SendPartDecoder.TEMPLATE_ID == templateId || SendDelayedDecoder.TEMPLATE_ID == templateId ||
+            SendStepDecoder.TEMPLATE_ID == templateId;
     }
 
     /**
@@ -117,6 +121,10 @@ public final class SendAdapter
         if (SendDelayedDecoder.TEMPLATE_ID == templateId)
         {
             return readDelayed(event, buffer, offset, nowNs);
+        }
+        if (SendStepDecoder.TEMPLATE_ID == templateId)
+        {
+            return readStep(event, buffer, offset, nowNs);
         }
 
         readFields(event, batchDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
@@ -190,6 +198,17 @@ public final class SendAdapter
         };
         return !isValid ? ErrorCode.REQUEST_INVALID : !event.sendKind.isLoaded(event) ? null : readFirst(
             event, buffer, offset, delayedDecoder.limit() + DATA_LENGTH_FIELD, delayedDecoder.payloadLength(), nowNs);
+    }
+
+    private ErrorCode readStep(final BrokerEvent event, final DirectBuffer buffer, final int offset, final long nowNs)
+    {
+        readFields(event, stepDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+        // A step with inputs needs no producer: its offsets keep it from being stored twice.
+        final boolean isValid = StepLayout.hasValidCounts(event.messageCount, event.conditionCount, event.inputCount) &&
+            (0 == event.producerId ? 0 == event.producerSequence && 0 == event.producerEpoch : 0 == event.inputCount);
+
+        return !isValid ? ErrorCode.REQUEST_INVALID : readFirst(
+            event, buffer, offset, stepDecoder.limit() + DATA_LENGTH_FIELD, stepDecoder.payloadLength(), nowNs);
     }
 
     private void defer(final BrokerEvent event, final SendKind kind)
@@ -312,7 +331,8 @@ public final class SendAdapter
     {
         final int total = event.payloadLength;
         final long attributesLength = (long)event.keysLength + event.propertiesLength;
-        if (event.keysLength < 0 || event.propertiesLength < 0 || event.messageCount < 1 ||
+        if (event.keysLength < 0 || event.propertiesLength < 0 ||
+            event.messageCount < 1 && EventKind.SEND_STEP != event.kind ||
             DelayedMessages.PRODUCER_ID == event.producerId || TransactionTable.PRODUCER_ID == event.producerId)
         {
             return ErrorCode.REQUEST_INVALID;
@@ -328,9 +348,14 @@ public final class SendAdapter
             ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.OK;
     }
 
-    /** Check the copy of a batch, which its sender cannot change any more. */
+    /** Check the copy of a batch or step, which its sender cannot change any more. */
     private ErrorCode entryFault(final BrokerEvent event, final DirectBuffer payload, final int offset)
     {
+        if (EventKind.SEND_STEP == event.kind)
+        {
+            return StepLayout.checkMessages(
+                payload, offset, event.stepMessagesLength(), event.messageCount, maxAttributesLength);
+        }
         return EventKind.SEND_BATCH != event.kind ? ErrorCode.OK : BatchEntry.checkAll(
             payload, offset, event.payloadLength, event.messageCount, maxMessageLength, maxAttributesLength);
     }
@@ -369,6 +394,25 @@ public final class SendAdapter
         event.topicId = batch.topicId();
         event.queueId = batch.queueId();
         event.userFlag = 0;
+    }
+
+    private static void readFields(final BrokerEvent event, final SendStepDecoder step)
+    {
+        event.kind = EventKind.SEND_STEP;
+        event.payloadLength = step.payloadLengthBytes();
+        event.keysLength = 0;
+        event.propertiesLength = 0;
+        event.messageCount = step.messageCount();
+        event.bornTimestampMs = step.bornTimestampMs();
+        event.producerId = step.producerId();
+        readSequence(event, step.producerSequence());
+        event.producerEpoch = step.producerEpoch();
+        event.conditionCount = step.conditionCount();
+        event.inputCount = step.inputCount();
+        event.groupId = step.groupId();
+        event.stepEpoch = step.epoch();
+        event.expectedLogId = step.logId();
+        event.expectedTerm = step.term();
     }
 
     private static void readSequence(final BrokerEvent event, final long producerSequence)

@@ -44,6 +44,7 @@ public final class LastValueKeys implements ReplicatedTable
     private long reservedBytes;
     private LongSupplier commit = () -> 0;
     private int checkedCount;
+    private long checkNumber;
 
     /** Set the source of the commit position, before which no change is reverted. */
     public void commitPosition(final LongSupplier position)
@@ -81,14 +82,26 @@ public final class LastValueKeys implements ReplicatedTable
         int entry = offset;
         for (int i = 0; i < send.messageCount && ErrorCode.OK == status; i++)
         {
-            final int keyLength = BatchEntry.keysLength(buffer, entry);
-            final int propertiesLength = BatchEntry.propertiesLength(buffer, entry);
-            final int length = keyLength + propertiesLength + BatchEntry.bodyLength(buffer, entry);
-            status = check(topic, buffer, entry + BatchEntry.HEADER_LENGTH, keyLength, propertiesLength, length);
-            entry += BatchEntry.entryLength(length);
+            status = checkEntry(topic, buffer, entry);
+            entry += BatchEntry.entryLength(BatchEntry.payloadLength(buffer, entry));
         }
 
         return status;
+    }
+
+    /** Start to check messages of any topics that are appended all or none. */
+    public void beginCheck(final int messageCount)
+    {
+        checkedCount = messageCount;
+        checkNumber++;
+        newHashes.clear();
+    }
+
+    /** Check the next of them, a {@link BatchEntry}. */
+    public ErrorCode checkEntry(final TopicKeys topic, final DirectBuffer buffer, final int entry)
+    {
+        return check(topic, buffer, BatchEntry.payloadOffset(entry), BatchEntry.keysLength(buffer, entry),
+            BatchEntry.propertiesLength(buffer, entry), BatchEntry.payloadLength(buffer, entry));
     }
 
     /**
@@ -205,12 +218,6 @@ public final class LastValueKeys implements ReplicatedTable
         return isRead;
     }
 
-    private void beginCheck(final int messageCount)
-    {
-        checkedCount = messageCount;
-        newHashes.clear();
-    }
-
     /** A deletion among the messages of one check does not make room for the others. */
     private ErrorCode check(
         final TopicKeys topic,
@@ -233,7 +240,7 @@ public final class LastValueKeys implements ReplicatedTable
         final long hash = KeyHash.STANDARD.hash(0, topic.topicId, buffer, payloadOffset, keyLength);
         final boolean isNew = !topic.hashes.contains(hash) && newHashes.add(hash);
 
-        return isNew && topic.count() + newHashes.size() > limits.maxKeys() ? ErrorCode.TOO_MANY_KEYS : ErrorCode.OK;
+        return isNew && topic.countWithNewKey(checkNumber) > limits.maxKeys() ? ErrorCode.TOO_MANY_KEYS : ErrorCode.OK;
     }
 
     private void limit(final int topicId, final LastValueLimits limits)

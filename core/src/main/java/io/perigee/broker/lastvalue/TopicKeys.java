@@ -9,6 +9,8 @@ public final class TopicKeys implements IdMap.Value
     final int topicId;
     final LongHashSet hashes = new LongHashSet();
     volatile LastValueLimits limits;
+    private long lastCheckNumber;
+    private int newKeyCount;
 
     TopicKeys(final int topicId, final LastValueLimits limits)
     {
@@ -26,6 +28,14 @@ public final class TopicKeys implements IdMap.Value
     public int count()
     {
         return hashes.size();
+    }
+
+    /** A check has found another new key. Returns the number of keys if its messages are appended. */
+    int countWithNewKey(final long checkNumber)
+    {
+        newKeyCount = checkNumber == lastCheckNumber ? newKeyCount + 1 : 1;
+        lastCheckNumber = checkNumber;
+        return count() + newKeyCount;
     }
 
     @Override

@@ -49,6 +49,8 @@ public final class ProducerTable implements ReplicatedTable
     private Producer newest;
     /** Whether the next message continues the send of the one before. */
     private boolean isInBatch;
+    /** Whether the next messages are those of a step without inputs, and so one send even in a batch record. */
+    private boolean isInStep;
     private boolean wasIncomplete;
 
     public ProducerTable()
@@ -136,6 +138,9 @@ public final class ProducerTable implements ReplicatedTable
             {
                 applyTimer(record, position);
             }
+            // A leader applies no messages, and of the offsets of its steps only those that have rows.
+            isInStep |= RecordType.OFFSETS == type && 0 == record.bodyLength() &&
+                RecordLayout.isBatchContinued(record.buffer(), record.offset());
             return;
         }
 
@@ -158,6 +163,7 @@ public final class ProducerTable implements ReplicatedTable
             }
         }
         isInBatch = RecordLayout.isBatchContinued(record.buffer(), record.offset());
+        isInStep = false;
     }
 
     @Override
@@ -259,7 +265,7 @@ public final class ProducerTable implements ReplicatedTable
             final long queueOffset = BatchLayout.queueOffset(buffer, record.offset(), entry);
             add(producerId, epoch, sequence, position + distance, queueOffset, entryLength, position + length);
             sequence++;
-            distance += entryLength;
+            distance = isInStep ? length : distance + entryLength;
         }
     }
 

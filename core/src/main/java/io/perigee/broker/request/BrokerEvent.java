@@ -1,6 +1,7 @@
 package io.perigee.broker.request;
 
 import io.perigee.broker.state.Term;
+import io.perigee.protocol.StepLayout;
 
 /**
  * A send in the ring, or the carrier of another request. Preallocated and reused: ingress fills the first part, the
@@ -35,6 +36,13 @@ public final class BrokerEvent
     /** Of a recall: the position that it names, and what its kind has loaded for that. */
     public long namedPosition;
     public long loadedPosition;
+    /** Of a step: as in its frame. */
+    public int conditionCount;
+    public int inputCount;
+    public int groupId;
+    public int stepEpoch;
+    public long expectedLogId;
+    public long expectedTerm;
     /** Whether the latency of the message is measured, and when it was received then. */
     public boolean isSampled;
     public long receivedNs;
@@ -94,7 +102,13 @@ public final class BrokerEvent
     public boolean isSend()
     {
         return EventKind.SEND == kind || EventKind.SEND_RUN == kind || EventKind.SEND_BATCH == kind ||
-            EventKind.SEND_DEFERRED == kind;
+            EventKind.SEND_DEFERRED == kind || EventKind.SEND_STEP == kind;
+    }
+
+    /** Length of the messages at the start of the payload of a step. */
+    public int stepMessagesLength()
+    {
+        return payloadLength - StepLayout.trailerLength(conditionCount, inputCount);
     }
 
     /** Replace the client's producer id by that of its principal. Ingress, when the event is complete. */
@@ -127,5 +141,11 @@ public final class BrokerEvent
         sendKind = other.sendKind;
         delayKind = other.delayKind;
         delay = other.delay;
+        conditionCount = other.conditionCount;
+        inputCount = other.inputCount;
+        groupId = other.groupId;
+        stepEpoch = other.stepEpoch;
+        expectedLogId = other.expectedLogId;
+        expectedTerm = other.expectedTerm;
     }
 }

@@ -4,6 +4,7 @@ import io.perigee.broker.append.RecordLoad;
 import io.perigee.broker.session.Session;
 import io.perigee.broker.session.Throttle;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.StepLayout;
 import io.perigee.protocol.access.Right;
 import io.perigee.transport.Link;
 import org.agrona.collections.IntHashSet;
@@ -61,6 +62,8 @@ public final class ClientSession extends Session
     public final IntHashSet groupIds = new IntHashSet(INITIAL_GROUPS);
     /** Sequencer: the sum of the clock's steps back when the client first read the clock. */
     public long clockBackMs = Long.MAX_VALUE;
+    /** Sequencer: the epoch of the last step that was refused. */
+    public int refusedStepEpoch = StepLayout.REFUSED_EPOCH;
     /** Sequencer: the parts of a policy that have come; null without any. */
     public ByteBuffer policyParts;
     /** Sequencer: the rights that its memberships and leases rest on. Ingress reads them after a new policy. */

@@ -13,6 +13,8 @@ public enum EventKind
     SEND_RUN,
     /** Store several messages of one queue. */
     SEND_BATCH,
+    /** Store messages of any queues and the offsets of their inputs, all or none. */
+    SEND_STEP,
     /** Store one message of a {@link SendKind}. */
     SEND_DEFERRED,
     /** Serve a {@link Request}. */

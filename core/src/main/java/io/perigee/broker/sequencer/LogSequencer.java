@@ -64,19 +64,19 @@ public final class LogSequencer
         final RingStage stage,
         final EventRing<BrokerEvent> ring,
         final RecordWriter writer,
-        final MessageAppender messages,
+        final StepAppender steps,
         final UncommittedMetadata uncommitted,
         final GroupCommit groupCommit,
         final List<Feature> features)
     {
         this.stage = stage;
         this.writer = writer;
-        this.messages = messages;
+        this.messages = steps.messages();
         this.uncommitted = uncommitted;
         this.groupCommit = groupCommit;
         this.features = features.toArray(Feature[]::new);
         timed = features.stream().filter(Feature.Timed.class::isInstance).toArray(Feature.Timed[]::new);
-        loop = new RequestLoop(ctx, stage, ring, writer, messages, groupCommit);
+        loop = new RequestLoop(ctx, stage, ring, writer, steps, groupCommit);
         obstacles = new ObstacleMonitor(ctx, stage, writer, messages.topics());
         positions = ctx.positions();
         replica = ctx.replica();

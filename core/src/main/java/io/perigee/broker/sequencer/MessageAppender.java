@@ -22,6 +22,7 @@ import io.perigee.journal.storage.StoragePages;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.ErrorCode;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
@@ -41,7 +42,8 @@ public final class MessageAppender
     static final int NOT_READY = -1;
 
     /** Nothing of the event is stored. */
-    private static final int REFUSED = 2;
+    static final int REFUSED = 2;
+
     private static final int NONE = -1;
     /** No log of such short segments can store the batch as a whole. */
     private static final int TOO_LONG = RecordWriter.STORAGE_FULL - 1;
@@ -78,6 +80,8 @@ public final class MessageAppender
     private int batchOffset;
     /** End of the log before the event at hand. */
     private long startPosition;
+    /** Reverts the queues of the step that is appended in part; null if there is none. */
+    private Runnable openChain;
     private long slabReleased;
     private boolean hasSlabToRelease;
 
@@ -138,6 +142,52 @@ public final class MessageAppender
     {
         return 0 != run.producerId && isDecided(run) || isDenied(run, topics.byId(run.topicId)) || !findTarget(run) ?
             null : target;
+    }
+
+    /**
+     * The queue that a step names for one of its messages, after {@link LastValueKeys#beginCheck}.
+     *
+     * @return null, with the reason in the status, if the message is refused.
+     */
+    TopicQueue targetOfEntry(final BrokerEvent step, final DirectBuffer source, final int entry)
+    {
+        if (findTarget(step) && null != targetKeys)
+        {
+            step.status = lastValues.checkEntry(targetKeys, source, entry).status();
+        }
+        return ErrorCode.OK.status() == step.status ? target : null;
+    }
+
+    /** The first record of a step is appended. The event is unfinished until {@link #endChain} or {@link #takeBack}. */
+    void beginChain(final long position, final Runnable revertQueues)
+    {
+        startPosition = position;
+        openChain = revertQueues;
+    }
+
+    /** Append a message of that step as a record, with the results of {@link #append}, or {@link #REFUSED}. */
+    int appendToChain(
+        final BrokerEvent step, final TopicQueue queue, final int index, final UnsafeBuffer source, final int entry)
+    {
+        if (batchRecordsLeft <= 0)
+        {
+            return UNFINISHED;
+        }
+
+        step.topicId = queue.topicId();
+        step.queueId = queue.queueId();
+        targetKeys = lastValues.topic(step.topicId);
+        readFields(source, entry);
+        // A slice uses up the budget of a cycle.
+        batchRecordsLeft -= 1 + payloadLength() / (COPY_SLICE_LENGTH / RECORDS_PER_CYCLE);
+
+        return appendRecord(step, queue.nextAppendOffset, index, source, BatchEntry.payloadOffset(entry));
+    }
+
+    void endChain(final BrokerEvent step)
+    {
+        openChain = null;
+        remember(step);
     }
 
     TopicTable topics()
@@ -233,13 +283,9 @@ public final class MessageAppender
             }
 
             final int entry = sourceOffset + batchOffset;
-            keysLength = BatchEntry.keysLength(source, entry);
-            propertiesLength = BatchEntry.propertiesLength(source, entry);
-            bodyLength = BatchEntry.bodyLength(source, entry);
-            userFlag = BatchEntry.userFlag(source, entry);
-            tagHash = BatchEntry.tagHash(source, entry);
-            final int result =
-                appendRecord(event, queue.nextAppendOffset, batchIndex, source, entry + BatchEntry.HEADER_LENGTH);
+            readFields(source, entry);
+            final int result = appendRecord(
+                event, queue.nextAppendOffset + batchIndex, batchIndex, source, entry + BatchEntry.HEADER_LENGTH);
             if (REFUSED == result)
             {
                 takeBack();
@@ -327,12 +373,21 @@ public final class MessageAppender
         tagHash = event.tagHash;
     }
 
-    private UnsafeBuffer source(final BrokerEvent event)
+    private void readFields(final UnsafeBuffer source, final int entry)
+    {
+        keysLength = BatchEntry.keysLength(source, entry);
+        propertiesLength = BatchEntry.propertiesLength(source, entry);
+        bodyLength = BatchEntry.bodyLength(source, entry);
+        userFlag = BatchEntry.userFlag(source, entry);
+        tagHash = BatchEntry.tagHash(source, entry);
+    }
+
+    UnsafeBuffer source(final BrokerEvent event)
     {
         return null == event.largePayload ? slab.buffer() : event.largePayload.buffer();
     }
 
-    private int sourceOffset(final BrokerEvent event)
+    int sourceOffset(final BrokerEvent event)
     {
         return null == event.largePayload ? slab.offset(event.slabPosition) : 0;
     }
@@ -341,7 +396,7 @@ public final class MessageAppender
      * Whether an idempotent producer gets an answer without an append: the send is stored already, that is not known
      * any more, or another instance of the producer has taken over.
      */
-    private boolean isDecided(final BrokerEvent event)
+    boolean isDecided(final BrokerEvent event)
     {
         final Producer producer = producers.get(event.producerId);
         if (null == producer)
@@ -400,16 +455,16 @@ public final class MessageAppender
         final int payloadLength = payloadLength();
         if (NONE == openPayload)
         {
-            if (0 == index)
+            final boolean isFirst = 0 == index && null == openChain;
+            if (isFirst)
             {
                 startPosition = writer.appendPosition();
             }
-            final int room = 0 == index ? room(event) : 0;
-            final int payload = room < 0 ? room : claim(event, queueOffset + index, index);
+            final int room = isFirst ? room(event) : 0;
+            final int payload = room < 0 ? room : claim(event, queueOffset, index);
             if (payload < 0)
             {
-                return NOT_READY == payload ? NOT_READY :
-                    refuse(event, TOO_LONG == payload ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.STORAGE_FULL);
+                return onNoRoom(event, payload);
             }
             openPayload = payload;
             copiedLength = 0;
@@ -499,12 +554,17 @@ public final class MessageAppender
             log.abandon();
             openPayload = NONE;
         }
-        if (batchIndex > 0)
+        if (batchIndex > 0 || null != openChain)
         {
             log.cut(startPosition);
             lastValues.revert(startPosition);
             batchIndex = 0;
             batchOffset = 0;
+        }
+        if (null != openChain)
+        {
+            openChain.run();
+            openChain = null;
         }
     }
 
@@ -521,7 +581,7 @@ public final class MessageAppender
     /** Whether part of an event was appended and the rest is to follow, so that nothing else can be appended. */
     boolean isUnfinished()
     {
-        return NONE != openPayload || batchIndex > 0;
+        return NONE != openPayload || batchIndex > 0 || null != openChain;
     }
 
     /** Store nothing of an event, which is refused. */
@@ -546,15 +606,29 @@ public final class MessageAppender
 
         final long recordsLength =
             event.payloadLength + event.messageCount * (long)(HEADERS_LENGTH - BatchEntry.HEADER_LENGTH);
-        // The unused end of a segment is shorter than the longest record.
-        final long unusedLength =
+        final long longestLength =
             event.payloadLength - (event.messageCount - 1L) * BatchEntry.HEADER_LENGTH + HEADERS_LENGTH;
-        // The flusher does not write a part of a batch, so all of it must fit the tail window.
-        return recordsLength + unusedLength > log.buffer().capacity() - StoragePages.PAGE_LENGTH ? TOO_LONG :
-            writer.room(recordsLength + unusedLength, event.messageCount);
+
+        return roomForChain(recordsLength, longestLength, event.messageCount);
     }
 
-    private int refuse(final BrokerEvent event, final ErrorCode status)
+    /** Returns 0 if records that continue each other fit, otherwise a result for {@link #onNoRoom}. */
+    int roomForChain(final long recordsLength, final long longestLength, final int count)
+    {
+        // The unused end of a segment is shorter than the longest record.
+        final long length = recordsLength + longestLength;
+        // The flusher does not write a part of a batch, so all of it must fit the tail window.
+        return length > log.buffer().capacity() - StoragePages.PAGE_LENGTH ? TOO_LONG : writer.room(length, count);
+    }
+
+    /** Turn the negative result of a claim into {@link #NOT_READY} or {@link #REFUSED}. */
+    int onNoRoom(final BrokerEvent event, final int result)
+    {
+        return NOT_READY == result ? NOT_READY :
+            refuse(event, TOO_LONG == result ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.STORAGE_FULL);
+    }
+
+    int refuse(final BrokerEvent event, final ErrorCode status)
     {
         event.status = status.status();
         event.endPosition = 0;

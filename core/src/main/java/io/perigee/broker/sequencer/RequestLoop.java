@@ -27,6 +27,7 @@ final class RequestLoop
     private final RecordWriter writer;
     private final MessageAppender messages;
     private final RunAppender runs;
+    private final StepAppender steps;
     private final GroupCommit groupCommit;
     private final LatencyTracer tracer;
     private final Position append;
@@ -36,14 +37,15 @@ final class RequestLoop
         final RingStage stage,
         final EventRing<BrokerEvent> ring,
         final RecordWriter writer,
-        final MessageAppender messages,
+        final StepAppender steps,
         final GroupCommit groupCommit)
     {
         this.stage = stage;
         this.ring = ring;
         this.writer = writer;
-        this.messages = messages;
+        this.steps = steps;
         this.groupCommit = groupCommit;
+        messages = steps.messages();
         runs = new RunAppender(writer, messages);
         tracer = ctx.tracer();
         append = ctx.positions().append();
@@ -97,7 +99,8 @@ final class RequestLoop
 
     private int append(final BrokerEvent event)
     {
-        final int result = EventKind.SEND_RUN == event.kind ? runs.append(event) : messages.append(event);
+        final int result = EventKind.SEND_RUN == event.kind ? runs.append(event) :
+            EventKind.SEND_STEP == event.kind ? steps.append(event) : messages.append(event);
         if (MessageAppender.DONE == result)
         {
             if (event.isSampled && ErrorCode.OK.status() == event.status)
@@ -199,6 +202,10 @@ final class RequestLoop
         if (event.isSend())
         {
             messages.giveUp(event);
+        }
+        if (EventKind.SEND_STEP == event.kind)
+        {
+            steps.onRefused(event);
         }
         event.status =
             (event.isSend() && Server.MASTER == server ? ErrorCode.OUTCOME_UNKNOWN : server.refusal()).status();

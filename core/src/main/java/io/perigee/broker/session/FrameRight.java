@@ -39,6 +39,7 @@ import io.perigee.protocol.SendBatchDecoder;
 import io.perigee.protocol.SendDecoder;
 import io.perigee.protocol.SendDelayedDecoder;
 import io.perigee.protocol.SendPartDecoder;
+import io.perigee.protocol.SendStepDecoder;
 import io.perigee.protocol.SnapshotFetchDecoder;
 import io.perigee.protocol.TopicAlterDecoder;
 import io.perigee.protocol.TopicCreateDecoder;
@@ -60,9 +61,9 @@ public enum FrameRight
     /** Concerns only the session. A token gives nothing to a session with an identity. */
     SESSION(ConnectDecoder.TEMPLATE_ID, KeepAliveDecoder.TEMPLATE_ID, CloseSessionDecoder.TEMPLATE_ID,
         AuthorizeDecoder.TEMPLATE_ID, TraceDecoder.TEMPLATE_ID),
-    /** The sequencer checks the topic of each message. */
+    /** The sequencer checks the topic of each message, and the conditions and inputs of a step. */
     WRITE(SendDecoder.TEMPLATE_ID, SendBatchDecoder.TEMPLATE_ID, SendPartDecoder.TEMPLATE_ID,
-        SendDelayedDecoder.TEMPLATE_ID),
+        SendDelayedDecoder.TEMPLATE_ID, SendStepDecoder.TEMPLATE_ID),
     /** Delivery checks the topic and group of the pull, when it opens and at each turn. */
     READ(PullDecoder.TEMPLATE_ID, PullLastValuesDecoder.TEMPLATE_ID, CreditDecoder.TEMPLATE_ID,
         PullStopDecoder.TEMPLATE_ID),

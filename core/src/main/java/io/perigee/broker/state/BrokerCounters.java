@@ -91,6 +91,10 @@ public final class BrokerCounters
     public static final int TYPE_TRANSACTIONS_ROLLED_BACK = 7082;
     /** Transactions that this broker has given up after their last check. */
     public static final int TYPE_TRANSACTIONS_GIVEN_UP = 7083;
+    /** Steps that this broker has appended. */
+    public static final int TYPE_STEPS_STORED = 7085;
+    /** Steps that it has refused, also for following a refused one. */
+    public static final int TYPE_STEPS_REFUSED = 7086;
     /** Sessions and requests that were refused for their credentials or rights. */
     public static final int TYPE_ACCESS_REFUSALS = 7130;
     /** Refusals and pauses that a quota has caused. */
@@ -132,6 +136,8 @@ public final class BrokerCounters
     private final AtomicCounter slaveLagNs;
     private final AtomicCounter shippedBytes;
     private final AtomicCounter repairedRecords;
+    private final AtomicCounter stepsStored;
+    private final AtomicCounter stepsRefused;
     private final AtomicCounter accessRefusals;
     private final AtomicCounter quotaHits;
     private final AtomicCounter plainSessions;
@@ -171,6 +177,8 @@ public final class BrokerCounters
         slaveLagNs = factory.newCounter(TYPE_SLAVE_LAG_TIME, "slave lag ns");
         shippedBytes = factory.newCounter(TYPE_SHIPPED_BYTES, "shipped bytes");
         repairedRecords = factory.newCounter(TYPE_REPAIRED_RECORDS, "records repaired");
+        stepsStored = factory.newCounter(TYPE_STEPS_STORED, "steps stored");
+        stepsRefused = factory.newCounter(TYPE_STEPS_REFUSED, "steps refused");
         accessRefusals = factory.newCounter(TYPE_ACCESS_REFUSALS, "access refusals");
         quotaHits = factory.newCounter(TYPE_QUOTA_HITS, "quota hits");
         plainSessions = factory.newCounter(TYPE_PLAIN_SESSIONS, "plain sessions");
@@ -330,6 +338,16 @@ public final class BrokerCounters
     public AtomicCounter repairedRecords()
     {
         return repairedRecords;
+    }
+
+    public AtomicCounter stepsStored()
+    {
+        return stepsStored;
+    }
+
+    public AtomicCounter stepsRefused()
+    {
+        return stepsRefused;
     }
 
     public AtomicCounter accessRefusals()

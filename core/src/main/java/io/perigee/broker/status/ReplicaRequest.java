@@ -100,6 +100,8 @@ public final class ReplicaRequest extends Request
             .formatVersion(ctx.versions().committed())
             .supportedVersion(ctx.versions().format().version())
             .delayedMessages(delayedMessages.getAsLong())
+            .storedSteps(ctx.counters().stepsStored().get())
+            .refusedSteps(ctx.counters().stepsRefused().get())
             .encodedLength();
     }
 }
