@@ -90,6 +90,8 @@ public interface Admin extends AutoCloseable
      * @param retentionTimeMs      for which messages are kept, unless the disk is nearly full; 0 for no bound.
      * @param retentionLengthBytes beyond which the oldest messages are deleted; 0 for no bound.
      * @param delayedMessages      delayed messages and retries that are not due yet, which retention keeps.
+     * @param storedSteps          that it has appended as a master or leader since its start.
+     * @param refusedSteps         since its start.
      */
     record Storage(
         long logLengthBytes,
@@ -97,8 +99,22 @@ public interface Admin extends AutoCloseable
         long diskFreeBytes,
         long retentionTimeMs,
         long retentionLengthBytes,
-        long delayedMessages)
+        long delayedMessages,
+        long storedSteps,
+        long refusedSteps)
     {
+        /** Of a replica that has had no steps. */
+        public Storage(
+            final long logLengthBytes,
+            final long diskUsedBytes,
+            final long diskFreeBytes,
+            final long retentionTimeMs,
+            final long retentionLengthBytes,
+            final long delayedMessages)
+        {
+            this(logLengthBytes, diskUsedBytes, diskFreeBytes, retentionTimeMs, retentionLengthBytes, delayedMessages,
+                0, 0);
+        }
     }
 
     /**

@@ -41,6 +41,10 @@ public interface Publisher extends AutoCloseable
     long TRANSACTIONS_UNSUPPORTED = -14;
     /** Access control refuses the session or the topic: see {@link PublishedTopic#refusal()}. Polls try again. */
     long REFUSED = -15;
+    /** The broker is of a version without steps. */
+    long STEPS_UNSUPPORTED = -16;
+    /** A step has failed, and no further step is taken before {@link #rewind()}. */
+    long REWIND_NEEDED = -17;
 
     /**
      * Set the receiver of the results.
@@ -94,6 +98,32 @@ public interface Publisher extends AutoCloseable
      * @return the sequence of the send, or a negative result.
      */
     long offer(OutgoingMessage message);
+
+    /**
+     * Send a step: the broker stores all its messages, or none. It is answered as one send, with the queue, offset and
+     * position of its first message.
+     * <p>
+     * Further steps can follow without waiting. They may depend on this one, so if its status is neither OK nor
+     * SLAVE_NOT_AVAILABLE, those in flight are refused too, and new ones until {@link #rewind()}. Other sends are not
+     * affected.
+     *
+     * @param step can be reused when this returns.
+     * @return the sequence of the send, or a negative result: {@link #TOPIC_NOT_FOUND} also for a topic that only other
+     * brokers have, and {@link #MESSAGE_TOO_LARGE} past a limit of {@link Step}.
+     * @throws IllegalArgumentException if the step has no message, or a topic of another publisher.
+     */
+    default long offer(final Step step)
+    {
+        return STEPS_UNSUPPORTED;
+    }
+
+    /**
+     * Confirm that the next step does not depend on the one that has failed, nor on those that were offered after it.
+     * Has no effect unless a step has failed since the last rewind. The ack handler may call it.
+     */
+    default void rewind()
+    {
+    }
 
     /**
      * Send several messages to a queue of the publisher's topic. They are stored one after the other and answered

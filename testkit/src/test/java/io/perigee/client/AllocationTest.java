@@ -52,6 +52,31 @@ class AllocationTest extends ClientFixture
     }
 
     @Test
+    void shouldOfferStepsWithoutAllocating()
+    {
+        final Publisher publisher = client().addIdempotentPublisher("orders", "", 0);
+        publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, length) -> handled += count);
+        publisher.awaitConnected(TIMEOUT);
+        final PublishedTopic topic = publisher.topic();
+        final Step step = new Step();
+
+        assertNoAllocation(() -> allocatedBy(() ->
+        {
+            for (int i = 0; i < WINDOW; i++)
+            {
+                step.clear().expectEnd(topic, 2, 0).send(topic, 0, body, 0, 8).send(topic, 1, body, 0, 8);
+                publisher.offer(step);
+            }
+        }) + allocatedBy(() ->
+        {
+            while (link(Lane.REQUEST).hasUnread())
+            {
+                publisher.poll();
+            }
+        }));
+    }
+
+    @Test
     void shouldDelayAndRecallWithoutAllocating()
     {
         final Publisher publisher = client().addIdempotentPublisher("orders", "", 0);

@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.DirectReadState;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
+import io.perigee.client.Step;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
@@ -17,6 +18,7 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.protocol.DirectStartDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.WindowReplyDecoder;
 import io.perigee.protocol.WindowRequestDecoder;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -51,6 +53,7 @@ class PackedBatchTest extends SubscriberCluster
     private static final String WIDE = "wide";
 
     private Node node;
+    private int foundingVersion = UNPACKED_VERSION;
     private int directStarts;
     private long foundPosition;
 
@@ -123,11 +126,17 @@ class PackedBatchTest extends SubscriberCluster
     @Test
     void shouldStopHandingPullsToDirectReaderThatCannotUnpack()
     {
+        foundingVersion = RecordFormat.STEPS_VERSION;
         start(0);
         network.tap((sender, receiver, buffer, offset, length) ->
         {
             final int templateId = new MessageHeaderDecoder().wrap(buffer, offset).templateId();
             directStarts += DirectStartDecoder.TEMPLATE_ID == templateId ? 1 : 0;
+            if (WindowReplyDecoder.TEMPLATE_ID == templateId)
+            {
+                assertEquals(UNPACKED_VERSION, new WindowReplyDecoder()
+                    .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder()).recordVersion());
+            }
             if (WindowRequestDecoder.TEMPLATE_ID == templateId)
             {
                 new UnsafeBuffer(buffer).putShort(offset + MessageHeaderDecoder.versionEncodingOffset(), (short)12);
@@ -137,10 +146,14 @@ class PackedBatchTest extends SubscriberCluster
         await(() -> DirectReadState.READY == subscriber.directReadState());
         node.send("plain");
         await(() -> 1 == directStarts);
+        final Publisher steps = node.client.addPublisher(TOPIC, node.name, 0);
+        steps.awaitConnected(TIMEOUT);
+        steps.offer(new Step().send(steps.topic(), order(0)).send(steps.topic(), order(3)));
+        await(() -> 3 == received.size());
 
         send(TOPIC, COUNT, (i) -> order(i).queueId(0));
 
-        await(() -> COUNT + 1 == received.size());
+        await(() -> COUNT + 3 == received.size());
         assertEquals(1, directStarts);
     }
 
@@ -178,7 +191,7 @@ class PackedBatchTest extends SubscriberCluster
         settings = (ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, maxVersion).initialTopic(WIDE, 16)
             .set(BrokerContext.MAX_IN_FLIGHT, BURST).set(BrokerContext.SLAB_LENGTH, 1 << 20)
             .set(BrokerContext.CHECKPOINT_LENGTH, 1L << 26).set(BrokerContext.CHECKPOINT_INTERVAL, TIMEOUT.toNanos())
-            .set(BrokerContext.MAX_MESSAGE_LENGTH, 1 << 15)
+            .set(BrokerContext.MAX_MESSAGE_LENGTH, 1 << 15).set(BrokerContext.FOUNDING_VERSION, foundingVersion)
             .journal().set(JournalContext.SEGMENT_LENGTH, 1 << 20).set(JournalContext.QUEUE_FILE_ENTRIES, MANY);
         node = new Node("b1");
     }

@@ -8,6 +8,7 @@ import io.perigee.client.MessageClaim;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
+import io.perigee.client.Step;
 import io.perigee.client.internal.Names;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.Deadline;
@@ -36,6 +37,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     private final TopicLookups topics;
     private final SendProxy sends;
     private final InFlightSends inFlight;
+    private final StepResolver stepResolver;
     private final SendCopies copies;
     private final TopicLookup topic;
     private final int queueId;
@@ -65,6 +67,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         this.topics = sessions.topics;
         this.sends = sessions.sends;
         this.inFlight = sessions.inFlight;
+        this.stepResolver = new StepResolver(session, topics, sends);
         this.topic = topicName.isEmpty() ? null : topics.add(topicName);
         this.queueId = queueId;
     }
@@ -115,6 +118,35 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
 
         return Delay.NONE == message.delayKind() ?
             onSent(sends.send(target.topicId(), message)) : offerDelayed(target.topicId(), message);
+    }
+
+    @Override
+    public long offer(final Step step)
+    {
+        if (0 == step.messageCount() || step.inputCount() > 0)
+        {
+            throw new IllegalArgumentException("the step of a publisher must have a message, and no inputs");
+        }
+        final StepEpoch epoch = inFlight.stepEpoch();
+        final long result = isClosed ? CLOSED : epoch.hasFailed() ? REWIND_NEEDED : stepResolver.resolve(step, 0, 0);
+        if (SENDABLE != result)
+        {
+            return result;
+        }
+
+        final long sequence = hasRoom(step.lengthBytes() + SendProxy.STEP_OVERHEAD - SendProxy.SEND_OVERHEAD) ?
+            onSent(sends.sendStep(step, 0, epoch.number())) : BACK_PRESSURED;
+        if (sequence > 0)
+        {
+            epoch.onSent(sequence);
+        }
+        return sequence;
+    }
+
+    @Override
+    public void rewind()
+    {
+        inFlight.stepEpoch().rewind();
     }
 
     @Override
@@ -413,8 +445,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         }
         if (!session.isOpen() || !target.isResolved())
         {
-            return ErrorCode.TOPIC_NOT_FOUND == target.fault() ? TOPIC_NOT_FOUND :
-                ErrorCode.OK == target.refusal() ? NOT_CONNECTED : REFUSED;
+            return target.unresolved();
         }
         if (toQueueId < 0 || toQueueId >= target.queueCount())
         {

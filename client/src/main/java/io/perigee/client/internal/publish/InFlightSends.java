@@ -32,6 +32,7 @@ final class InFlightSends
     private static final int REPEATS_PER_CALL = 64;
 
     private final SendCopies copies;
+    private final StepEpoch stepEpoch = new StepEpoch();
     private final long[] sequences;
     private final long[] publicSequences;
     private final long[] copyPositions;
@@ -71,6 +72,11 @@ final class InFlightSends
     int window()
     {
         return window;
+    }
+
+    StepEpoch stepEpoch()
+    {
+        return stepEpoch;
     }
 
     /** Whether a new send may be written. */
@@ -121,7 +127,8 @@ final class InFlightSends
         while (hasUnsent() && count < REPEATS_PER_CALL && unsent - head < window && !sends.hasParts())
         {
             final int slot = (int)unsent & mask;
-            if (UNSENT == sequences[slot] && copyPositions[slot] >= 0)
+            if (UNSENT == sequences[slot] && copyPositions[slot] >= 0 &&
+                sends.prepareRepeat(copies.buffer(), copies.offset(copyPositions[slot]), stepEpoch))
             {
                 final long sequence = sends.repeat(copies.buffer(), copies.offset(copyPositions[slot]));
                 if (sequence < 0)
@@ -135,7 +142,7 @@ final class InFlightSends
             count++;
             if (UNSENT == sequences[slot])
             {
-                // It was given up.
+                // It was given up, or this broker cannot read it.
                 sequences[slot] = ANSWERED;
                 removeAnswered();
                 report(publicSequences[slot], 1, ErrorCode.OUTCOME_UNKNOWN.status(), -1, -1, -1, 0);
@@ -313,7 +320,8 @@ final class InFlightSends
         final long position,
         final int recordLengthBytes)
     {
-        final boolean isStored = ErrorCode.OK.status() == status || ErrorCode.SLAVE_NOT_AVAILABLE.status() == status;
+        final boolean isStored = isStored(status);
+        final boolean hasQueue = isStored || ErrorCode.CONDITION_FAILED.status() == status;
         boolean areKnown = count > 0;
         int done = 0;
         while (areKnown && done < count)
@@ -330,13 +338,18 @@ final class InFlightSends
             areKnown = answered(sequence + done, run);
             if (areKnown)
             {
-                report(first, run, status, isStored ? queueId : -1, isStored ? queueOffset + done : -1,
+                report(first, run, status, hasQueue ? queueId : -1, hasQueue ? queueOffset + done : -1,
                     isStored ? position + (long)done * recordLengthBytes : -1, recordLengthBytes);
             }
             done += run;
         }
 
         return areKnown;
+    }
+
+    private static boolean isStored(final int status)
+    {
+        return ErrorCode.OK.status() == status || ErrorCode.SLAVE_NOT_AVAILABLE.status() == status;
     }
 
     /** Whether the sends from an index on have consecutive sequences of both kinds. They rise, so the ends decide. */
@@ -381,6 +394,7 @@ final class InFlightSends
         final long position,
         final int recordLengthBytes)
     {
+        stepEpoch.onAnswer(publicSequence, count, isStored(status));
         try
         {
             ackHandler.onAck(publicSequence, count, status, queueId, queueOffset, position, recordLengthBytes);

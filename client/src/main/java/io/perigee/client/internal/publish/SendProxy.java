@@ -3,6 +3,7 @@ package io.perigee.client.internal.publish;
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageBatch;
 import io.perigee.client.OutgoingMessage;
+import io.perigee.client.Step;
 import io.perigee.journal.record.Words;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.ProducerSequence;
@@ -10,6 +11,8 @@ import io.perigee.protocol.SendBatchEncoder;
 import io.perigee.protocol.SendDelayedEncoder;
 import io.perigee.protocol.SendEncoder;
 import io.perigee.protocol.SendPartEncoder;
+import io.perigee.protocol.SendStepEncoder;
+import io.perigee.protocol.StepLayout;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -33,6 +36,8 @@ final class SendProxy
 
     static final int DELAYED_OVERHEAD =
         MessageHeaderEncoder.ENCODED_LENGTH + SendDelayedEncoder.BLOCK_LENGTH + SendEncoder.payloadHeaderLength();
+    static final int STEP_OVERHEAD =
+        MessageHeaderEncoder.ENCODED_LENGTH + SendStepEncoder.BLOCK_LENGTH + SendStepEncoder.payloadHeaderLength();
     private static final int BATCH_OVERHEAD =
         MessageHeaderEncoder.ENCODED_LENGTH + SendBatchEncoder.BLOCK_LENGTH + SendBatchEncoder.payloadHeaderLength();
     private static final int PART_OVERHEAD =
@@ -46,6 +51,7 @@ final class SendProxy
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final SendBatchEncoder batchEncoder = new SendBatchEncoder();
     private final SendDelayedEncoder delayedEncoder = new SendDelayedEncoder();
+    private final SendStepEncoder stepEncoder = new SendStepEncoder();
     private final SendPartEncoder partEncoder = new SendPartEncoder();
     private final ClientContext context;
     private final BrokerSession session;
@@ -227,6 +233,26 @@ final class SendProxy
     }
 
     /**
+     * Mark the copy of a step if an earlier step has failed: the broker has no record of that in a new session.
+     *
+     * @return false for a step that the broker is too old for.
+     */
+    boolean prepareRepeat(final MutableDirectBuffer copy, final int offset, final StepEpoch epoch)
+    {
+        if (SendStepEncoder.TEMPLATE_ID != templateId(copy, offset))
+        {
+            return true;
+        }
+
+        final int field = offset + MessageHeaderEncoder.ENCODED_LENGTH + SendStepEncoder.epochEncodingOffset();
+        if (!epoch.isOpen(copy.getInt(field, SendEncoder.BYTE_ORDER)))
+        {
+            copy.putInt(field, StepLayout.REFUSED_EPOCH, SendEncoder.BYTE_ORDER);
+        }
+        return session.handshake().schemaVersion() >= StepLayout.SCHEMA_VERSION;
+    }
+
+    /**
      * Write a send of an earlier session again.
      *
      * @param copy   buffer with its copy.
@@ -290,16 +316,59 @@ final class SendProxy
                 .queueId(queueId)
                 .messageCount(batch.messageCount())
                 .payloadLengthBytes(length);
-            putSlice(batchEncoder.limit(), batch.buffer(), 0, sliceLength);
-            commit(BATCH_OVERHEAD, batch.buffer(), 0, length, batch.messageCount());
-            if (sliceLength < length)
-            {
-                payload(length).putBytes(0, batch.buffer(), 0, length);
-            }
-            startParts(length, sliceLength);
+            commitMessages(BATCH_OVERHEAD, batch.buffer(), length, sliceLength, batch.messageCount());
         }
 
         return sequence;
+    }
+
+    /**
+     * @param step    that is resolved.
+     * @param groupId of its inputs.
+     * @param epoch   changes with each rewind.
+     */
+    long sendStep(final Step step, final int groupId, final int epoch)
+    {
+        final DirectBuffer rows = step.payload();
+        final int length = step.lengthBytes();
+        final int sliceLength = Math.min(length, session.maxFrameLengthBytes() - STEP_OVERHEAD);
+        session.tracer().beforeSend();
+        final long sequence = session.claim(STEP_OVERHEAD + sliceLength);
+        if (sequence > 0)
+        {
+            stepEncoder
+                .wrapAndApplyHeader(session.buffer(), session.offset(), headerEncoder)
+                .sessionId(session.sessionId())
+                .sequence(sequence)
+                .bornTimestampMs(bornTimestampMs())
+                .producerId(producerId)
+                .producerSequence(producerSequence)
+                .producerEpoch(0)
+                .conditionCount(step.conditionCount())
+                .inputCount(step.inputCount())
+                .messageCount(step.messageCount())
+                .payloadLengthBytes(length)
+                .epoch(epoch)
+                .logId(step.logId())
+                .term(step.term())
+                .groupId(groupId);
+            commitMessages(STEP_OVERHEAD, rows, length, sliceLength, step.messageCount());
+        }
+
+        return sequence;
+    }
+
+    /** Add the payload to the open claim of a batch or step, and send it. */
+    private void commitMessages(
+        final int overhead, final DirectBuffer source, final int length, final int sliceLength, final int messageCount)
+    {
+        putSlice(session.offset() + overhead - Integer.BYTES, source, 0, sliceLength);
+        commit(overhead, source, 0, length, messageCount);
+        if (sliceLength < length)
+        {
+            payload(length).putBytes(0, source, 0, length);
+        }
+        startParts(length, sliceLength);
     }
 
     /** Time has passed since the last send. */
@@ -449,10 +518,16 @@ final class SendProxy
         return payload;
     }
 
+    /** A step has its producer sequence and its length where a batch has them. */
     private static boolean isBatch(final DirectBuffer copy, final int offset)
     {
-        return SendBatchEncoder.TEMPLATE_ID ==
-            copy.getShort(offset + MessageHeaderEncoder.templateIdEncodingOffset(), SendEncoder.BYTE_ORDER);
+        final int templateId = templateId(copy, offset);
+        return SendBatchEncoder.TEMPLATE_ID == templateId || SendStepEncoder.TEMPLATE_ID == templateId;
+    }
+
+    private static int templateId(final DirectBuffer copy, final int offset)
+    {
+        return copy.getShort(offset + MessageHeaderEncoder.templateIdEncodingOffset(), SendEncoder.BYTE_ORDER);
     }
 
     private static int producerSequenceOffset(final DirectBuffer copy, final int offset)

@@ -111,6 +111,13 @@ final class TopicLookup implements PublishedTopic
         return ErrorCode.OK == fault;
     }
 
+    /** The result of an offer without a session, or while the topic is not resolved. */
+    long unresolved()
+    {
+        return ErrorCode.TOPIC_NOT_FOUND == fault ? Publisher.TOPIC_NOT_FOUND :
+            ErrorCode.OK == refusal() ? Publisher.NOT_CONNECTED : Publisher.REFUSED;
+    }
+
     /** The result of an offer to a queue that is not one of the topic's. */
     long unknownQueue(final int queueId)
     {

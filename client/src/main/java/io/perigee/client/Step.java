@@ -1,0 +1,337 @@
+package io.perigee.client;
+
+import io.perigee.client.annotation.Internal;
+import io.perigee.protocol.BatchEntry;
+import io.perigee.protocol.Delay;
+import io.perigee.protocol.StepLayout;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.Arrays;
+import java.util.Objects;
+
+/**
+ * Messages for any queues of one broker, and conditions. The broker stores all messages or none.
+ * <pre>
+ *     publisher.offer(step.clear().expectEnd(ledger, 0, 4711).send(ledger, 0, entry).send(audit, 0, note));
+ * </pre>
+ * A step copies its messages. It is reusable, and allocates only when it is longer than ever before. Its topics are
+ * resolved by the offer, so it can be filled without a session. Belongs to one thread.
+ *
+ * @see Publisher#offer(Step)
+ */
+public final class Step
+{
+    /** Most messages of a step. */
+    public static final int MAX_MESSAGES = StepLayout.MAX_MESSAGES;
+    /** Most conditions on the ends of queues. */
+    public static final int MAX_CONDITIONS = StepLayout.MAX_CONDITIONS;
+
+    /** No broker accepts more. */
+    private static final int MAX_CAPACITY = 1 << 30;
+
+    /** Checks the queue of a message or condition. */
+    @Internal
+    public interface Resolver
+    {
+        /** Returns the id of the topic, or a negative result of {@link Publisher}. */
+        long topicId(PublishedTopic topic, int queueId, int attributesLength);
+    }
+
+    private final Rows messages = new Rows();
+    private final Rows conditions = new Rows();
+    private final Rows inputs = new Rows();
+    private final OutgoingMessage bodyOnly = new OutgoingMessage();
+    private long logId;
+    private long term;
+    private boolean isOfProcessor;
+
+    /** A step that collects the outputs of several inputs, so that no handler may clear it. */
+    @Internal
+    public static Step ofProcessor()
+    {
+        final Step step = new Step();
+        step.isOfProcessor = true;
+        return step;
+    }
+
+    /**
+     * The bytes that a message adds to {@link #lengthBytes()}.
+     *
+     * @param payloadLength of its keys, properties and body together.
+     */
+    public static int lengthOf(final int payloadLength)
+    {
+        return StepLayout.ENTRY_OFFSET + BatchEntry.entryLength(payloadLength);
+    }
+
+    /**
+     * Remove all messages and conditions.
+     *
+     * @throws IllegalStateException for the step of a processor.
+     */
+    public Step clear()
+    {
+        if (isOfProcessor)
+        {
+            throw new IllegalStateException("the step of a processor has the outputs of other inputs: only add to it");
+        }
+        return truncate(0, 0).clearInputs().expectTerm(0, 0);
+    }
+
+    /** Add a message that has only a body. */
+    public Step send(
+        final PublishedTopic topic, final int queueId, final DirectBuffer body, final int offset, final int length)
+    {
+        return send(topic, queueId, bodyOnly.body(body, offset, length));
+    }
+
+    /**
+     * Add a message. Its own topic and queue are ignored.
+     *
+     * @throws IllegalArgumentException if it is delayed.
+     */
+    public Step send(final PublishedTopic topic, final int queueId, final OutgoingMessage message)
+    {
+        return add(topic, queueId, false, message);
+    }
+
+    /**
+     * Add a message for its {@linkplain OutgoingMessage#queueId(int) own queue}, or for the
+     * {@linkplain OutgoingMessage#queueByKey() queue of its key}.
+     *
+     * @throws IllegalArgumentException if it is delayed.
+     */
+    public Step send(final PublishedTopic topic, final OutgoingMessage message)
+    {
+        return add(topic, message.queueId(), message.isByKey(), message);
+    }
+
+    /**
+     * Store the step only if a queue ends at an offset; otherwise the answer is CONDITION_FAILED. The end includes the
+     * messages of earlier steps in flight, but not those of this one.
+     *
+     * @param endOffset that the next message of the queue gets; 0 for a queue that has never had one.
+     */
+    public Step expectEnd(final PublishedTopic topic, final int queueId, final long endOffset)
+    {
+        final int row = conditions.reserve(StepLayout.CONDITION_LENGTH);
+        StepLayout.putQueue(conditions.buffer, row, 0, queueId);
+        StepLayout.putExpected(conditions.buffer, row, endOffset);
+        conditions.add(Objects.requireNonNull(topic, "topic"), false, StepLayout.CONDITION_LENGTH);
+        return this;
+    }
+
+    /**
+     * Store the step only in this log and term of the broker; otherwise the answer is LOG_CHANGED or TERM_CHANGED. No
+     * message is lost within a term, so a step that expects the term in which its inputs were read cannot outlive them.
+     *
+     * @param expectedLogId 0 for any.
+     * @param expectedTerm  0 for any.
+     */
+    public Step expectTerm(final long expectedLogId, final long expectedTerm)
+    {
+        logId = expectedLogId;
+        term = expectedTerm;
+        return this;
+    }
+
+    /** Number of messages. */
+    public int messageCount()
+    {
+        return messages.count;
+    }
+
+    /** Number of conditions on the ends of queues. */
+    public int conditionCount()
+    {
+        return conditions.count;
+    }
+
+    /**
+     * The length that counts against {@link Publisher#maxMessageLengthBytes()}: {@link #lengthOf} each message, 16
+     * bytes per condition, and 40 per input queue.
+     */
+    public int lengthBytes()
+    {
+        return messages.length + conditions.length + inputs.length;
+    }
+
+    /**
+     * Move the offset of a group with the step.
+     *
+     * @param expectedOffset that the group has now; -1 for none.
+     */
+    @Internal
+    public Step input(
+        final int topicId,
+        final int queueId,
+        final long generation,
+        final int resetEpoch,
+        final long expectedOffset,
+        final long nextOffset)
+    {
+        final int row = inputs.reserve(StepLayout.INPUT_LENGTH);
+        StepLayout.putQueue(inputs.buffer, row, topicId, queueId);
+        StepLayout.putExpected(inputs.buffer, row, expectedOffset);
+        StepLayout.putInput(inputs.buffer, row, nextOffset, generation, resetEpoch);
+        inputs.add(null, false, StepLayout.INPUT_LENGTH);
+        return this;
+    }
+
+    /** Remove the inputs. */
+    @Internal
+    public Step clearInputs()
+    {
+        inputs.truncate(0);
+        return this;
+    }
+
+    /** Number of input queues. */
+    @Internal
+    public int inputCount()
+    {
+        return inputs.count;
+    }
+
+    /** Keep only the first messages and conditions. */
+    @Internal
+    public Step truncate(final int messageCount, final int conditionCount)
+    {
+        messages.truncate(messageCount);
+        conditions.truncate(conditionCount);
+        return this;
+    }
+
+    /** As in {@link #expectTerm}. */
+    @Internal
+    public long logId()
+    {
+        return logId;
+    }
+
+    /** As in {@link #expectTerm}. */
+    @Internal
+    public long term()
+    {
+        return term;
+    }
+
+    /**
+     * Write the ids of the messages and conditions from these indexes on.
+     *
+     * @return 0, or the first negative result of the resolver.
+     */
+    @Internal
+    public long resolve(final Resolver resolver, final int firstMessage, final int firstCondition)
+    {
+        long result = 0;
+        for (int i = firstMessage; i < messages.count && result >= 0; i++)
+        {
+            result = messages.resolve(i, resolver, StepLayout.attributesLength(messages.buffer, messages.offsets[i]));
+        }
+        for (int i = firstCondition; i < conditions.count && result >= 0; i++)
+        {
+            result = conditions.resolve(i, resolver, 0);
+        }
+
+        return Math.min(0, result);
+    }
+
+    /** The payload of the frame of a resolved step, from offset 0. Valid until the step changes. */
+    @Internal
+    public DirectBuffer payload()
+    {
+        final int trailer = messages.reserve(conditions.length + inputs.length);
+        messages.buffer.putBytes(trailer, conditions.buffer, 0, conditions.length);
+        messages.buffer.putBytes(trailer + conditions.length, inputs.buffer, 0, inputs.length);
+        return messages.buffer;
+    }
+
+    private Step add(
+        final PublishedTopic topic, final int queueId, final boolean isByKey, final OutgoingMessage message)
+    {
+        if (Delay.NONE != message.delayKind())
+        {
+            throw new IllegalArgumentException("a delayed message cannot be in a step: offer it by itself");
+        }
+
+        final int length = lengthOf((int)Math.min(message.payloadLength(), MAX_CAPACITY));
+        final int row = messages.reserve(length);
+        StepLayout.putQueue(messages.buffer, row, 0, queueId);
+        BatchEntry.putHeader(messages.buffer, row + StepLayout.ENTRY_OFFSET, message.keysLength(),
+            message.propertiesLength(), message.bodyLength(), message.userFlag(), message.tagHash());
+        message.copyPayload(messages.buffer, row + StepLayout.PAYLOAD_OFFSET);
+        messages.add(Objects.requireNonNull(topic, "topic"), isByKey, length);
+        return this;
+    }
+
+    /** Rows of one kind, as {@link StepLayout} describes them, with their topics. */
+    private static final class Rows
+    {
+        private static final int INITIAL_COUNT = 8;
+        private static final int INITIAL_CAPACITY = 256;
+
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[INITIAL_CAPACITY]);
+        int[] offsets = new int[INITIAL_COUNT];
+        int count;
+        int length;
+        private PublishedTopic[] topics = new PublishedTopic[INITIAL_COUNT];
+        private boolean[] areByKey = new boolean[INITIAL_COUNT];
+
+        /** Make room after the last row, and return its offset. */
+        int reserve(final int rowLength)
+        {
+            if (rowLength > buffer.capacity() - length)
+            {
+                if (rowLength > MAX_CAPACITY - length)
+                {
+                    throw new IllegalArgumentException("the step would be longer than 1 GiB: send less in one step");
+                }
+                buffer.wrap(Arrays.copyOf(buffer.byteArray(), BitUtil.findNextPositivePowerOfTwo(length + rowLength)));
+            }
+            return length;
+        }
+
+        /** The reserved row is complete. */
+        void add(final PublishedTopic topic, final boolean isByKey, final int rowLength)
+        {
+            if (count == offsets.length)
+            {
+                offsets = Arrays.copyOf(offsets, 2 * count);
+                topics = Arrays.copyOf(topics, 2 * count);
+                areByKey = Arrays.copyOf(areByKey, 2 * count);
+            }
+            offsets[count] = length;
+            topics[count] = topic;
+            areByKey[count] = isByKey;
+            count++;
+            length += rowLength;
+        }
+
+        void truncate(final int newCount)
+        {
+            if (newCount < count)
+            {
+                length = offsets[newCount];
+                count = newCount;
+            }
+        }
+
+        long resolve(final int index, final Resolver resolver, final int attributesLength)
+        {
+            final int row = offsets[index];
+            final int queueId = areByKey[index] ? queueOfKey(row, topics[index]) : StepLayout.queueId(buffer, row);
+            final long topicId = resolver.topicId(topics[index], queueId, attributesLength);
+            StepLayout.putQueue(buffer, row, (int)topicId, queueId);
+            return topicId;
+        }
+
+        private int queueOfKey(final int row, final PublishedTopic topic)
+        {
+            return KeyQueues.indexOf(buffer, row + StepLayout.PAYLOAD_OFFSET,
+                BatchEntry.keysLength(buffer, row + StepLayout.ENTRY_OFFSET), Math.max(1, topic.queueCount()));
+        }
+    }
+}
