@@ -37,6 +37,8 @@ import static io.perigee.broker.state.BrokerCounters.TYPE_SLAVES;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SLAVE_LAG_BYTES;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SLAVE_LAG_TIME;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SLOW_CLIENTS;
+import static io.perigee.broker.state.BrokerCounters.TYPE_STEPS_REFUSED;
+import static io.perigee.broker.state.BrokerCounters.TYPE_STEPS_STORED;
 import static io.perigee.broker.state.BrokerCounters.TYPE_TRANSACTIONS_COMMITTED;
 import static io.perigee.broker.state.BrokerCounters.TYPE_TRANSACTIONS_GIVEN_UP;
 import static io.perigee.broker.state.BrokerCounters.TYPE_TRANSACTIONS_ROLLED_BACK;
@@ -86,6 +88,8 @@ public final class CounterMetrics implements CounterFactory
         new Metric(TYPE_SLAVE_LAG_TIME, "perigee_replication_lag_seconds",
             "Time from a force until all of them had it."),
         new Metric(TYPE_SHIPPED_BYTES, "perigee_replication_shipped_bytes_total", "Bytes sent to other replicas."),
+        new Metric(TYPE_STEPS_STORED, "perigee_steps_stored_total", "Steps that this broker has appended."),
+        new Metric(TYPE_STEPS_REFUSED, "perigee_steps_refused_total", "Steps of which nothing was stored."),
         new Metric(TYPE_TRANSACTION_CHECKS, "perigee_transaction_checks_total", "Checks that producers have taken."),
         new Metric(TYPE_TRANSACTIONS_COMMITTED, "perigee_transactions_committed_total", "Commits of transactions."),
         new Metric(TYPE_TRANSACTIONS_ROLLED_BACK, "perigee_transactions_rolled_back_total",

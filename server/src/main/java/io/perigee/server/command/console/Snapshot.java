@@ -116,9 +116,10 @@ final class Snapshot
                 .filter((group) -> SystemTopics.GATEWAY.equals(group.name()))
                 .flatMap((group) -> group.members().stream()).toList());
             final Table storage = new Table("=id", "=logLengthBytes", "=diskUsedBytes", "=diskFreeBytes",
-                "=retentionTimeMs", "=retentionLengthBytes", "=delayedMessages");
+                "=retentionTimeMs", "=retentionLengthBytes", "=delayedMessages", "=storedSteps", "=refusedSteps");
             broker.storage().forEach((id, own) -> storage.row(id, own.logLengthBytes(), own.diskUsedBytes(),
-                own.diskFreeBytes(), own.retentionTimeMs(), own.retentionLengthBytes(), own.delayedMessages()));
+                own.diskFreeBytes(), own.retentionTimeMs(), own.retentionLengthBytes(), own.delayedMessages(),
+                own.storedSteps(), own.refusedSteps()));
             storage.addTo(json.name("storage")).endObject();
         }
 

@@ -23,9 +23,11 @@ function retention(timeMs, {retentionLengthBytes}) {
 /** Replicas that are silent, or of a version that reports no storage, have no row. */
 export function storageTable(storage, replicas) {
   const rows = storage.map((own) => ({...replicas.find(({id}) => id === own.id), ...own}));
+  const steps = rows.some(({storedSteps, refusedSteps}) => storedSteps + refusedSteps > 0) ?
+    [wide(numbers('Steps stored', 'storedSteps')), wide(numbers('Steps refused', 'refusedSteps'))] : [];
   return rows.length > 0 && [h('h3', 'Storage'), table([
     column('Role', 'role'), wide(numbers('Id', 'id')), wide(column('Address', 'address')),
     numbers('Free space', 'diskFreeBytes', freeSpace), numbers('Log size', 'logLengthBytes', format.bytes),
-    column('Retention', 'retentionTimeMs', retention), wide(numbers('Delayed messages', 'delayedMessages')),
+    column('Retention', 'retentionTimeMs', retention), wide(numbers('Delayed messages', 'delayedMessages')), ...steps,
   ], rows)];
 }
