@@ -21,9 +21,15 @@ import java.util.stream.IntStream;
  * @param batched      messages that were read from batch records.
  * @param topics       in the order of their creation.
  * @param groupOffsets that the group has committed, by queue; -1 for none.
+ * @param stepCount    of the {@link StepLoad}.
  */
 record Contents(
-    List<QueueOffsets> ends, BitSet damaged, BatchedMessages batched, List<TopicInfo> topics, List<Long> groupOffsets)
+    List<QueueOffsets> ends,
+    BitSet damaged,
+    BatchedMessages batched,
+    List<TopicInfo> topics,
+    List<Long> groupOffsets,
+    long stepCount)
 {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -49,7 +55,8 @@ record Contents(
                 reader.batched(),
                 admin.listTopics(),
                 IntStream.range(0, LoadSetup.QUEUE_COUNT)
-                    .mapToObj((queueId) -> admin.committedOffset(Promises.GROUP, LoadSetup.TOPIC, queueId)).toList());
+                    .mapToObj((queueId) -> admin.committedOffset(Promises.GROUP, LoadSetup.TOPIC, queueId)).toList(),
+                StepLoad.storedCount(admin));
         }
     }
 
@@ -61,7 +68,7 @@ record Contents(
     {
         final BitSet newlyDamaged = (BitSet)later.damaged.clone();
         newlyDamaged.andNot(damaged);
-        boolean isSame =
+        boolean isSame = stepCount == later.stepCount &&
             topics.equals(later.topics) && groupOffsets.equals(later.groupOffsets) && newlyDamaged.isEmpty();
         for (int i = 0; i < ends.size(); i++)
         {

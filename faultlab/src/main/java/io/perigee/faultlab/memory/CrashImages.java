@@ -24,10 +24,13 @@ final class CrashImages implements Experiment
     private static final int MAX_ACCESSES_OF_RECOVERY = 40;
 
     private final long seed;
+    private final int recordingsPerStepLoad;
     private final ConcurrentHashMap<Long, Recording> recordings = new ConcurrentHashMap<>();
 
-    CrashImages(final long seed)
+    /** @param recordingsPerStepLoad one in so many recordings has steps. */
+    CrashImages(final long seed, final int recordingsPerStepLoad)
     {
+        this.recordingsPerStepLoad = recordingsPerStepLoad;
         this.seed = seed;
     }
 
@@ -36,8 +39,8 @@ final class CrashImages implements Experiment
     {
         final RandomGenerator random = run.random();
         final long number = run.number() / IMAGES_PER_RECORDING;
-        final Recording recording = recordings.computeIfAbsent(
-            number, (key) -> new Recording(ExperimentRun.randomOf(~seed, number)));
+        final Recording recording = recordings.computeIfAbsent(number,
+            (key) -> new Recording(ExperimentRun.randomOf(~seed, number), 0 == (number + 1) % recordingsPerStepLoad));
         recordings.keySet().removeIf((key) -> key < number - 1);
         final Recording.Cut cut = recording.cuts().get(random.nextInt(recording.cuts().size()));
         final MemorySettings settings = recording.settings();
@@ -57,6 +60,7 @@ final class CrashImages implements Experiment
         final Contents contents = recover(image, settings, cut.nowNs() + RESTART_NS, promises, run.counts());
         promises.check(contents, isKept);
         run.counts().add(BatchedMessages.COUNT, contents.batched().count());
+        run.counts().add("steps that were found whole", contents.stepCount());
 
         // Recovered contents were forced, in any flush mode.
         end(image, random, random.nextBoolean(), run.counts());

@@ -19,6 +19,9 @@ public final class CrashImagesCommand extends MemoryCommand
         description = "images to recover (default: ${DEFAULT-VALUE})")
     private long count;
 
+    @Option(names = "--steps", description = "add atomic steps to every load (default: to one in four)")
+    private boolean hasSteps;
+
     @Override
     protected long count()
     {
@@ -28,6 +31,6 @@ public final class CrashImagesCommand extends MemoryCommand
     @Override
     protected Experiment prepare(final long seed)
     {
-        return new CrashImages(seed);
+        return new CrashImages(seed, hasSteps ? 1 : 4);
     }
 }

@@ -2,6 +2,7 @@ package io.perigee.faultlab.memory;
 
 import io.perigee.broker.Broker;
 import io.perigee.broker.BrokerFixture;
+import io.perigee.broker.StepClient;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
@@ -96,6 +97,11 @@ final class MemoryCluster
     PerigeeClient client()
     {
         return client;
+    }
+
+    StepClient joinWithSteps(final String group)
+    {
+        return StepClient.join(server, group);
     }
 
     /** Step everything until a condition holds; false if it never does, or the broker has ended its process. */

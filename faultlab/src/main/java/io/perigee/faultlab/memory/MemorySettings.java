@@ -46,6 +46,7 @@ record MemorySettings(
     static final int MAX_BODY_LENGTH = 3000;
     static final int MAX_IN_FLIGHT = 24;
     static final int MAX_TOPICS = 8;
+    private static final int LONG_SEGMENT_LENGTH = 64 * 1024;
     private static final int QUEUE_FILE_ENTRIES = 200;
     private static final long PAGE_POOL_BYTES = 256 * 1024;
 
@@ -65,6 +66,13 @@ record MemorySettings(
             TimeUnit.MILLISECONDS.toNanos(20L << random.nextInt(0, 10)),
             4096 << random.nextInt(0, 8),
             isRetentionPossible && 0 == random.nextInt(3) ? segmentLength * random.nextInt(1, 6) : 0);
+    }
+
+    /** The same with room for steps that are longer than a batch record. */
+    MemorySettings withLongSegments()
+    {
+        return new MemorySettings(LONG_SEGMENT_LENGTH, flushMode, ringCapacity, checkpointIntervalNs, checkpointLength,
+            retentionLength / segmentLength * LONG_SEGMENT_LENGTH);
     }
 
     LoadSetup loadSetup(final History history, final Counts counts)
@@ -89,7 +97,7 @@ record MemorySettings(
             .set(CHECKPOINT_INTERVAL, checkpointIntervalNs)
             .set(CHECKPOINT_LENGTH, (long)checkpointLength)
             .set(RING_CAPACITY, ringCapacity)
-            .set(MAX_MESSAGE_LENGTH, MAX_BODY_LENGTH)
+            .set(MAX_MESSAGE_LENGTH, segmentLength < LONG_SEGMENT_LENGTH ? MAX_BODY_LENGTH : segmentLength / 2)
             .set(MAX_ATTRIBUTES_LENGTH, 64)
             .set(MAX_SESSIONS, 16)
             .set(BrokerContext.MAX_TOPICS, MAX_TOPICS)

@@ -19,6 +19,7 @@ final class Promises
     private final History history;
     private final Set<TopicInfo> topics = new HashSet<>();
     private final long[] groupOffsets = new long[LoadSetup.QUEUE_COUNT];
+    private long stepCount;
 
     Promises(final FlushMode flushMode)
     {
@@ -35,6 +36,7 @@ final class Promises
         final Promises copy = new Promises(history.copy());
         copy.topics.addAll(topics);
         copy.onCommitted(groupOffsets);
+        copy.stepCount = stepCount;
         return copy;
     }
 
@@ -46,6 +48,11 @@ final class Promises
     void onTopic(final TopicInfo topic)
     {
         topics.add(topic);
+    }
+
+    void onSteps(final long storedCount)
+    {
+        stepCount = storedCount;
     }
 
     /** The group has stored offsets. */
@@ -73,6 +80,10 @@ final class Promises
                 throw new AssertionError("the group had committed offset " + groupOffsets[queueId] + " of queue " +
                     queueId + ", and now stands at " + contents.groupOffsets());
             }
+        }
+        if (isKept && contents.stepCount() < stepCount)
+        {
+            throw new AssertionError(stepCount + " steps were promised, but " + contents.stepCount() + " are left");
         }
         if (isKept && !contents.topics().containsAll(topics))
         {

@@ -23,17 +23,27 @@ final class Recording
     private final SimulatedStorageIo storage = new SimulatedStorageIo();
     private final Promises promises;
     private final List<Cut> cuts = new ArrayList<>();
+    private final boolean hasSteps;
     private long nowNs = 1;
+
+    Recording(final RandomGenerator random)
+    {
+        this(random, false);
+    }
 
     /**
      * Record.
      *
-     * @param random decides everything.
+     * @param random   decides everything.
+     * @param hasSteps whether a {@link StepLoad} runs too.
      */
-    Recording(final RandomGenerator random)
+    Recording(final RandomGenerator random, final boolean hasSteps)
     {
         this.random = random;
-        settings = MemorySettings.random(random, 0 == random.nextInt(5) ? FlushMode.ASYNC : FlushMode.SYNC, true);
+        this.hasSteps = hasSteps;
+        final MemorySettings drawn =
+            MemorySettings.random(random, 0 == random.nextInt(5) ? FlushMode.ASYNC : FlushMode.SYNC, true);
+        settings = hasSteps ? drawn.withLongSegments() : drawn;
         promises = new Promises(settings.flushMode());
         for (int life = random.nextInt(1, 4); life > 0; life--)
         {
@@ -77,8 +87,10 @@ final class Recording
         {
             throw new AssertionError("the broker did not start: " + cluster.reports());
         }
+        final Runnable stepLoad = hasSteps ? new StepLoad(cluster, promises, random)::act : () -> {};
         for (int steps = random.nextInt(8, MAX_STEPS); steps > 0; steps--)
         {
+            stepLoad.run();
             workload.step();
             cluster.checkSound();
             maybeCut(CUTS_PER_STEP);

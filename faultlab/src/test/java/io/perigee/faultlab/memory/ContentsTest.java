@@ -29,7 +29,7 @@ class ContentsTest
         {
             damaged.set(message);
         }
-        return new Contents(
-            List.of(new QueueOffsets("demo", 0, 0, maxOffset)), damaged, new BatchedMessages(), List.of(), List.of());
+        return new Contents(List.of(new QueueOffsets("demo", 0, 0, maxOffset)), damaged, new BatchedMessages(),
+            List.of(), List.of(), 0);
     }
 }

@@ -69,7 +69,7 @@ public final class BrokerLog
             checker.require(queue.size() == offset, Verdict.MISPLACED, () -> record + " follows " + queue.size());
             if (sent.topic.equals(record.topic.name))
             {
-                checkPlace(record, queue);
+                checkPlace(record);
                 checkIntent(sent);
             }
             queue.add(record);
@@ -131,7 +131,7 @@ public final class BrokerLog
         return topics.values().stream().filter((topic) -> topic.exists() && name.equals(topic.name)).findAny();
     }
 
-    private void checkPlace(final Stored record, final List<Stored> queue)
+    private void checkPlace(final Stored record)
     {
         final Sent sent = record.sent;
         final Stored earlier = sent.current();
@@ -139,13 +139,18 @@ public final class BrokerLog
         checker.require(null == sent.place || sent.place.equals(record.place) ||
             sent.isDeferred() && checker.risks.contains(Risk.QUEUES),
             Verdict.MISPLACED, () -> sent + " for " + sent.place + " is in " + record);
-        checker.require(null == sent.previous || !queue.isEmpty() && sent.previous == queue.get(queue.size() - 1).sent,
+        checker.require(Sends.NO_OFFSET == sent.expectedOffset || record.offset == sent.expectedOffset,
+            Verdict.MISPLACED, () -> sent + " for offset " + sent.expectedOffset + " is in " + record);
+        checker.require(
+            null == sent.previous || !records.isEmpty() && sent.previous == records.get(records.size() - 1).sent,
             Verdict.TORN, () -> sent + " does not follow " + sent.previous);
     }
 
     private void checkIntent(final Sent sent)
     {
         checker.require(null == sent.refusal, Verdict.UNWANTED, () -> "refused with " + sent.refusal + ": " + sent);
+        checker.require(null == sent.dependsOn || !sent.dependsOn.records.isEmpty(),
+            Verdict.UNWANTED, () -> sent + " is stored without " + sent.dependsOn);
         checker.require(0 == sent.recallPosition, Verdict.UNWANTED, () -> "recalled: " + sent);
         checker.require(!sent.isTransactional || Boolean.TRUE.equals(sent.isCommitted),
             Verdict.UNWANTED, () -> "not committed: " + sent);

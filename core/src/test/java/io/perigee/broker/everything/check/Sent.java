@@ -31,8 +31,12 @@ public final class Sent
     public int undecidedChecks;
     /** Whether the client chooses the queue by the key. */
     public boolean isKeyed;
-    /** The preceding message of its batch. */
+    /** The preceding message of its batch or step. */
     public Sent previous;
+    /** A message of the step before its own, without a rewind between them. */
+    public Sent dependsOn;
+    /** The queue offset that the condition of its step demands. */
+    public long expectedOffset = Sends.NO_OFFSET;
 
     final String sender;
     final long sentMs;

@@ -16,6 +16,7 @@ public enum Feature
     IDEMPOTENT((world) -> List.of(new Publishing(world, World.ORDERS, true))),
     CLAIM((world) -> List.of(new Claiming(world))),
     BATCH((world) -> List.of(new BatchPublishing(world))),
+    STEPS((world) -> members(world, () -> new StepPublishing(world))),
     LARGE((world) -> List.of(new LargePublishing(world))),
     DELAY((world) -> List.of(new DelayedPublishing(world))),
     TRANSACTION((world) -> TransactionPublishing.group(world)),

@@ -80,7 +80,12 @@ abstract class Sender extends Workload
 
     Sent create(final int length)
     {
-        final Sent sent = checker.sends.create(process.name, topic, length);
+        return create(topic, length);
+    }
+
+    Sent create(final String toTopic, final int length)
+    {
+        final Sent sent = checker.sends.create(process.name, toTopic, length);
         lastFaultyId = world.isHealed ? lastFaultyId : sent.id;
         return sent;
     }
