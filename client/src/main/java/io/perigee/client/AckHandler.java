@@ -9,9 +9,9 @@ public interface AckHandler
 {
     /**
      * Consecutive sends have the same outcome. The n-th of them (from 0) has sequence {@code sequence + n}, queue
-     * offset {@code queueOffset + n} and position {@code position + n * recordLengthBytes}. A batch or step is one send;
-     * its queue offset and position are those of its first message. With CONDITION_FAILED, the queue id and offset are
-     * the queue of that condition and its end.
+     * offset {@code queueOffset + n} and position {@code position + n * recordLengthBytes}. A batch or step is one
+     * send; its queue offset and position are those of its first message. With CONDITION_FAILED, the queue id and
+     * offset are the queue of that condition and its end.
      *
      * @param sequence          of the first send, as its offer returned it.
      * @param count             of sends.

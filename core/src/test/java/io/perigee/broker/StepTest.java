@@ -174,6 +174,19 @@ class StepTest
     }
 
     @Test
+    void shouldEndACycleBetweenTwoLongSteps()
+    {
+        steps.messages(410, FILLS, 0, 8).send();
+        steps.messages(410, FILLS, 1, 8).send();
+        fixture.stepFor(INGRESS, MILLISECONDS.toNanos(100));
+        fixture.step(SEQUENCER);
+
+        assertEquals(2, fixture.counter(BrokerCounters.TYPE_STEPS_STORED));
+        assertEquals(fixture.positions().append().get(), LogAccess.of(fixture.broker()).appendPosition());
+        assertState(-1, 410, 410);
+    }
+
+    @Test
     void shouldLeaveTheReserveOfAFullDiskToCommits()
     {
         assertEquals(OK, answer(steps.input(ORDERS, 0, -1, 0)).status());

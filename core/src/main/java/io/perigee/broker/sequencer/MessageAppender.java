@@ -49,6 +49,8 @@ public final class MessageAppender
     private static final int TOO_LONG = RecordWriter.STORAGE_FULL - 1;
     /** Bytes that are copied at most in one duty cycle. */
     private static final int COPY_SLICE_LENGTH = 256 * 1024;
+    /** Bytes of a step that count as a record in the budget of a cycle. */
+    private static final int LENGTH_PER_RECORD = COPY_SLICE_LENGTH / RECORDS_PER_CYCLE;
     private static final int HEADERS_LENGTH = RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH;
 
     private final RecordWriter writer;
@@ -158,6 +160,13 @@ public final class MessageAppender
         return ErrorCode.OK.status() == step.status ? target : null;
     }
 
+    /** Whether a step may start in this cycle. Cycles must end between steps too, or no timer would be served. */
+    boolean hasBudget(final BrokerEvent step)
+    {
+        return batchRecordsLeft >=
+            Math.min(RECORDS_PER_CYCLE, step.messageCount + step.payloadLength / LENGTH_PER_RECORD);
+    }
+
     /** The first record of a step is appended. The event is unfinished until {@link #endChain} or {@link #takeBack}. */
     void beginChain(final long position, final Runnable revertQueues)
     {
@@ -178,8 +187,7 @@ public final class MessageAppender
         step.queueId = queue.queueId();
         targetKeys = lastValues.topic(step.topicId);
         readFields(source, entry);
-        // A slice uses up the budget of a cycle.
-        batchRecordsLeft -= 1 + payloadLength() / (COPY_SLICE_LENGTH / RECORDS_PER_CYCLE);
+        batchRecordsLeft -= 1 + payloadLength() / LENGTH_PER_RECORD;
 
         return appendRecord(step, queue.nextAppendOffset, index, source, BatchEntry.payloadOffset(entry));
     }

@@ -18,6 +18,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 
 import static io.perigee.broker.sequencer.MessageAppender.DONE;
 import static io.perigee.broker.sequencer.MessageAppender.REFUSED;
+import static io.perigee.broker.sequencer.MessageAppender.UNFINISHED;
 
 /**
  * Appends a step as a chain of records, which the log keeps whole or not at all: an OFFSETS record with its inputs,
@@ -125,6 +126,10 @@ public final class StepAppender
     /** Check the step, and append its offsets. */
     private int begin(final BrokerEvent step, final UnsafeBuffer payload, final int offset)
     {
+        if (!messages.hasBudget(step))
+        {
+            return UNFINISHED;
+        }
         final ErrorCode status = admission.check(step, payload, offset);
         if (ErrorCode.OK != status)
         {
