@@ -125,8 +125,8 @@ public final class StepClient
         {
             if (SendAckDecoder.TEMPLATE_ID == client.templateId(frame))
             {
-                new SendAckDecoder().wrapAndApplyHeader(frame, 0, client.replyHeader()).results().forEach((row) ->
-                    answers.add(
+                final SendAckDecoder ack = new SendAckDecoder().wrapAndApplyHeader(frame, 0, client.replyHeader());
+                ack.results().forEach((row) -> answers.add(
                     new Answer(ErrorCode.of(row.status()), row.position(), row.queueId(), row.queueOffset())));
             }
         }

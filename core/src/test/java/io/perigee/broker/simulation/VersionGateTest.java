@@ -1,6 +1,5 @@
 package io.perigee.broker.simulation;
 
-import io.perigee.broker.InventedRecord;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordFormat;
