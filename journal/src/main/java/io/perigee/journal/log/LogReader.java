@@ -325,6 +325,42 @@ public final class LogReader implements AutoCloseable
             BatchLayout.expand(buffer, offset, offset + distance, position, target, at, lengthBytes);
     }
 
+    /**
+     * Whether a record may only seem {@link #DAMAGED}: it has left the window before its end was written.
+     *
+     * @param limit position that the log is visible up to.
+     */
+    public boolean isBeingWritten(final long position, final long limit)
+    {
+        if (window.holds(position) || !wrap(position))
+        {
+            return false;
+        }
+
+        final long endPosition = position + RecordLayout.length(buffer, offset);
+        return endPosition > window.writtenPosition() && endPosition <= limit;
+    }
+
+    /**
+     * Search backwards for the record that contains a visible position. For an agent that may wait.
+     *
+     * @return its start, or that of the first of the damaged records up to it.
+     */
+    public long startAround(final long position)
+    {
+        final long firstStart = position & -segmentLength;
+        for (long start = position & -RecordLayout.ALIGNMENT; start >= firstStart; start -= RecordLayout.ALIGNMENT)
+        {
+            final int recordLength = verifiedAt(start);
+            if (DAMAGED != recordLength)
+            {
+                final long next = RecordLayout.nextPosition(start + recordLength, segmentLength);
+                return next > position ? start : next;
+            }
+        }
+        return firstStart;
+    }
+
     /** Whether a record can be read now without the disk. Reads nothing. */
     public boolean isInWindow(final long position)
     {

@@ -1,6 +1,5 @@
 package io.perigee.journal.log;
 
-import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.JournalException;
 
 /** Reads old records into memory, and requests the repair of damaged ones. For one agent that may wait for the disk. */
@@ -80,19 +79,7 @@ public final class RepairingReader
     /** {@link #read} the record that contains a visible position, such as one that a client has named. */
     public int readAround(final long position)
     {
-        final int segmentLength = log.segments().segmentLength();
-        final long segmentStart = position & -segmentLength;
-        for (long start = position & -RecordLayout.ALIGNMENT; start >= segmentStart; start -= RecordLayout.ALIGNMENT)
-        {
-            final int length = reader.verifiedAt(start);
-            if (LogReader.DAMAGED != length)
-            {
-                final long next = RecordLayout.nextPosition(start + length, segmentLength);
-                return read(next > position ? start : next);
-            }
-        }
-
-        return read(segmentStart);
+        return read(reader.startAround(position));
     }
 
     /**
