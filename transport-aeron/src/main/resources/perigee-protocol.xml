@@ -519,6 +519,28 @@
     <field name="pullId" id="3" type="int64"/>
   </sbe:message>
 
+  <sbe:message name="PullLog" id="135" sinceVersion="13" description="Requests the messages of topics in log order; in Records and RecordPart its queue offsets are log positions">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="pullId" id="3" type="int64" description="The session must have no open pull"/>
+    <field name="logId" id="4" type="int64" description="Of the bookmark"/>
+    <field name="term" id="5" type="int64" description="Of the record at the position; 0 to start with that record, which is the first of a segment"/>
+    <field name="position" id="6" type="int64" description="The messages after it are wanted; -1 earliest, -2 latest"/>
+    <field name="creditLimitBytes" id="7" type="int64" description="As in Pull"/>
+    <group name="topics" id="8" dimensionType="groupSizeEncoding">
+      <field name="topicId" id="9" type="int32"/>
+    </group>
+  </sbe:message>
+
+  <sbe:message name="LogMark" id="136" sinceVersion="13" description="Confirms the start of a PullLog, or moves its bookmark past the records of other topics">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="pullId" id="3" type="int64"/>
+    <field name="term" id="4" type="int64" description="As in PullLog"/>
+    <field name="position" id="5" type="int64" description="As in PullLog"/>
+    <field name="lagBytes" id="6" type="int64" description="Of the log that the pull has still to read"/>
+  </sbe:message>
+
   <sbe:message name="Records" id="43" description="Whole records for one pull, as stored in the log; none to confirm the pull, or to pass messages">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
@@ -838,6 +860,8 @@
     <field name="delayedMessages" id="20" type="int64" sinceVersion="12" description="Delayed messages and retries that are not due yet"/>
     <field name="storedSteps" id="21" type="int64" sinceVersion="13" description="Steps that it has appended since its start"/>
     <field name="refusedSteps" id="22" type="int64" sinceVersion="13" description="Steps that it has refused since its start"/>
+    <field name="logOrderLagBytes" id="23" type="int64" sinceVersion="13" description="Of the slowest subscriber in log order"/>
+    <field name="logOrderReaders" id="24" type="int32" sinceVersion="13" description="Subscribers in log order"/>
   </sbe:message>
 
   <!-- Raft. -->

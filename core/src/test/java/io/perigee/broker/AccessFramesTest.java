@@ -22,6 +22,7 @@ import io.perigee.protocol.MemberRequestEncoder;
 import io.perigee.protocol.MessageQueryEncoder;
 import io.perigee.protocol.PolicyReadEncoder;
 import io.perigee.protocol.PullLastValuesEncoder;
+import io.perigee.protocol.PullLogEncoder;
 import io.perigee.protocol.PullStopEncoder;
 import io.perigee.protocol.ReplicaRequestEncoder;
 import io.perigee.protocol.SendBackEncoder;
@@ -63,7 +64,8 @@ class AccessFramesTest extends AccessFixture
     private static final String ALL = "read:* write:* groups:* manage:* monitor";
     /** Answers, and the datagrams of NameServers. */
     private static final Pattern NOT_FOR_BROKERS = Pattern.compile(".*Reply|SendAck|GroupMembers|GroupInfo|" +
-        "TransactionInfo|Records|RecordPart|PullEnd|DirectStart|SnapshotMark|LogBytes|LogRefusal|SnapshotPart|" +
+        "TransactionInfo|Records|RecordPart|PullEnd|DirectStart|SnapshotMark|LogMark|" +
+        "LogBytes|LogRefusal|SnapshotPart|" +
         "LeaderNotice|PolicyPart|RouteQuery|BrokerRegister|BrokerUnregister|IdentityQuery");
 
     private long message;
@@ -302,6 +304,12 @@ class AccessFramesTest extends AccessFixture
     {
         return Stream.of(
             new Case("Pull", "read:orders", ONLY, (t, c) -> c.pullQueue(1, 0)),
+            new Case("PullLog", "read:orders", ONLY, (t, c) ->
+            {
+                final PullLogEncoder pull = c.begin(new PullLogEncoder()).pullId(1).position(-1);
+                pull.topicsCount(1).next().topicId(1);
+                c.send(pull);
+            }),
             new Case("FilterPart", "read:orders", ANY, (t, c) ->
                 c.send(c.begin(new FilterPartEncoder()).filterId(1).lengthBytes(3).putSlice(FILTER, 0, 3))),
             new Case("PullLastValues", "client", ONLY, (t, c) -> c.send(c.begin(new PullLastValuesEncoder()))),

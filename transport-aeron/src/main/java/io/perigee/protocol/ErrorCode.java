@@ -254,6 +254,27 @@ public enum ErrorCode
     OFFSETS_RESET(2108, "the offsets of the consumer group were reset", "Continue at the committed offset."),
     /** The queues of a topic have changed, or it was created again. */
     TOPIC_CHANGED(2109, "the queues of the topic have changed", "Connect again."),
+    /** Stops a subscriber in log order, as do the following codes. */
+    BOOKMARK_EXPIRED(2110, "retention has removed the log at the bookmark",
+        "Start from a newer bookmark, or without one. To prevent it, keep the log for longer."),
+    /** A power loss, a promotion or a restore has shortened the log. */
+    BOOKMARK_LOST(2111, "the log has lost records before the bookmark",
+        "Discard the state that was built from them, and start from an older bookmark."),
+    /** The broker's log does not continue that of the bookmark. */
+    BOOKMARK_OF_OTHER_LOG(2112, "the bookmark belongs to another log",
+        "Read at the broker that it came from. If that has new data, start without the bookmark."),
+    /** No subscriber has returned these numbers. */
+    BOOKMARK_INVALID(2113, "the bookmark is not valid",
+        "Use it as a subscriber has returned it: four numbers, separated by colons."),
+    /** The topics of a damaged record are not known, so it cannot be passed. */
+    LOG_DAMAGED(2114, "a record of the log is damaged, and no replica has it",
+        "Restore the named file from a backup, or start from a later bookmark or the latest message."),
+    /** Its messages after the bookmark cannot be read. */
+    TOPIC_DELETED(2115, "a topic was deleted, or is newer than the topics of the bookmark",
+        "Start without the bookmark. To accept the topics as they are, replace its last number with 0."),
+    /** Each broker has a log of its own. */
+    BROKER_NOT_NAMED(2116, "the topics are at several brokers, which have no common order",
+        "Name one broker with Subscription.broker or --broker."),
 
     /** Another process uses the data directory. */
     DATA_DIRECTORY_IN_USE(3001, "another process uses the data directory", "Stop it, or choose another directory."),

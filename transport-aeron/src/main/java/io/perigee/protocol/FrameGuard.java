@@ -104,6 +104,9 @@ public final class FrameGuard
         group(PullDecoder.TEMPLATE_ID, PullDecoder.TagHashesDecoder.sbeBlockLength(), 0);
         texts(CreditDecoder.TEMPLATE_ID, CreditDecoder.BLOCK_LENGTH, 0);
         texts(PullStopDecoder.TEMPLATE_ID, PullStopDecoder.BLOCK_LENGTH, 0);
+        texts(PullLogDecoder.TEMPLATE_ID, PullLogDecoder.BLOCK_LENGTH, 0);
+        group(PullLogDecoder.TEMPLATE_ID, PullLogDecoder.TopicsDecoder.sbeBlockLength(), 0);
+        texts(LogMarkDecoder.TEMPLATE_ID, LogMarkDecoder.BLOCK_LENGTH, 0);
         bytes(RecordsDecoder.TEMPLATE_ID, RecordsDecoder.BLOCK_LENGTH);
         bytes(RecordPartDecoder.TEMPLATE_ID, RecordPartDecoder.BLOCK_LENGTH);
         texts(PullEndDecoder.TEMPLATE_ID, PullEndDecoder.BLOCK_LENGTH, 0);

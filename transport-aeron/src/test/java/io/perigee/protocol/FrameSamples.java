@@ -171,6 +171,10 @@ final class FrameSamples
         final PullEncoder pull = begin(new PullEncoder());
         pull.tagHashesCount(3).next().tagHash(1).next().tagHash(2).next().tagHash(3);
         add(pull, new PullDecoder());
+        final PullLogEncoder pullLog = begin(new PullLogEncoder());
+        pullLog.topicsCount(2).next().topicId(1).next().topicId(2);
+        add(pullLog, new PullLogDecoder());
+        add(begin(new LogMarkEncoder()), new LogMarkDecoder());
         add(begin(new CreditEncoder()), new CreditDecoder());
         add(begin(new PullStopEncoder()), new PullStopDecoder());
         add(begin(new RecordsEncoder()).putRecords(BODY, 0, BODY.length), new RecordsDecoder());

@@ -20,6 +20,7 @@ import io.perigee.protocol.FilterPartDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PullDecoder;
 import io.perigee.protocol.PullLastValuesDecoder;
+import io.perigee.protocol.PullLogDecoder;
 import io.perigee.protocol.PullStopDecoder;
 import io.perigee.protocol.TraceDecoder;
 import io.perigee.protocol.WindowRequestDecoder;
@@ -53,6 +54,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private final SessionPublisher publisher;
     private final PullAdapter pullAdapter;
     private final PullScheduler pulls;
+    private final LogPulls logPulls;
     private final WindowPublisher direct;
     private final Prefetcher prefetcher;
     private final FilterEvaluator evaluator;
@@ -91,6 +93,8 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         this.publisher = new SessionPublisher(ctx, log.logId());
         this.pullAdapter = new PullAdapter(ctx, groups, log);
         this.prefetcher = new Prefetcher(ctx, pulls.singlePrefetches(), pulls.prefetches(), log.newReader(), hotTail);
+        this.logPulls = new LogPulls(ctx, new LogPullAdapter(ctx, groups.topics(), log),
+            new LogOrderReader(ctx, log, groups.topics(), hotTail, records, damaged), pulls);
         this.shipper = shipper;
         this.tracer = ctx.tracer();
         this.positions = ctx.positions();
@@ -130,12 +134,14 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             term = positions.term();
             endAll(ErrorCode.TERM_ENDED);
         }
+        logPulls.beginCycle(nowNs);
         final int workCount = direct.publish() + lastValues.drain() + poll(nowNs) + pulls.doWork(nowNs) +
             shipper.doWork(nowNs) + filters.doWork();
         if (nowNs - nextTickNs >= 0)
         {
             nextTickNs = nowNs + TICK_NS;
             pulls.release();
+            logPulls.release();
             publisher.closeLingering(nowNs);
             checkSessions();
             for (int i = 0; i < sessions().size(); i++)
@@ -193,6 +199,10 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
                 {
                     pulls.credit(credited, creditDecoder.creditLimitBytes());
                 }
+                break;
+
+            case PullLogDecoder.TEMPLATE_ID:
+                openLogPull(session, new PullLogDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
                 break;
 
             case PullDecoder.TEMPLATE_ID:
@@ -280,6 +290,14 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         {
             pull.nextSample = tracer.dispatchedCount();
             pulls.takeBack(pull, reportDecoder.nextQueueOffset(), reportDecoder.creditLimitBytes(), nowNs());
+        }
+    }
+
+    private void openLogPull(final DeliverySession session, final PullLogDecoder frame)
+    {
+        if (!logPulls.open(session, frame, nowNs()))
+        {
+            end(session, ErrorCode.REQUEST_INVALID);
         }
     }
 

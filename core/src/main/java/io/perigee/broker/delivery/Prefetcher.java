@@ -28,6 +28,7 @@ final class Prefetcher implements Duty
     private final PrefetchQueue stretches;
     private final LogReader reader;
     private final HotTail hotTail;
+    private final int segmentLength;
     private final int stretchLength;
     private final AtomicCounter prefetchedBytes;
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
@@ -52,7 +53,8 @@ final class Prefetcher implements Duty
         this.stretches = stretches;
         this.reader = reader;
         this.hotTail = hotTail;
-        this.stretchLength = Math.min(STRETCH_LENGTH, ctx.journal().get(SEGMENT_LENGTH) / STRETCHES_IN_SEGMENT);
+        this.segmentLength = ctx.journal().get(SEGMENT_LENGTH);
+        this.stretchLength = Math.min(STRETCH_LENGTH, segmentLength / STRETCHES_IN_SEGMENT);
         this.prefetchedBytes = ctx.counters().prefetchedBytes();
     }
 
@@ -92,6 +94,12 @@ final class Prefetcher implements Duty
     /** Prefetch one message, whether the pull wants it or not. */
     private void prefetchOne(final PullSession first)
     {
+        if (null != first.log)
+        {
+            prefetchLog(first, 0);
+            return;
+        }
+
         first.prefetchedOffset = first.prefetchOffset + 1;
         if (isFound(first, first.prefetchOffset))
         {
@@ -106,6 +114,12 @@ final class Prefetcher implements Duty
      */
     private void prefetchStretch(final PullSession behind)
     {
+        if (null != behind.log)
+        {
+            prefetchLog(behind, stretchLength);
+            return;
+        }
+
         final long limitPosition = hotTail.prefetchLimit();
         long queueOffset = behind.prefetchOffset;
         long length = 0;
@@ -123,6 +137,33 @@ final class Prefetcher implements Duty
         }
         behind.prefetchedOffset = queueOffset;
         prefetchedBytes.getAndAddRelease(length);
+    }
+
+    /** Prefetch at least one whole record for a pull in log order. At its start that is the one of its bookmark. */
+    private void prefetchLog(final PullSession pull, final int wantedLength)
+    {
+        long position = pull.prefetchOffset;
+        if (LogPull.Start.SEARCH == pull.log.start)
+        {
+            position = reader.startAround(position);
+            pull.log.cursor.recordPosition = position;
+            pull.log.start = LogPull.Start.CHECK;
+        }
+
+        final long limitPosition = Math.min(position + wantedLength, hotTail.prefetchLimit());
+        do
+        {
+            // The length is not verified. Delivery stops at a record that is damaged or removed.
+            final int storedLength = reader.copy(position, Integer.BYTES, lengthField, 0) ?
+                RecordLayout.length(lengthField, 0) & -RecordLayout.ALIGNMENT : 0;
+            final int available = segmentLength - (int)(position & segmentLength - 1);
+            final int length = Math.min(Math.max(storedLength, RecordLayout.HEADER_LENGTH), available);
+            prefetchedBytes.getAndAddRelease(reader.prefetch(position, length));
+            position = RecordLayout.nextPosition(position + length, segmentLength);
+        }
+        while (position < limitPosition);
+
+        pull.prefetchedOffset = position;
     }
 
     /** Prefetch the record of the entry: all of a batch record, as delivery verifies all of it. */

@@ -216,7 +216,8 @@ final class PullScheduler
         }
     }
 
-    private void ready(final PullSession pull)
+    /** Give a turn to a pull that has become ready, and stands in no list. */
+    void ready(final PullSession pull)
     {
         (pull.isCatchingUp ? catchUp : tail).addLast(pull);
     }
@@ -271,7 +272,7 @@ final class PullScheduler
     private static boolean send(final PullSession pull, final PullReader reader, final long nowNs)
     {
         final long claimedBytes = pull.session().claimedBytes;
-        final boolean isSent = !pull.isPaused(nowNs) && reader.send(pull, nowNs);
+        final boolean isSent = !pull.isPaused(nowNs) && (null == pull.log ? reader : pull.log.reader).send(pull, nowNs);
         if (isSent && null != pull.access)
         {
             pull.access.throttle.onBytes(pull.session().claimedBytes - claimedBytes, nowNs);

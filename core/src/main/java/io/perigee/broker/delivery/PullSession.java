@@ -17,6 +17,8 @@ final class PullSession
         READY,
         /** A message. */
         LONG_POLL,
+        /** Any record: it reads in log order, and {@link LogPulls} wakes it. */
+        LOG_END,
         /** Credit from its client. */
         NO_CREDIT,
         /** Its client, which reads the tail window itself. */
@@ -76,6 +78,8 @@ final class PullSession
     LastValuePull lastValues;
     /** Null without a SQL filter. With one the pull never stops catching up, and the evaluator prefetches for it. */
     FilterScan scan;
+    /** Null unless it reads in log order. Then it has no queue, and its offsets are positions. */
+    LogPull log;
     /** Queue offset of the first message to prefetch. */
     long prefetchOffset;
     /** Queue offset up to which messages were prefetched; 0 if none was. Written by the prefetcher. */
@@ -123,6 +127,10 @@ final class PullSession
     /** Why its client may not read the queue; OK if it may. */
     ErrorCode readStatus()
     {
+        if (null != log)
+        {
+            return log.readStatus();
+        }
         if (isDenied())
         {
             return ErrorCode.ACCESS_DENIED;

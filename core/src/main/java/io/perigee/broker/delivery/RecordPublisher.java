@@ -133,19 +133,23 @@ final class RecordPublisher
      */
     boolean add(final ConsumeQueueEntry entry)
     {
-        final long position = entry.position();
-        final int length = entry.length();
+        return add(entry.position(), entry.distance(), entry.length());
+    }
+
+    /** The same for a message that was not found through its queue. */
+    boolean add(final long position, final int distance, final int length)
+    {
         if (0 != recordCount && length > maxLength - totalLength)
         {
             return false;
         }
         final int last = sliceCount - 1;
-        if (last >= 0 && 0 == (entry.distance() | sliceDistances[last]) &&
+        if (last >= 0 && 0 == (distance | sliceDistances[last]) &&
             position == slicePositions[last] + sliceLengths[last] && 0 != (position & segmentMask))
         {
             sliceLengths[last] += length;
         }
-        else if (!addSlice(entry, length, false))
+        else if (!addSlice(position, distance, length, false))
         {
             return false;
         }
@@ -160,7 +164,12 @@ final class RecordPublisher
      */
     boolean add(final ConsumeQueueEntry entry, final BatchExcerpt excerpt)
     {
-        if (!addSlice(entry, excerpt.length(), true))
+        return add(entry.position(), entry.distance(), excerpt);
+    }
+
+    boolean add(final long position, final int distance, final BatchExcerpt excerpt)
+    {
+        if (!addSlice(position, distance, excerpt.length(), true))
         {
             return false;
         }
@@ -187,7 +196,7 @@ final class RecordPublisher
      */
     boolean send(final long nextOffset, final long maxOffset)
     {
-        if (recordCount > 0)
+        if (recordCount > 0 && null == pull.log)
         {
             trace();
         }
@@ -252,7 +261,7 @@ final class RecordPublisher
         session.nextSendSequence++;
         pull.nextOffset = nextOffset;
         pull.sentBytes += expandedLength;
-        pull.queue().sentMessages += recordCount;
+        countSent(recordCount);
         pull.isUnconfirmed = false;
         return true;
     }
@@ -299,14 +308,23 @@ final class RecordPublisher
         reader.release();
     }
 
-    private boolean addSlice(final ConsumeQueueEntry entry, final int length, final boolean isExcerpt)
+    /** The reader of a pull in log order counts for its queues. */
+    private void countSent(final int messages)
+    {
+        if (null == pull.log)
+        {
+            pull.queue().sentMessages += messages;
+        }
+    }
+
+    private boolean addSlice(final long position, final int distance, final int length, final boolean isExcerpt)
     {
         if (MAX_SLICES == sliceCount)
         {
             return false;
         }
-        slicePositions[sliceCount] = entry.position();
-        sliceDistances[sliceCount] = entry.distance();
+        slicePositions[sliceCount] = position;
+        sliceDistances[sliceCount] = distance;
         areExcerpts[sliceCount] = isExcerpt;
         sliceLengths[sliceCount++] = length;
         return true;
@@ -354,6 +372,7 @@ final class RecordPublisher
         final boolean isElsewhere = switch (ended.endStatus())
         {
             case CORRUPT, OFFSET_TOO_SMALL, LOG_CHANGED -> positions.term().isFollowing();
+            case OFFSET_MOVED -> null != ended.log && positions.term().isFollowing();
             default -> false;
         };
 
@@ -409,7 +428,7 @@ final class RecordPublisher
             pull.partOffset = 0;
             pull.nextOffset++;
             pull.sentBytes += recordLength;
-            pull.queue().sentMessages++;
+            countSent(1);
         }
         return true;
     }

@@ -112,7 +112,7 @@ final class WindowPublisher
     {
         final DeliverySession session = pull.session();
         if (!session.hasWindow || pull.isCatchingUp || 0 == pull.sentBytes || 0 != pull.partOffset ||
-            !session.readsPacked && versions.hasPackedRecords())
+            null != pull.log || !session.readsPacked && versions.hasPackedRecords())
         {
             return false;
         }

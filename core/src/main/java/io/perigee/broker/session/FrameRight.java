@@ -32,6 +32,7 @@ import io.perigee.protocol.PolicyApplyDecoder;
 import io.perigee.protocol.PolicyReadDecoder;
 import io.perigee.protocol.PullDecoder;
 import io.perigee.protocol.PullLastValuesDecoder;
+import io.perigee.protocol.PullLogDecoder;
 import io.perigee.protocol.PullStopDecoder;
 import io.perigee.protocol.ReplicaRequestDecoder;
 import io.perigee.protocol.SendBackDecoder;
@@ -66,7 +67,7 @@ public enum FrameRight
         SendDelayedDecoder.TEMPLATE_ID, SendStepDecoder.TEMPLATE_ID),
     /** Delivery checks the topic and group of the pull, when it opens and at each turn. */
     READ(PullDecoder.TEMPLATE_ID, PullLastValuesDecoder.TEMPLATE_ID, CreditDecoder.TEMPLATE_ID,
-        PullStopDecoder.TEMPLATE_ID),
+        PullStopDecoder.TEMPLATE_ID, PullLogDecoder.TEMPLATE_ID),
     /** Needs the right to read some topic. */
     READ_ANY(FilterPartDecoder.TEMPLATE_ID),
     /** The tail window has all topics. A session with an identity gets the answer that there is none. */

@@ -63,6 +63,12 @@ public final class BrokerCounters
     public static final int TYPE_SEGMENTS_REMOVED = 7023;
     /** Bytes of pages and entries that were brought into memory for readers far behind. */
     public static final int TYPE_PREFETCHED_BYTES = 7024;
+    /** Pulls in log order that are open. */
+    public static final int TYPE_LOG_ORDER_READERS = 7170;
+    /** Messages that were sent to them. */
+    public static final int TYPE_LOG_ORDER_MESSAGES = 7171;
+    /** Bytes of the log that the slowest of them has still to read. */
+    public static final int TYPE_LOG_ORDER_LAG_BYTES = 7172;
     /** Files of the key index that were damaged, and were rebuilt from the log. */
     public static final int TYPE_REMADE_INDEX_FILES = 7051;
     /** Blocks of consume queues that were damaged and have been built again from the log. */
@@ -126,6 +132,9 @@ public final class BrokerCounters
     private final AtomicCounter corruptRecords;
     private final AtomicCounter segmentsRemoved;
     private final AtomicCounter prefetchedBytes;
+    private final AtomicCounter logOrderReaders;
+    private final AtomicCounter logOrderMessages;
+    private final AtomicCounter logOrderLagBytes;
     private final AtomicCounter filters;
     private final AtomicCounter filterExamined;
     private final AtomicCounter filterPassed;
@@ -167,6 +176,9 @@ public final class BrokerCounters
         corruptRecords = factory.newCounter(TYPE_CORRUPT_RECORDS, "corrupt records");
         segmentsRemoved = factory.newCounter(TYPE_SEGMENTS_REMOVED, "segments removed");
         prefetchedBytes = factory.newCounter(TYPE_PREFETCHED_BYTES, "prefetched bytes");
+        logOrderReaders = factory.newCounter(TYPE_LOG_ORDER_READERS, "readers in log order");
+        logOrderMessages = factory.newCounter(TYPE_LOG_ORDER_MESSAGES, "messages sent in log order");
+        logOrderLagBytes = factory.newCounter(TYPE_LOG_ORDER_LAG_BYTES, "lag in log order, bytes");
         filters = factory.newCounter(TYPE_FILTERS, "filters");
         filterExamined = factory.newCounter(TYPE_FILTER_EXAMINED, "messages examined by filters");
         filterPassed = factory.newCounter(TYPE_FILTER_PASSED, "messages passed by filters");
@@ -193,6 +205,21 @@ public final class BrokerCounters
     public AtomicCounter pulls()
     {
         return pulls;
+    }
+
+    public AtomicCounter logOrderReaders()
+    {
+        return logOrderReaders;
+    }
+
+    public AtomicCounter logOrderMessages()
+    {
+        return logOrderMessages;
+    }
+
+    public AtomicCounter logOrderLagBytes()
+    {
+        return logOrderLagBytes;
     }
 
     public AtomicCounter prefetchedBytes()

@@ -102,6 +102,8 @@ public final class ReplicaRequest extends Request
             .delayedMessages(delayedMessages.getAsLong())
             .storedSteps(ctx.counters().stepsStored().get())
             .refusedSteps(ctx.counters().stepsRefused().get())
+            .logOrderLagBytes(ctx.counters().logOrderLagBytes().get())
+            .logOrderReaders((int)ctx.counters().logOrderReaders().get())
             .encodedLength();
     }
 }

@@ -1,0 +1,88 @@
+package io.perigee.broker.delivery;
+
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.protocol.ErrorCode;
+import org.agrona.collections.IntHashSet;
+
+import java.util.ArrayList;
+
+/** The part of a {@link PullSession} that reads whole topics in log order. Owned by the delivery agent. */
+final class LogPull
+{
+    /** As the term of a bookmark that the broker has chosen. */
+    static final long ANY_TERM = -1;
+
+    /** Steps of the start. */
+    enum Start
+    {
+        /** The prefetcher must find the record that holds the bookmark. */
+        SEARCH,
+        /** That record must have the term of the bookmark. */
+        CHECK,
+        DONE
+    }
+
+    final PullReader reader;
+    /** After the frames that were sent. Until the start is done, its mark is the client's bookmark. */
+    final LogCursor cursor = new LogCursor();
+    /** After the frame that is being sent. */
+    final LogCursor next = new LogCursor();
+    /** Written by the prefetcher too, as is the cursor at the search. */
+    Start start = Start.DONE;
+    /**
+     * Records before this position are verified even in the hot tail, because a bookmark can point into a body that
+     * imitates one. It is the end of the log at the start of the pull; 0 from the start of the log.
+     */
+    long alignedPosition;
+    /** Of the message that is sent in parts. */
+    int partedLength;
+    TopicQueue partedQueue;
+    long nextMarkNs;
+
+    private final IntHashSet topicIds = new IntHashSet();
+    /** The first queue of each topic, whose status is that of the topic. */
+    private final ArrayList<TopicQueue> queues = new ArrayList<>();
+    private final ArrayList<PullAccess> rights = new ArrayList<>();
+
+    LogPull(final PullReader reader, final long nowNs)
+    {
+        this.reader = reader;
+        nextMarkNs = nowNs;
+    }
+
+    /** @param access null without a user. */
+    void add(final Topic topic, final PullAccess access)
+    {
+        topicIds.add(topic.id());
+        queues.add(topic.queue(0));
+        if (null != access)
+        {
+            rights.add(access);
+        }
+    }
+
+    boolean wants(final int topicId)
+    {
+        return topicIds.contains(topicId);
+    }
+
+    /** Why one of the topics may not be read; OK if all may. */
+    ErrorCode readStatus()
+    {
+        for (int i = 0; i < rights.size(); i++)
+        {
+            if (rights.get(i).isDenied())
+            {
+                return ErrorCode.ACCESS_DENIED;
+            }
+        }
+
+        ErrorCode status = ErrorCode.OK;
+        for (int i = 0; i < queues.size() && ErrorCode.OK == status; i++)
+        {
+            status = queues.get(i).readStatus();
+        }
+        return status;
+    }
+}
