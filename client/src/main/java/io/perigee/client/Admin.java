@@ -92,6 +92,8 @@ public interface Admin extends AutoCloseable
      * @param delayedMessages      delayed messages and retries that are not due yet, which retention keeps.
      * @param storedSteps          that it has appended as a master or leader since its start.
      * @param refusedSteps         since its start.
+     * @param logOrderReaders      subscribers that read this replica in log order.
+     * @param logOrderLagBytes     of the slowest of them. It stops if this reaches the length of the log.
      */
     record Storage(
         long logLengthBytes,
@@ -101,9 +103,11 @@ public interface Admin extends AutoCloseable
         long retentionLengthBytes,
         long delayedMessages,
         long storedSteps,
-        long refusedSteps)
+        long refusedSteps,
+        int logOrderReaders,
+        long logOrderLagBytes)
     {
-        /** Of a replica that has had no steps. */
+        /** Of a replica that has had no steps, and has no subscribers in log order. */
         public Storage(
             final long logLengthBytes,
             final long diskUsedBytes,
@@ -113,7 +117,7 @@ public interface Admin extends AutoCloseable
             final long delayedMessages)
         {
             this(logLengthBytes, diskUsedBytes, diskFreeBytes, retentionTimeMs, retentionLengthBytes, delayedMessages,
-                0, 0);
+                0, 0, 0, 0);
         }
     }
 

@@ -17,6 +17,7 @@ import io.perigee.client.internal.request.BrokerResponder;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.RouteQueries;
 import io.perigee.client.internal.subscribe.BrokerSubscriber;
+import io.perigee.client.internal.subscribe.LogSubscriber;
 import io.perigee.client.internal.testing.ClientObserver;
 import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.transaction.BrokerTransactionPublisher;
@@ -171,7 +172,8 @@ public final class PerigeeClient implements AutoCloseable
     public Subscriber addSubscriber(final Subscription subscription)
     {
         subscription.check();
-        return new BrokerSubscriber(context, subscription);
+        return subscription.isInLogOrder() ?
+            new LogSubscriber(context, subscription) : new BrokerSubscriber(context, subscription);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
 import io.perigee.protocol.ErrorCode;
+import org.agrona.MutableDirectBuffer;
 
 import java.time.Duration;
 
@@ -193,6 +194,54 @@ public interface Subscriber extends AutoCloseable
      * @return null if the subscriber does not read that queue.
      */
     Position position(int topicId, int queueId);
+
+    /**
+     * How far the subscriber has read {@linkplain Subscription#inLogOrder() in log order}. In a handler this includes
+     * the current message. Between messages it moves past the records of other topics. Allocates.
+     *
+     * @return null without log order, and until the start is known.
+     */
+    default Bookmark bookmark()
+    {
+        return null;
+    }
+
+    /**
+     * Write the {@link #bookmark()} without allocation, as {@link Bookmark#LENGTH} bytes for {@link Bookmark#decode}.
+     *
+     * @return false if there is none.
+     */
+    default boolean putBookmark(final MutableDirectBuffer buffer, final int offset)
+    {
+        return false;
+    }
+
+    /**
+     * Position of the {@link #bookmark()}.
+     *
+     * @return -1 if there is none.
+     */
+    default long bookmarkPosition()
+    {
+        return -1;
+    }
+
+    /**
+     * Bytes of the log, of all topics, that a subscriber in log order has still to read, as the broker last reported.
+     *
+     * @return 0 if it has caught up; -1 without log order, or while it is not connected.
+     */
+    default long lagBytes()
+    {
+        return -1;
+    }
+
+    /** Term in which a master or leader has accepted the bookmark; 0 while the subscriber does not read from one. */
+    @Internal
+    default long confirmedTerm()
+    {
+        return 0;
+    }
 
     /**
      * Send a message back that this member has failed on, so that its group gets it again later: see

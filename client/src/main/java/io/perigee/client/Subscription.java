@@ -37,6 +37,8 @@ public final class Subscription
     private boolean returnsCredit;
     private boolean tracksMinOffsets;
     private boolean directRead;
+    private boolean isInLogOrder;
+    private Bookmark bookmark;
     private WindowMapper windowMapper;
     private int creditBytes;
     private SubscriptionListener listener = SubscriptionListener.NONE;
@@ -146,6 +148,50 @@ public final class Subscription
     {
         last().startAt(TopicFilter.BY_TIME, () -> timestampMs);
         return this;
+    }
+
+    /**
+     * Read all topics in the order of the broker's log, which is the same for every subscriber and every replay. The
+     * subscriber never skips a message: where it would have to, each further poll throws a {@link PerigeeException}.
+     * <p>
+     * It starts once all topics exist: {@linkplain #from(Bookmark) at a bookmark}, at the end of the log if any topic
+     * has {@link #fromLatest()}, and otherwise at its start. Queues and tags can be selected; groups, other filters and
+     * other starts are refused. Topics at several brokers need {@link #broker(String)}.
+     *
+     * @return this.
+     */
+    public Subscription inLogOrder()
+    {
+        isInLogOrder = true;
+        return this;
+    }
+
+    /**
+     * Read {@linkplain #inLogOrder() in log order}, and continue after a bookmark. This replaces any other start.
+     *
+     * @param start from {@link Subscriber#bookmark()}; null for none.
+     * @return this.
+     */
+    public Subscription from(final Bookmark start)
+    {
+        bookmark = start;
+        return inLogOrder();
+    }
+
+    /**
+     * Whether the topics are read in the order of the log.
+     */
+    public boolean isInLogOrder()
+    {
+        return isInLogOrder;
+    }
+
+    /**
+     * The bookmark to start at; null for none.
+     */
+    public Bookmark bookmark()
+    {
+        return bookmark;
     }
 
     /**

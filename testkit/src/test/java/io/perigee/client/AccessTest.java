@@ -79,6 +79,22 @@ class AccessTest
     }
 
     @Test
+    void shouldStopInLogOrderWithoutTheRightToOneTopic()
+    {
+        final Subscription both = new Subscription().topic("secrets").topic("orders").inLogOrder();
+        assertEquals(ErrorCode.ACCESS_DENIED,
+            assertThrows(PerigeeException.class, () -> client.addSubscriber(both).awaitConnected(TIMEOUT)).code());
+
+        cluster.applyPolicy(policy(Quotas.UNSET, "orders", "secrets"));
+        final Subscriber subscriber = client.addSubscriber(both);
+        subscriber.awaitConnected(TIMEOUT);
+        grant(Quotas.UNSET, "orders");
+        cluster.advance(Duration.ofMillis(500));
+        assertEquals(ErrorCode.ACCESS_DENIED,
+            assertThrows(PerigeeException.class, () -> subscriber.poll((message) -> {}, 100)).code());
+    }
+
+    @Test
     void shouldNameTheRightOfADeniedRequest()
     {
         final Admin admin = client.admin();

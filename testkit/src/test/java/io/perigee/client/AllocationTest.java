@@ -100,13 +100,16 @@ class AllocationTest extends ClientFixture
         }));
     }
 
-    @Test
-    void shouldSubscribeWithoutAllocating()
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSubscribeWithoutAllocating(final boolean isInLogOrder)
     {
         final Publisher publisher = other.addPublisher("orders", 0);
-        final Subscriber subscriber = client().addSubscriber(
-            new Subscription().topic("orders").queue(0).group("g").commitsDelivered(true));
-        final MessageHandler handler = (record) -> handled += record.bodyLength() > 0 ? 1 : 0;
+        final Subscription orders = new Subscription().topic("orders").queue(0);
+        final Subscriber subscriber =
+            client().addSubscriber(isInLogOrder ? orders.inLogOrder() : orders.group("g").commitsDelivered(true));
+        final MessageHandler handler =
+            (record) -> handled += record.bodyLength() > 0 && isInLogOrder == subscriber.putBookmark(body, 0) ? 1 : 0;
         publisher.awaitConnected(TIMEOUT);
         subscriber.awaitConnected(TIMEOUT);
 

@@ -105,7 +105,8 @@ final class ReplicaCalls
         final ReplicaRole[] roles = ReplicaRole.values();
         final Admin.Storage storage = reply.logLengthBytes() < 0 ? null : new Admin.Storage(reply.logLengthBytes(),
             reply.diskUsedBytes(), reply.diskFreeBytes(), reply.retentionTimeMs(), reply.retentionLengthBytes(),
-            reply.delayedMessages(), Math.max(0, reply.storedSteps()), Math.max(0, reply.refusedSteps()));
+            reply.delayedMessages(), Math.max(0, reply.storedSteps()), Math.max(0, reply.refusedSteps()),
+            Math.max(0, reply.logOrderReaders()), Math.max(0, reply.logOrderLagBytes()));
         return new Admin.Replica(
             reply.role() >= 0 && reply.role() < roles.length ? roles[reply.role()] : ReplicaRole.SLAVE,
             reply.appendPosition(), reply.durablePosition(), reply.dispatchPosition(), reply.lastStoreTimestampMs(),

@@ -109,7 +109,7 @@ public final class DeliverySession extends PullStream
     public int poll(final long nowNs, final MessageHandler messageHandler, final int messageLimit)
     {
         invoker.beginPoll(messageHandler, messageLimit);
-        final int frameLimit = Math.min(Math.max(messageLimit, MIN_FRAME_LIMIT), MAX_FRAME_LIMIT);
+        final int frameLimit = frameLimit(messageLimit);
         if (null == direct)
         {
             session.poll(nowNs, frameLimit);
@@ -216,7 +216,17 @@ public final class DeliverySession extends PullStream
         return FrameAction.BREAK;
     }
 
+    static int frameLimit(final int messageLimit)
+    {
+        return Math.min(Math.max(messageLimit, MIN_FRAME_LIMIT), MAX_FRAME_LIMIT);
+    }
+
     int maxRecordLength()
+    {
+        return maxRecordLength(context);
+    }
+
+    static int maxRecordLength(final ClientContext context)
     {
         return RecordLayout.maxRecordLength(context.get(MAX_MESSAGE_LENGTH) + MAX_ATTRIBUTES_LENGTH);
     }

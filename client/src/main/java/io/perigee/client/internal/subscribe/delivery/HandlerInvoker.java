@@ -147,7 +147,8 @@ public final class HandlerInvoker
         }
     }
 
-    private boolean invoke(final RecordView message)
+    /** Returns false if the poll takes no more messages, or the handler has thrown. */
+    boolean invoke(final RecordView message)
     {
         if (isAtLimit() || hasFailed())
         {

@@ -233,7 +233,7 @@ public abstract class PullStream implements SessionFrameHandler
     }
 
     /** Returns CONTINUE if the message was handed out now or before, or has another tag. */
-    private FrameAction onRecord(
+    FrameAction onRecord(
         final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
     {
         if (RecordLayout.topicId(buffer, offset) != queue.topic().topicId() ||
@@ -254,7 +254,7 @@ public abstract class PullStream implements SessionFrameHandler
         return invoker.onRecord(queue, buffer, offset, length) ? FrameAction.CONTINUE : FrameAction.ABORT;
     }
 
-    private FrameAction onExcerpt(
+    FrameAction onExcerpt(
         final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
     {
         final EntryReader entry = entries();
@@ -279,7 +279,7 @@ public abstract class PullStream implements SessionFrameHandler
         return FrameAction.CONTINUE;
     }
 
-    private FrameAction onEntries(final QueueSubscription queue, final EntryReader entry)
+    FrameAction onEntries(final QueueSubscription queue, final EntryReader entry)
     {
         if (!isNext(queue, entry.queueOffset()))
         {

@@ -14,6 +14,7 @@ import io.perigee.protocol.LeaseRequestEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.PullLastValuesEncoder;
+import io.perigee.protocol.PullLogEncoder;
 import io.perigee.protocol.PullStopEncoder;
 import io.perigee.protocol.WindowRequestEncoder;
 import io.perigee.transport.session.BrokerSession;
@@ -167,6 +168,24 @@ public final class SubscriberProxy extends RequestProxy
             .isInSnapshot(lastValues.isSnapshotComplete() ? 0 : 1)
             .conflates(lastValues.conflates() ? 1 : 0);
         return write(lastValuesEncoder.encodedLength());
+    }
+
+    /** Pull topics in log order, after a bookmark. */
+    public long pullLog(
+        final Pull pull, final TopicSubscription[] topics, final long logId, final long term, final long position)
+    {
+        final PullLogEncoder frame = new PullLogEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(pull.id())
+            .logId(logId)
+            .term(term)
+            .position(position)
+            .creditLimitBytes(pull.creditLimitBytes());
+        final PullLogEncoder.TopicsEncoder rows = frame.topicsCount(topics.length);
+        for (final TopicSubscription topic : topics)
+        {
+            rows.next().topicId(topic.topicId());
+        }
+        return write(frame.encodedLength());
     }
 
     public long credit(final long pullId, final long creditLimitBytes)

@@ -1,0 +1,349 @@
+package io.perigee.client.internal.subscribe;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.MessageHandler;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Subscription;
+import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.session.Answer;
+import io.perigee.client.internal.session.BoundCalls;
+import io.perigee.client.internal.session.Connection;
+import io.perigee.client.internal.session.ConnectionHandler;
+import io.perigee.client.internal.subscribe.delivery.LogProgress;
+import io.perigee.client.internal.subscribe.delivery.LogStream;
+import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
+import io.perigee.client.internal.subscribe.queue.TopicSubscription;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Right;
+import io.perigee.transport.FrameAction;
+import io.perigee.transport.session.BrokerSession;
+import io.perigee.transport.session.SessionHandshake;
+import io.perigee.transport.thread.CompileBoundary;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
+
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The two sessions of a subscriber in log order: one describes the topics, the other brings the messages. After a
+ * failure the next ones continue at the bookmark. If that would skip a message, the subscriber stops for good.
+ */
+final class LogSessions implements ConnectionHandler
+{
+    private static final int FIRST_SCHEMA_VERSION = 13;
+    private static final int FRAME_LIMIT = 64;
+    private static final long REQUEST_POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    final SubscriberTopics topics;
+    final Connection connection;
+    final LogProgress progress;
+    final LogStream delivery;
+
+    private final NanoClock clock;
+    private final SubscriptionListener listener;
+    private final BrokerSession session;
+    private final BoundCalls<TopicSubscription> describing;
+    /** Null if the subscription names its broker, and after the check. */
+    private SoleBroker soleBroker;
+    /** The arguments of the last poll. */
+    private MessageHandler handler;
+    private int limit;
+    private long requestPollNs;
+    private long pauseEndNs;
+    private boolean isDescribed;
+    private boolean isConnected;
+    private boolean wasConnected;
+    private PerigeeException stop;
+    private String stopDetail;
+
+    LogSessions(final ClientContext context, final Subscription subscription)
+    {
+        clock = context.nanoClock();
+        listener = subscription.listener();
+        topics = new SubscriberTopics(subscription.topics());
+        connection = new Connection(
+            context, topics.topics()[0].name(), subscription.broker(), Connection.ANY_REPLICA, this);
+        session = connection.session();
+        describing = connection.calls().bind(this::onDescription);
+        progress = new LogProgress(subscription.bookmark());
+        delivery = new LogStream(context, subscription, topics, progress, this::onRefusal);
+        soleBroker = subscription.broker().isEmpty() ? new SoleBroker(context, subscription.topics()) : null;
+    }
+
+    /** Returns the number of messages that were handed out. */
+    int poll(final MessageHandler messageHandler, final int messageLimit)
+    {
+        handler = messageHandler;
+        limit = messageLimit;
+        final int delivered = null == stop ? CompileBoundary.call(LogSessions::pollSessions, this) : 0;
+        if (null != stop)
+        {
+            close();
+            throw stop;
+        }
+        return delivered;
+    }
+
+    boolean isConnected()
+    {
+        return isConnected;
+    }
+
+    ErrorCode fault()
+    {
+        return null == stop ? connection.fault() : stop.code();
+    }
+
+    String faultDetail()
+    {
+        return null == stop ? connection.explanation() : stopDetail;
+    }
+
+    void close()
+    {
+        isConnected = false;
+        if (!connection.isClosed())
+        {
+            endBrokerCheck();
+            connection.close();
+            delivery.close();
+        }
+    }
+
+    @Override
+    public void onSessionOpen()
+    {
+        explainSessionEnd(session);
+        pauseEndNs = requestPollNs;
+        Stream.of(topics.topics()).forEach(TopicSubscription::onSessionOpen);
+        delivery.connect(connection.broker(), requestPollNs);
+    }
+
+    @Override
+    public void onSessionEnded(final ErrorCode code, final String explanation)
+    {
+        delivery.close();
+        isDescribed = false;
+        isConnected = false;
+        listener.onDisconnected(code, explanation);
+    }
+
+    @Override
+    public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        return connection.calls().onFrame(templateId, buffer, offset);
+    }
+
+    private int pollSessions()
+    {
+        final long nowNs = clock.nanoTime();
+        if (!isConnected || nowNs - requestPollNs >= REQUEST_POLL_INTERVAL_NS)
+        {
+            requestPollNs = nowNs;
+            CompileBoundary.run(LogSessions::pollRequests, this);
+        }
+
+        final BrokerSession lane = delivery.session();
+        final int delivered = lane.isIdle() ? 0 : delivery.poll(nowNs, handler, limit);
+        if (lane.isIdle() && session.isOpen())
+        {
+            session.end(lane.endCode(), lane.endExplanation());
+        }
+        if (!isConnected || !delivery.isConfirmed())
+        {
+            pollStart();
+        }
+        delivery.invoker().rethrowFailure();
+        return delivered;
+    }
+
+    private void pollRequests()
+    {
+        connection.poll(requestPollNs, FRAME_LIMIT);
+        if (session.isOpen() && !isDescribed && requestPollNs - pauseEndNs >= 0)
+        {
+            describe();
+        }
+        if (null != soleBroker)
+        {
+            checkBroker();
+        }
+    }
+
+    private void pollStart()
+    {
+        isConnected = delivery.isConfirmed();
+        if (isConnected)
+        {
+            wasConnected = true;
+            explainSessionEnd(delivery.session());
+            connection.clearFailures();
+            listener.onConnected();
+        }
+        else if (isDescribed && null == soleBroker && null == stop && session.isOpen() && delivery.session().isOpen())
+        {
+            final SessionHandshake lane = delivery.session().handshake();
+            if (lane.logId() == session.handshake().logId() && lane.term() == session.handshake().term())
+            {
+                delivery.pull();
+            }
+            else
+            {
+                // The ids of the topics may mean others now.
+                session.end(ErrorCode.TERM_ENDED, "");
+            }
+        }
+    }
+
+    private void checkBroker()
+    {
+        final boolean isComplete = soleBroker.poll();
+        final Set<String> brokers = soleBroker.brokers();
+        if (brokers.size() > 1)
+        {
+            stop(ErrorCode.BROKER_NOT_NAMED, String.join(", ", brokers));
+        }
+        else if (isComplete && session.isOpen() && !brokers.contains(connection.broker().name()))
+        {
+            session.end(ErrorCode.TOPIC_CHANGED, "the topics are at " + brokers);
+        }
+        else if (isComplete && session.isOpen())
+        {
+            endBrokerCheck();
+        }
+        else if (isDescribed)
+        {
+            connection.fault(soleBroker.fault(), "");
+        }
+    }
+
+    private void endBrokerCheck()
+    {
+        if (null != soleBroker)
+        {
+            soleBroker.close();
+            soleBroker = null;
+        }
+    }
+
+    private void describe()
+    {
+        if (session.handshake().schemaVersion() < FIRST_SCHEMA_VERSION)
+        {
+            stopOrWait(ErrorCode.VERSION_UNSUPPORTED,
+                "broker " + connection.broker().name() + " has no log order; it needs version 0.4");
+            return;
+        }
+
+        isDescribed = true;
+        for (final TopicSubscription topic : topics.topics())
+        {
+            isDescribed &= topic.isDescribed();
+            if (!topic.isDescribed() && !describing.contains(topic) &&
+                describing.size() < session.handshake().maxInFlight())
+            {
+                describing.add(topic, connection.calls().requests().topicDescribe(topic.name(), 0));
+            }
+        }
+    }
+
+    private void onDescription(final TopicSubscription topic, final Answer answer)
+    {
+        final long logId = session.handshake().logId();
+        final boolean isSameLog = logId == progress.logId();
+        if (ErrorCode.ACCESS_DENIED == answer.status())
+        {
+            stop(ErrorCode.ACCESS_DENIED, connection.needs(Right.READ, topic.name()));
+        }
+        else if (!isReplaced(topic, answer))
+        {
+            final ErrorCode status = topic.onReply(answer.topic(), logId, false, SubscriptionListener.NONE);
+            if (ErrorCode.OK == status)
+            {
+                topics.onDescribed(topic);
+            }
+            else
+            {
+                pause(status, topic.name());
+            }
+        }
+        else if (null != soleBroker && !isSameLog && ErrorCode.OK != answer.status())
+        {
+            // Without a route, this may be another broker than that of the bookmark.
+            pause(answer.status(), topic.name());
+        }
+        else
+        {
+            stopOrWait(isSameLog ? ErrorCode.TOPIC_DELETED : ErrorCode.BOOKMARK_OF_OTHER_LOG,
+                "'" + topic.name() + (ErrorCode.OK == answer.status() ? "' is a new topic" : "' does not exist"));
+        }
+    }
+
+    /** Whether the broker lacks the topic that the bookmark was made for. Ids only rise within a log. */
+    private boolean isReplaced(final TopicSubscription topic, final Answer answer)
+    {
+        if (0 == progress.lastTopicId() || ErrorCode.OK != answer.status())
+        {
+            return 0 != progress.lastTopicId() && ErrorCode.TOPIC_NOT_FOUND == answer.status();
+        }
+
+        final int topicId = answer.topic().topicId();
+        return wasConnected ? topicId != topic.topicId() : topicId > progress.lastTopicId();
+    }
+
+    private void onRefusal(final ErrorCode code, final String detail)
+    {
+        switch (code)
+        {
+            case OFFSET_NOT_AVAILABLE, TOPIC_NOT_READABLE -> connection.fault(code, detail);
+            // The next session finds out which topic it is.
+            case TOPIC_NOT_FOUND -> session.end(ErrorCode.TOPIC_CHANGED, "");
+            case ACCESS_DENIED -> stop(code, Stream.of(topics.topics())
+                .map((topic) -> connection.needs(Right.READ, topic.name())).collect(Collectors.joining("; ")));
+            default -> stop(code, detail);
+        }
+    }
+
+    /** A slave, a follower or a former leader may only be late. */
+    private void stopOrWait(final ErrorCode code, final String detail)
+    {
+        final boolean isFormerLeader = 0 != connection.broker().memberId() &&
+            session.handshake().logId() == progress.logId() && session.handshake().term() < progress.term();
+        if (connection.broker().isMaster() && !isFormerLeader)
+        {
+            stop(code, detail);
+        }
+        else
+        {
+            pause(ErrorCode.OFFSET_NOT_AVAILABLE, detail);
+        }
+    }
+
+    private void pause(final ErrorCode code, final String detail)
+    {
+        connection.fault(code, detail);
+        pauseEndNs = requestPollNs + RETRY_NS;
+    }
+
+    private void stop(final ErrorCode code, final String detail)
+    {
+        if (null == stop)
+        {
+            stopDetail = !progress.isKnown() ? detail :
+                detail + (detail.isEmpty() ? "" : "; ") + "stopped at " + progress.bookmark();
+            stop = new PerigeeException(code, stopDetail);
+        }
+    }
+
+    private void explainSessionEnd(final BrokerSession opened)
+    {
+        if (connection.explainSessionEnd(opened))
+        {
+            listener.onSessionEndExplained(connection.lastSessionEnd());
+        }
+    }
+}
