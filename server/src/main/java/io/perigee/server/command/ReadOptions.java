@@ -170,6 +170,13 @@ final class ReadOptions
         }
     }
 
+    /** Whether the start and the end, if there is one, are ends of the topic. */
+    boolean hasOnlyEnds()
+    {
+        return null == from.time() && from.offset() < 0 && from.lastCount() <= 0 &&
+            (null == untilMs || TopicReader.NEVER == untilMs);
+    }
+
     boolean hasSql()
     {
         return null != sql;
@@ -177,14 +184,19 @@ final class ReadOptions
 
     Subscription subscription()
     {
-        final Subscription subscription = new Subscription().topic(topic);
+        return select(new Subscription().topic(topic));
+    }
+
+    /** Apply the filters and the start to the last topic of a subscription. */
+    Subscription select(final Subscription subscription)
+    {
         queueIds.forEach(subscription::queue);
         if (null != sql)
         {
             subscription.sql(sql);
         }
         // A filtering broker reports the end of a queue late if its last messages have other tags.
-        if (null == untilMs)
+        if (null == untilMs || subscription.isInLogOrder())
         {
             subscription.tags(tags.toArray(new String[0]));
         }

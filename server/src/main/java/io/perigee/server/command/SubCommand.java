@@ -49,6 +49,9 @@ final class SubCommand implements Callable<Integer>
     @Mixin
     private ReadOptions read;
 
+    @Mixin
+    private LogOrderOptions logOrder;
+
     @Option(
         names = "--group", paramLabel = "G",
         description = "Consume as a member of this group: share its queues, commit, and continue at its offsets " +
@@ -108,10 +111,13 @@ final class SubCommand implements Callable<Integer>
         }
 
         final long startNs = System.nanoTime();
+        if (logOrder.check(read))
+        {
+            return consumeInLogOrder(startNs);
+        }
         try (PerigeeClient perigee = client.connect(); TopicReader reader = open(perigee))
         {
-            final MessagePrinter printer = new MessagePrinter(terminal.out(), read.topic(), read.areBrokersNamed(),
-                isRaw ? new MessageFormat("%v\n") : format, client.isJson());
+            final MessagePrinter printer = newPrinter(read.areBrokersNamed());
             consume(reader, printer, startNs);
             final int code = exitCode(printer);
             return ExitCode.OK == code && failsOnDamage && read.hasMetDamage() ? ExitCode.PARTIAL : code;
@@ -138,8 +144,7 @@ final class SubCommand implements Callable<Integer>
     private void consume(final TopicReader reader, final MessagePrinter printer, final long startNs)
     {
         final IdleStrategy idleStrategy = new BackoffIdleStrategy(100, 10, 1_000, MAX_PARK_NS);
-        while (printer.count() < count && !isOver(startNs) && !reader.isAtEnd() &&
-            !terminal.shutdownSignal().isRequested())
+        while (wantsMore(printer, startNs) && !reader.isAtEnd())
         {
             final int received = reader.poll(printer::print, () -> (int)Math.min(POLL_LIMIT, count - printer.count()));
             if (!printer.flush())
@@ -153,6 +158,37 @@ final class SubCommand implements Callable<Integer>
             }
             idleStrategy.idle(received);
         }
+    }
+
+    private int consumeInLogOrder(final long startNs)
+    {
+        try (PerigeeClient perigee = client.connect(); LogOrderSource source = logOrder.open(terminal, perigee, read))
+        {
+            final MessagePrinter printer = newPrinter(false);
+            final IdleStrategy idleStrategy = new BackoffIdleStrategy(100, 10, 1_000, MAX_PARK_NS);
+            while (printer.flush() && wantsMore(printer, startNs) && !source.isAtEnd())
+            {
+                idleStrategy.idle(source.poll(printer, (int)Math.min(POLL_LIMIT, count - printer.count())));
+            }
+
+            // A closed output has not taken all messages before the bookmark.
+            if (printer.flush())
+            {
+                terminal.err().println("bookmark " + source.bookmark());
+            }
+            return exitCode(printer);
+        }
+    }
+
+    private MessagePrinter newPrinter(final boolean areBrokersNamed)
+    {
+        return new MessagePrinter(
+            terminal.out(), read.topic(), areBrokersNamed, isRaw ? new MessageFormat("%v\n") : format, client.isJson());
+    }
+
+    private boolean wantsMore(final MessagePrinter printer, final long startNs)
+    {
+        return printer.count() < count && !isOver(startNs) && !terminal.shutdownSignal().isRequested();
     }
 
     private boolean isOver(final long startNs)

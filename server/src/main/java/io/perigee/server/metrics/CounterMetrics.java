@@ -21,6 +21,9 @@ import static io.perigee.broker.state.BrokerCounters.TYPE_FILTER_PASSED;
 import static io.perigee.broker.state.BrokerCounters.TYPE_FORCES;
 import static io.perigee.broker.state.BrokerCounters.TYPE_INGRESS_BACK_PRESSURE;
 import static io.perigee.broker.state.BrokerCounters.TYPE_INVALID_FRAMES;
+import static io.perigee.broker.state.BrokerCounters.TYPE_LOG_ORDER_LAG_BYTES;
+import static io.perigee.broker.state.BrokerCounters.TYPE_LOG_ORDER_MESSAGES;
+import static io.perigee.broker.state.BrokerCounters.TYPE_LOG_ORDER_READERS;
 import static io.perigee.broker.state.BrokerCounters.TYPE_MAX_CYCLE_TIME;
 import static io.perigee.broker.state.BrokerCounters.TYPE_PLAIN_SESSIONS;
 import static io.perigee.broker.state.BrokerCounters.TYPE_POLICY_VERSION;
@@ -73,6 +76,10 @@ public final class CounterMetrics implements CounterFactory
         new Metric(TYPE_QUOTA_HITS, "perigee_quota_hits_total", "Times that a user has reached a quota."),
         new Metric(TYPE_SLOW_CLIENTS, "perigee_slow_clients_total", "Sessions ended because the client did not read."),
         new Metric(TYPE_PULLS, "perigee_pulls", "Open pulls of consumers."),
+        new Metric(TYPE_LOG_ORDER_READERS, "perigee_log_order_readers", "Subscribers that read in log order."),
+        new Metric(TYPE_LOG_ORDER_MESSAGES, "perigee_log_order_messages_total", "Messages sent in log order."),
+        new Metric(TYPE_LOG_ORDER_LAG_BYTES, "perigee_log_order_lag_bytes",
+            "Bytes of the log that the slowest subscriber in log order has still to read."),
         new Metric(TYPE_FILTERS, "perigee_filters", "SQL filters of connected consumers."),
         new Metric(TYPE_FILTER_EXAMINED, "perigee_filter_examined_total", "Messages examined by SQL filters."),
         new Metric(TYPE_FILTER_PASSED, "perigee_filter_passed_total", "Messages that have passed SQL filters."),

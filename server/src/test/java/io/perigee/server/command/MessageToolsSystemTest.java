@@ -82,6 +82,19 @@ class MessageToolsSystemTest
     }
 
     @Test
+    void shouldReadTopicsInLogOrderAndContinueAtTheBookmark()
+    {
+        List.of("topics create bids", "topics create asks", "pub asks 1", "pub bids 2", "pub asks 3", "pub bids 4")
+            .forEach(MessageToolsSystemTest::run);
+        final String sub = "sub bids,asks -f %t=%v, ";
+
+        final Commands.Result first = Commands.runWithInput(
+            "", (sub + "--log-order --count 2 -n " + server.nameServer()).split(" ")).expect(ExitCode.OK);
+        assertEquals("asks=1,bids=2,", first.out());
+        assertEquals("asks=3,bids=4,", run(sub + "--until end --from-" + first.err().strip()));
+    }
+
+    @Test
     void shouldCarryHeaders()
     {
         run("K\tbuy\t1\n", "pub headers --key-separator \\t --tag T -H venue=Z\u00fcrich=1 -H id:7");

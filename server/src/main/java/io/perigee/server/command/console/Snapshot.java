@@ -116,10 +116,11 @@ final class Snapshot
                 .filter((group) -> SystemTopics.GATEWAY.equals(group.name()))
                 .flatMap((group) -> group.members().stream()).toList());
             final Table storage = new Table("=id", "=logLengthBytes", "=diskUsedBytes", "=diskFreeBytes",
-                "=retentionTimeMs", "=retentionLengthBytes", "=delayedMessages", "=storedSteps", "=refusedSteps");
+                "=retentionTimeMs", "=retentionLengthBytes", "=delayedMessages", "=storedSteps", "=refusedSteps",
+                "=logOrderReaders", "=logOrderLagBytes");
             broker.storage().forEach((id, own) -> storage.row(id, own.logLengthBytes(), own.diskUsedBytes(),
                 own.diskFreeBytes(), own.retentionTimeMs(), own.retentionLengthBytes(), own.delayedMessages(),
-                own.storedSteps(), own.refusedSteps()));
+                own.storedSteps(), own.refusedSteps(), own.logOrderReaders(), own.logOrderLagBytes()));
             storage.addTo(json.name("storage")).endObject();
         }
 

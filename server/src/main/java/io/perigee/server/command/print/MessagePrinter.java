@@ -39,6 +39,12 @@ public final class MessagePrinter
 
     public void print(final String broker, final RecordView message)
     {
+        print(topic, broker, message);
+    }
+
+    /** Print a message of another topic. */
+    public void print(final String topic, final String broker, final RecordView message)
+    {
         if (null != format)
         {
             format.print(out, topic, broker, message);

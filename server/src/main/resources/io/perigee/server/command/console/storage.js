@@ -29,5 +29,7 @@ export function storageTable(storage, replicas) {
     column('Role', 'role'), wide(numbers('Id', 'id')), wide(column('Address', 'address')),
     numbers('Free space', 'diskFreeBytes', freeSpace), numbers('Log size', 'logLengthBytes', format.bytes),
     column('Retention', 'retentionTimeMs', retention), wide(numbers('Delayed messages', 'delayedMessages')), ...steps,
+    ...rows.some(({logOrderReaders}) => logOrderReaders > 0) ?
+      [numbers('Log-order readers', 'logOrderReaders'), numbers('Largest lag', 'logOrderLagBytes', format.bytes)] : [],
   ], rows)];
 }
