@@ -19,6 +19,8 @@ public final class BrokerLog
     /** Whether the log was taken back, or a term has begun after the deletion of a topic. */
     public boolean mayLackLeases;
 
+    long highestStartPosition;
+
     private final Checker checker;
     private final Map<Integer, StoredTopic> topics = new TreeMap<>();
     /** By the time of a start or election: how wrong a clock could be then. */
@@ -84,6 +86,7 @@ public final class BrokerLog
     /** Retention has removed the records before a position. */
     public void onRemoved(final long position)
     {
+        highestStartPosition = Math.max(highestStartPosition, position);
         while (removedCount < records.size() && records.get(removedCount).position < position)
         {
             records.get(removedCount++).isRemoved = true;

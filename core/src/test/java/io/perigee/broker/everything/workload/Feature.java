@@ -33,6 +33,7 @@ public enum Feature
     CLASSIC_REQUEST((world) -> List.of(new RequestProducing(world))),
     SUBSCRIBE((world) -> List.of(new Subscribing(world, Selection.ALL, false))),
     TWO_TOPICS((world) -> List.of(new TwoTopicSubscribing(world), new Publishing(world, World.TRADES, true))),
+    LOG_ORDER((world) -> List.of(new LogOrderSubscribing(world), new Publishing(world, World.TRADES, true))),
     DIRECT((world) -> List.of(new DirectSubscribing(world))),
     GROUP((world) -> members(world, () -> new Subscribing(world, Selection.ALL, true))),
     TAGS((world) -> List.of(new Subscribing(world, Selection.TAGS, world.random.nextBoolean()))),
