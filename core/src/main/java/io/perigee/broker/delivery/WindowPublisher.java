@@ -112,11 +112,11 @@ final class WindowPublisher
     {
         final DeliverySession session = pull.session();
         if (!session.hasWindow || pull.isCatchingUp || 0 == pull.sentBytes || 0 != pull.partOffset ||
-            null != pull.log || !session.readsPacked && versions.hasPackedRecords())
+            !session.readsPacked && versions.hasPackedRecords())
         {
             return false;
         }
-        final long position = nextPosition(pull, nowNs);
+        final long position = null == pull.log ? nextPosition(pull, nowNs) : NO_POSITION;
         if (position < Math.max(log.windowPosition(), log.appendPosition() - windowLength / 2) ||
             !session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + DirectStartEncoder.BLOCK_LENGTH))
         {
