@@ -152,7 +152,7 @@ abstract class ArchitectureTest
             .whereLayer("publish").mayOnlyAccessLayers("session")
             .whereLayer("admin").mayOnlyAccessLayers("transaction", "session")
             .whereLayer("transaction").mayOnlyAccessLayers("session")
-            .whereLayer("subscribe").mayOnlyAccessLayers("delivery", "queue", "start", "session")
+            .whereLayer("subscribe").mayOnlyAccessLayers("delivery", "queue", "start", "publish", "session")
             .whereLayer("delivery").mayOnlyAccessLayers("queue", "session")
             .whereLayer("queue").mayOnlyAccessLayers("start", "session")
             .whereLayer("start").mayNotAccessAnyLayer()
@@ -161,7 +161,7 @@ abstract class ArchitectureTest
             .whereLayer("reply").mayOnlyAccessLayers("testing")
             .whereLayer("hook").mayOnlyAccessLayers("thread", "testing")
             .whereLayer("consumer").mayOnlyAccessLayers("dispatch", "thread", "message", "testing")
-            .whereLayer("dispatch").mayOnlyAccessLayers("thread", "message", "testing")
+            .whereLayer("dispatch").mayOnlyAccessLayers("producer", "thread", "message", "testing")
             .whereLayer("thread").mayNotAccessAnyLayer()
             .whereLayer("testing").mayOnlyAccessLayers("thread")
             .whereLayer("message").mayNotAccessAnyLayer());

@@ -22,6 +22,8 @@ abstract class NamingTest
     void shouldHaveMeaningfulClassNames()
     {
         noClasses().that(not(ProductionCode.ROCKETMQ_SHAPED))
+            // The stream processor of the client's API.
+            .and().haveNameNotMatching("io.perigee.client.(.*\\.Broker)?Processor")
             .should().haveNameMatching(EMPTY_NAMES)
             .because("such a name has no meaning")
             .allowEmptyShould(true).check(ProductionCode.ALL);

@@ -4,6 +4,7 @@ import io.perigee.client.annotation.Internal;
 import io.perigee.client.internal.BorrowedTransport;
 import io.perigee.client.internal.Names;
 import io.perigee.client.internal.RecordCaches;
+import io.perigee.client.internal.StepSubscriber;
 import io.perigee.client.internal.TopicCreation;
 import io.perigee.client.internal.TopicRoutes;
 import io.perigee.client.internal.TransactionSession;
@@ -16,6 +17,7 @@ import io.perigee.client.internal.request.BrokerRequester;
 import io.perigee.client.internal.request.BrokerResponder;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.RouteQueries;
+import io.perigee.client.internal.subscribe.BrokerProcessor;
 import io.perigee.client.internal.subscribe.BrokerSubscriber;
 import io.perigee.client.internal.subscribe.LogSubscriber;
 import io.perigee.client.internal.testing.ClientObserver;
@@ -174,6 +176,40 @@ public final class PerigeeClient implements AutoCloseable
         subscription.check();
         return subscription.isInLogOrder() ?
             new LogSubscriber(context, subscription) : new BrokerSubscriber(context, subscription);
+    }
+
+    /**
+     * Turn the messages of topics into other messages of their broker, exactly once. Returns at once;
+     * {@link Processor#poll} connects.
+     *
+     * @param subscription with a group.
+     * @return the processor, owned by the thread that uses it.
+     */
+    public Processor addProcessor(final Subscription subscription)
+    {
+        return addProcessor(subscription, ProcessorListener.NONE);
+    }
+
+    /**
+     * Like {@link #addProcessor(Subscription)}, with a listener for the outcomes of its steps.
+     */
+    public Processor addProcessor(final Subscription subscription, final ProcessorListener listener)
+    {
+        subscription.check();
+        if (subscription.returnsCredit())
+        {
+            throw new PerigeeException(
+                ErrorCode.CONFIGURATION_INVALID, "a processor keeps no messages: remove returnsCredit");
+        }
+        return new BrokerProcessor(context, subscription, Objects.requireNonNull(listener, "the listener is null"));
+    }
+
+    /** A processor whose outputs are computed by other threads. */
+    @Internal
+    public StepSubscriber addStepSubscriber(final Subscription subscription)
+    {
+        subscription.check();
+        return new BrokerProcessor(context, subscription, ProcessorListener.NONE);
     }
 
     /**

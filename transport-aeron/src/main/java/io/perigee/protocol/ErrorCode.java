@@ -221,6 +221,9 @@ public enum ErrorCode
     /** A plain commit would skip inputs of steps. */
     COMMIT_BESIDE_STEPS(2045, "steps move the offset of this queue, so a commit may not",
         "Send a step without messages instead."),
+    /** A processor's outputs and conditions for one input do not fit into a step. */
+    OUTPUTS_TOO_LARGE(2050, "the outputs of one input do not fit into a step",
+        "Send less per input, or raise perigee.client.max.message.length and perigee.broker.max.message.length."),
     /** A message without a key was sent to a topic that keeps last values. */
     KEY_MISSING(2035, "the topic keeps last values, and the message has no key", "Give the message a key."),
     /** A message is longer than the last values of its topic may be. */

@@ -235,6 +235,11 @@ public final class BrokerSession
             return TransportResult.NOT_CONNECTED;
         }
 
+        if (isHeld)
+        {
+            return TransportResult.BACK_PRESSURED;
+        }
+
         frame.putLong(SESSION_ID_OFFSET, sessionId, ByteOrder.LITTLE_ENDIAN);
         frame.putLong(SEQUENCE_OFFSET, nextOutSequence, ByteOrder.LITTLE_ENDIAN);
         long result = TransportResult.ADMIN_ACTION;
@@ -246,7 +251,7 @@ public final class BrokerSession
         return result >= 0 ? nextOutSequence++ : onClaimFailed(result);
     }
 
-    /** Write no keep-alives for a while: a message is not written completely. */
+    /** Write no keep-alives and no requests for a while: a message is not written completely. */
     public void hold(final boolean isHeld)
     {
         this.isHeld = isHeld;

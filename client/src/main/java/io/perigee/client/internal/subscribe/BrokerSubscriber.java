@@ -44,9 +44,14 @@ public final class BrokerSubscriber implements Subscriber
 
     public BrokerSubscriber(final ClientContext context, final Subscription subscription)
     {
+        this(context, subscription, new SubscriberSessions(context, subscription, null));
+    }
+
+    BrokerSubscriber(final ClientContext context, final Subscription subscription, final SubscriberSessions sessions)
+    {
         this.context = context;
         this.subscription = subscription;
-        this.sessions = new SubscriberSessions(context, subscription);
+        this.sessions = sessions;
         this.topics = sessions.topics;
         this.membership = sessions.membership;
         this.connection = sessions.connection;

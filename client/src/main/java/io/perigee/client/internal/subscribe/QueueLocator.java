@@ -209,7 +209,9 @@ final class QueueLocator
     void onGroupOffset(final QueueSubscription queue, final long queueOffset, final int resetEpoch)
     {
         final long nextOffset = queue.position().nextOffset();
-        if (queue.onGroupOffset(queueOffset, resetEpoch))
+        final boolean isReset = queue.onGroupOffset(queueOffset, resetEpoch);
+        commits.onGroupOffset(queue, isReset);
+        if (isReset)
         {
             listener.onOffsetMoved(
                 queue.topic().name(), queue.queueId(), nextOffset, queueOffset, ErrorCode.OFFSETS_RESET);

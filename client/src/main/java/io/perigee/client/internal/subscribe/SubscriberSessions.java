@@ -3,6 +3,7 @@ package io.perigee.client.internal.subscribe;
 import io.perigee.client.ClientContext;
 import io.perigee.client.GroupAssignment;
 import io.perigee.client.MessageHandler;
+import io.perigee.client.ProcessorListener;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.session.Calls;
 import io.perigee.client.internal.session.Connection;
@@ -10,6 +11,7 @@ import io.perigee.client.internal.session.ConnectionHandler;
 import io.perigee.client.internal.subscribe.delivery.DeliverySession;
 import io.perigee.client.internal.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.subscribe.queue.OffsetCommits;
+import io.perigee.client.internal.subscribe.queue.PlainCommits;
 import io.perigee.client.internal.subscribe.queue.QueueRefusals;
 import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
@@ -59,19 +61,22 @@ final class SubscriberSessions implements ConnectionHandler
     private long requestPollNs;
     private boolean isConnected;
 
-    SubscriberSessions(final ClientContext context, final Subscription subscription)
+    /** @param steps null unless the offsets are stored in steps, which only a master can do. */
+    SubscriberSessions(final ClientContext context, final Subscription subscription, final ProcessorListener steps)
     {
         this.context = context;
         this.subscription = subscription;
         this.topics = new SubscriberTopics(subscription.topics());
-        this.connection = new Connection(context, topics.topics()[0].name(), subscription.broker(), ANY_REPLICA, this);
+        this.connection = new Connection(context, topics.topics()[0].name(), subscription.broker(),
+            null == steps ? ANY_REPLICA : Connection.MASTER, this);
         this.session = connection.session();
         this.requestPollNs = context.nanoClock().nanoTime();
         final SubscriberProxy requests = new SubscriberProxy(session, connection.namespace());
         this.membership = new GroupMembership(null != subscription.assignment() ? subscription.assignment() :
             new GroupAssignment("one broker", subscription, GroupAssignment::averagely, context.random()));
         final Calls calls = connection.calls();
-        this.commits = new OffsetCommits(calls, membership, topics, context.get(COMMIT_INTERVAL), requestPollNs);
+        this.commits = null != steps ? new StepCommits(context, connection, membership, topics, steps) :
+            new PlainCommits(calls, membership, topics, context.get(COMMIT_INTERVAL), requestPollNs);
         this.refusals = new QueueRefusals(topics, subscription.listener(), connection.namespace());
         this.delivery = new DeliverySession(context, subscription, topics, membership, commits, refusals);
         this.starts = new SubscriberStarts(context, connection, requests, subscription, topics, membership);
@@ -145,6 +150,7 @@ final class SubscriberSessions implements ConnectionHandler
     {
         connection.close();
         endDelivery();
+        commits.onSessionEnded(ErrorCode.SHUTTING_DOWN);
     }
 
     @Override
@@ -159,6 +165,7 @@ final class SubscriberSessions implements ConnectionHandler
     public void onSessionEnded(final ErrorCode code, final String explanation)
     {
         endDelivery();
+        commits.onSessionEnded(code);
         subscription.listener().onDisconnected(code, explanation);
     }
 
@@ -167,7 +174,8 @@ final class SubscriberSessions implements ConnectionHandler
     {
         if (GroupMembersDecoder.TEMPLATE_ID != templateId)
         {
-            return connection.calls().onFrame(templateId, buffer, offset);
+            return commits.onFrame(templateId, buffer, offset) ?
+                FrameAction.CONTINUE : connection.calls().onFrame(templateId, buffer, offset);
         }
         leases.onMembers(membersDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
         return FrameAction.CONTINUE;

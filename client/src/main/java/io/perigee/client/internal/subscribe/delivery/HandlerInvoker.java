@@ -53,7 +53,7 @@ public final class HandlerInvoker
 
     boolean isAtLimit()
     {
-        return delivered >= limit;
+        return delivered >= limit || null != commits && commits.isFull();
     }
 
     boolean hasFailed()

@@ -7,6 +7,9 @@ import static io.perigee.client.internal.subscribe.queue.QueuePosition.UNKNOWN;
  */
 public final class QueueCommit
 {
+    /** Takes the place of the offsets below while a processor owns the queue; otherwise null. */
+    StepInput stepInput;
+
     private long offset = UNKNOWN;
     private long sentOffset = UNKNOWN;
     private long storedOffset = UNKNOWN;
@@ -39,6 +42,7 @@ public final class QueueCommit
     /** The queue is not this member's any more. */
     void forget()
     {
+        stepInput = null;
         offset = UNKNOWN;
         isHeld = false;
         onSessionOpen(false);
