@@ -6,6 +6,7 @@ import io.perigee.client.consumer.listener.ConsumeConcurrentlyStatus;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
+import io.perigee.client.consumer.listener.StepListener;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.impl.consumer.DefaultMQPushConsumerImpl;
@@ -16,11 +17,14 @@ import io.perigee.client.internal.consumer.dispatch.ConcurrentDispatcher;
 import io.perigee.client.internal.consumer.dispatch.ConsumeThreads;
 import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.consumer.dispatch.OrderlyDispatcher;
+import io.perigee.client.internal.consumer.dispatch.StepCall;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.exception.RemotingException;
 import org.agrona.CloseHelper;
 
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -109,6 +113,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
                 (isShutDown ? "SHUTDOWN_ALREADY" : "RUNNING"), null);
         }
         checkSettings();
+        checkSteps(subscription.values());
         final PerigeeClient client = connect();
         try
         {
@@ -189,6 +194,14 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         setMessageListener(messageListener);
     }
 
+    /**
+     * Set a listener whose outputs are stored exactly once, in the place of a message listener.
+     */
+    public void registerStepListener(final StepListener stepListener)
+    {
+        setMessageListener(stepListener);
+    }
+
     @Override
     public void subscribe(final String topic, final String subExpression) throws MQClientException
     {
@@ -230,7 +243,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
      */
     public boolean isConsumeOrderly()
     {
-        return getMessageListener() instanceof MessageListenerOrderly;
+        return getMessageListener() instanceof MessageListenerOrderly || getMessageListener() instanceof StepListener;
     }
 
     /**
@@ -327,6 +340,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         throws MQClientException
     {
         Validators.checkTopic(topic);
+        checkSteps(Set.of(expression));
         if (null != running && !isShutDown && !expression.equals(subscription.get(topic)))
         {
             running.check(topic, expression);
@@ -356,11 +370,29 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         }
     }
 
+    private void checkSteps(final Collection<SubscriptionExpression> expressions) throws MQClientException
+    {
+        if (getMessageListener() instanceof StepListener &&
+            (isBroadcasting() || expressions.stream().anyMatch(SubscriptionExpression::readsLastValues)))
+        {
+            throw new MQClientException("a step listener continues at the offsets of its group. Use CLUSTERING, and " +
+                "do not read from last values. (" + ErrorCode.CONFIGURATION_INVALID.label() + ")", null);
+        }
+    }
+
+    private OrderlyDispatcher orderlyDispatcher(final MessageListenerOrderly listener)
+    {
+        return new OrderlyDispatcher(orderlyWithHooks(listener), threads,
+            getConsumeMessageBatchMaxSize(), getSuspendCurrentQueueTimeMillis(), getMaxReconsumeTimes());
+    }
+
     private MessageDispatcher dispatcher()
     {
-        return isConsumeOrderly() ?
-            new OrderlyDispatcher(orderlyWithHooks((MessageListenerOrderly)getMessageListener()), threads,
-                getConsumeMessageBatchMaxSize(), getSuspendCurrentQueueTimeMillis(), getMaxReconsumeTimes()) :
+        if (getMessageListener() instanceof StepListener listener)
+        {
+            return orderlyDispatcher(StepCall.adapt(listener)).inSteps();
+        }
+        return isConsumeOrderly() ? orderlyDispatcher((MessageListenerOrderly)getMessageListener()) :
             new ConcurrentDispatcher(concurrentWithHooks((MessageListenerConcurrently)getMessageListener()), threads);
     }
 

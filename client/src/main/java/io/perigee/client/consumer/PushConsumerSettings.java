@@ -3,6 +3,7 @@ package io.perigee.client.consumer;
 import io.perigee.client.consumer.listener.MessageListener;
 import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
+import io.perigee.client.consumer.listener.StepListener;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.consumer.ConsumerOptions;
 import io.perigee.transport.thread.PlacementSettings;
@@ -57,6 +58,11 @@ abstract class PushConsumerSettings extends ConsumerSettings
     public void setMessageListener(final MessageListener messageListener)
     {
         this.messageListener = messageListener;
+    }
+
+    final boolean isInOrder()
+    {
+        return messageListener instanceof MessageListenerOrderly || messageListener instanceof StepListener;
     }
 
     public boolean isListenerOnPollingThread()
@@ -300,6 +306,12 @@ abstract class PushConsumerSettings extends ConsumerSettings
         return new Options()
         {
             @Override
+            public boolean makesSteps()
+            {
+                return messageListener instanceof StepListener;
+            }
+
+            @Override
             public SnapshotListener snapshotListener()
             {
                 return snapshotListener;
@@ -338,8 +350,7 @@ abstract class PushConsumerSettings extends ConsumerSettings
             @Override
             public int maxSpan()
             {
-                return messageListener instanceof MessageListenerOrderly ?
-                    Integer.MAX_VALUE : consumeConcurrentlyMaxSpan;
+                return isInOrder() ? Integer.MAX_VALUE : consumeConcurrentlyMaxSpan;
             }
 
             @Override
@@ -366,8 +377,7 @@ abstract class PushConsumerSettings extends ConsumerSettings
     final void checkSettings() throws MQClientException
     {
         super.checkSettings();
-        if (!(messageListener instanceof MessageListenerConcurrently) &&
-            !(messageListener instanceof MessageListenerOrderly))
+        if (!(messageListener instanceof MessageListenerConcurrently) && !isInOrder())
         {
             throw new MQClientException("messageListener must be instanceof MessageListenerOrderly or " +
                 "MessageListenerConcurrently: registerMessageListener() before start()", null);

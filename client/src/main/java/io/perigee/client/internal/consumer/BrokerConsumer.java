@@ -6,6 +6,7 @@ import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.AccessRefusals;
+import io.perigee.client.internal.StepSubscriber;
 import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
 import io.perigee.common.message.MessageQueue;
@@ -66,6 +67,8 @@ public final class BrokerConsumer
     private final FailedMessages failedMessages;
     /** Where a broadcasting consumer stores its offsets; null if the broker does it for the group. */
     private final LocalOffsets localOffsets;
+    /** Null without a step listener. */
+    private StepOutputs outputs;
     private State state = State.CONSUMING;
     private ErrorCode lastFault = ErrorCode.OK;
     private long stateSinceNs;
@@ -97,6 +100,13 @@ public final class BrokerConsumer
         this.queues = ownership.queues;
         this.log = ownership.log;
         this.failedMessages = ownership.failedMessages;
+    }
+
+    /** For a step listener, before the first cycle. */
+    BrokerConsumer sendOutputsWith(final StepSubscriber steps)
+    {
+        outputs = new StepOutputs(steps, log);
+        return this;
     }
 
     public int doWork()
@@ -131,6 +141,7 @@ public final class BrokerConsumer
         int workCount = 0;
         try
         {
+            workCount += sendOutputs(nowNs);
             workCount += isReady ? queues.handOver() : 0;
         }
         finally
@@ -138,6 +149,11 @@ public final class BrokerConsumer
             workCount += settle(nowNs);
         }
         return workCount;
+    }
+
+    private int sendOutputs(final long nowNs)
+    {
+        return null == outputs ? 0 : outputs.send(queues.all(), nowNs);
     }
 
     /** Send failed messages back, return credit, and commit. */
@@ -278,6 +294,7 @@ public final class BrokerConsumer
     /** Commit, and have the broker store that at once. */
     void flush()
     {
+        sendOutputs(clock.nanoTime());
         commit();
         subscriber.flushCommits();
     }

@@ -263,7 +263,8 @@ final class BrokerQueues implements MessageHandler
     private boolean isOpen(final QueueIntake intake)
     {
         final QueueWindow window = intake.window();
-        return !window.isDropped() && !dispatcher.isHeld(window.queue()) && !endMarks.containsKey(window.queue());
+        return !window.isDropped() && !dispatcher.isHeld(window.queue()) && !endMarks.containsKey(window.queue()) &&
+            window.unsentCalls().isEmpty();
     }
 
     private int handOver(final QueueIntake intake)

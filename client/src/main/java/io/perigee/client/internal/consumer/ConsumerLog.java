@@ -166,6 +166,12 @@ final class ConsumerLog
             name(queue) + " at " + queue.getBrokerName() + ", and tries again: " + describe(code, code.hint()), cause);
     }
 
+    void onOutputsRefused(final MessageQueue queue, final long queueOffset, final PerigeeException refusal)
+    {
+        warn("waits at offset " + queueOffset + " in " + name(queue) + " at " + queue.getBrokerName() +
+            ", and tries again: " + MQAdminMethods.failure(refusal).getErrorMessage());
+    }
+
     void onMessageDamaged(final MessageQueue queue, final long queueOffset, final long position, final String file)
     {
         warn("skips the message at offset " + queueOffset + " in " + name(queue) + ": it is damaged, at position " +

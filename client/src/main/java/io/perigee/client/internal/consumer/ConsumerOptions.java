@@ -100,6 +100,12 @@ public interface ConsumerOptions
         return null;
     }
 
+    /** Whether offsets are stored in steps, with the outputs of the listener. */
+    default boolean makesSteps()
+    {
+        return false;
+    }
+
     /** Whether the consumer gets the messages that members of its group have sent back. */
     default boolean readsRetries()
     {

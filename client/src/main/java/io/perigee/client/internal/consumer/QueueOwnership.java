@@ -37,6 +37,7 @@ final class QueueOwnership implements SubscriptionListener
     private final MessageDispatcher dispatcher;
     private final LocalOffsets localOffsets;
     private final NanoClock clock;
+    private final boolean makesSteps;
     private boolean isResumed;
     private boolean isClosed;
 
@@ -59,6 +60,7 @@ final class QueueOwnership implements SubscriptionListener
         this.dispatcher = dispatcher;
         this.localOffsets = localOffsets;
         this.clock = clock;
+        this.makesSteps = settings.makesSteps();
         this.log = new ConsumerLog(settings.getConsumerGroup());
         this.handOverTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.getAwaitTerminationMillisWhenShutdown());
         this.failedMessages = new FailedMessages(log, new DeadLetterCopies(deadLetters, settings.namespace(), log),
@@ -260,6 +262,11 @@ final class QueueOwnership implements SubscriptionListener
     public void onDisconnected(final ErrorCode code, final String explanation)
     {
         log.onDisconnected(code, explanation);
+        if (makesSteps)
+        {
+            // Steps end with their session, and the queues continue at the offsets of the group.
+            queues.all().stream().map((intake) -> intake.window().queue()).toList().forEach(this::restart);
+        }
     }
 
     @Override

@@ -6,9 +6,11 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.SubscriptionListener;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.consumer.MessageQueueListener;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.StepSubscriber;
 import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
 import io.perigee.client.internal.thread.ClientRuntime;
@@ -17,6 +19,7 @@ import io.perigee.client.internal.thread.SharedRunner;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
+import org.agrona.collections.MutableReference;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
@@ -33,6 +36,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongBiFunction;
@@ -579,7 +583,25 @@ public final class RunningConsumer implements Agent, AutoCloseable
     {
         final Subscription ofBroker =
             group.at(brokerName, topics).creditBytes(limits.creditBytes(routes.queueCounts()));
-        return new BrokerConsumer(settings, topics, (listener) -> client.addSubscriber(ofBroker.listener(listener)),
+        if (!settings.makesSteps())
+        {
+            return consume(brokerName, topics, (listener) -> client.addSubscriber(ofBroker.listener(listener)));
+        }
+
+        final MutableReference<StepSubscriber> steps = new MutableReference<>();
+        return consume(brokerName, topics, (listener) ->
+        {
+            steps.set(client.addStepSubscriber(ofBroker.listener(listener)));
+            return steps.get().subscriber();
+        }).sendOutputsWith(steps.get());
+    }
+
+    private BrokerConsumer consume(
+        final String brokerName,
+        final Map<String, SubscriptionExpression> topics,
+        final Function<SubscriptionListener, Subscriber> subscribers)
+    {
+        return new BrokerConsumer(settings, topics, subscribers,
             () -> client.addPublisher(Admin.DEAD_LETTER_TOPIC_PREFIX + settings.getConsumerGroup(), brokerName, 0),
             dispatcher, limits, localOffsets, clock);
     }

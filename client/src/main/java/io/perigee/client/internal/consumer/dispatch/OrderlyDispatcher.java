@@ -34,6 +34,7 @@ public final class OrderlyDispatcher implements MessageDispatcher
     private final int batchMaxSize;
     private final long suspendMs;
     private final int maxReconsumeTimes;
+    private boolean makesSteps;
 
     public OrderlyDispatcher(
         final MessageListenerOrderly listener,
@@ -48,6 +49,13 @@ public final class OrderlyDispatcher implements MessageDispatcher
         this.held = new HeldQueues(threads.group());
         this.batchMaxSize = batchMaxSize;
         this.suspendMs = suspendMs;
+    }
+
+    /** Give each call a {@link StepCall} as its context. Called before the first message. */
+    public OrderlyDispatcher inSteps()
+    {
+        makesSteps = true;
+        return this;
     }
 
     @Override
@@ -111,13 +119,14 @@ public final class OrderlyDispatcher implements MessageDispatcher
     @Override
     public boolean mayHoldQueues()
     {
-        return threads.hasCalls();
+        return isOrderly() && threads.hasCalls();
     }
 
+    /** The broker fences steps, so their calls need no long leases to exclude those of other members. */
     @Override
     public boolean isOrderly()
     {
-        return true;
+        return !makesSteps;
     }
 
     @Override
@@ -190,11 +199,16 @@ public final class OrderlyDispatcher implements MessageDispatcher
     /** Returns the pause of the queue in milliseconds, or {@link #ANSWER_DUE}. */
     private long consumeBatch(final Line line, final List<CachedMessage> batch)
     {
-        final ConsumeOrderlyContext context = new ConsumeOrderlyContext(line.window.queue());
+        final ConsumeOrderlyContext context =
+            makesSteps ? new StepCall(line.window.queue(), batch) : new ConsumeOrderlyContext(line.window.queue());
         final ConsumeOrderlyStatus status = call(line, batch, context);
         switch (status)
         {
             case SUCCESS:
+                if (context instanceof StepCall step)
+                {
+                    line.window.unsentCalls().add(step);
+                }
                 line.succeeded(batch, context.isAutoCommit());
                 return 0;
 

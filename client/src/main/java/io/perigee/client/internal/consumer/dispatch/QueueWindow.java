@@ -5,6 +5,8 @@ import io.perigee.common.message.MessageQueue;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -35,6 +37,7 @@ public final class QueueWindow
     private final AtomicInteger doneBytes = new AtomicInteger();
     private final AtomicInteger callCount = new AtomicInteger();
     private final AtomicInteger sentBackCount = new AtomicInteger();
+    private final Queue<StepCall> unsentCalls = new ConcurrentLinkedQueue<>();
     private CachedMessage last;
     private long addedCount;
     private long abandonedOffset = Long.MAX_VALUE;
@@ -261,6 +264,12 @@ public final class QueueWindow
         }
     }
 
+    /** Calls of a step listener whose outputs are in no step yet. Each is added before its messages are done. */
+    public Queue<StepCall> unsentCalls()
+    {
+        return unsentCalls;
+    }
+
     /**
      * Offset that may be committed.
      *
@@ -271,6 +280,11 @@ public final class QueueWindow
         lock.lock();
         try
         {
+            final StepCall unsent = unsentCalls.peek();
+            if (null != unsent)
+            {
+                return unsent.firstOffset();
+            }
             return Math.min(abandonedOffset, null == first.get() ? nextOffset : first.get().queueOffset());
         }
         finally
