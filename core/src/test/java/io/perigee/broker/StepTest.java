@@ -290,8 +290,14 @@ class StepTest
 
     private Answer awaitAnswer()
     {
-        fixture.pass(MILLISECONDS.toNanos(20));
-        return steps.answers().get(0);
+        List<Answer> answers = List.of();
+        for (int i = 0; i < 100 && answers.isEmpty(); i++)
+        {
+            fixture.pass(MILLISECONDS.toNanos(20));
+            answers = steps.answers();
+        }
+        assertEquals(1, answers.size());
+        return answers.get(0);
     }
 
     private ErrorCode commit(final long offset)

@@ -19,6 +19,7 @@ class StepPublisherTest extends ClientFixture
 {
     private final List<String> acks = new ArrayList<>();
     private final Step step = new Step();
+    private final PerigeeClient client = client();
     private Publisher publisher;
     private PublishedTopic orders;
     private PublishedTopic audit;
@@ -26,7 +27,7 @@ class StepPublisherTest extends ClientFixture
     StepPublisherTest()
     {
         broker.admin().createTopic("audit", 1);
-        connect(client().addIdempotentPublisher("orders", "b0", 0));
+        connect(client.addIdempotentPublisher("orders", "b0", 0));
     }
 
     @ParameterizedTest
@@ -89,7 +90,7 @@ class StepPublisherTest extends ClientFixture
     @Test
     void shouldNeedARewindAfterAnUnknownOutcome()
     {
-        connect(client().addPublisher("orders", 0));
+        connect(client.addPublisher("orders", 0));
         offer(note("a"));
         reconnect();
 

@@ -34,7 +34,8 @@ class StepReplicaTest extends RaftFixture
     private static final String TOPIC = "fills";
     private static final int COUNT = 600;
     private static final BrokerSwarm SWARM = new BrokerSwarm(NetworkSettings.calm(), FlushMode.SYNC, 256 * 1024, 64,
-        16 * 1024, 32, 1, 2, 1, 1, false, 64 * 1024, 200, 0, 0, 0, 0, SECOND_NS / 10, 64 * 1024, 0, 1 << 20, SECOND_NS);
+        16 * 1024, 32, 1, 2, 1, 1, false, 64 * 1024, 200, 0, 0, 0, 0, SECOND_NS / 10, 64 * 1024, 0, 1 << 20,
+        SECOND_NS / 10);
     /** The records of Perigee 0.3. */
     private static final RecordFormat OLD_FORMAT = RecordFormat.FIRST.next(RecordType.VERSION).next(RecordType.BATCH)
         .next(RecordType.TIMER, RecordType.TIMER_COPY, RecordType.TIMER_MARK, RecordType.HALF,
