@@ -113,7 +113,7 @@ public final class Broker implements AutoCloseable
         scheduler = new AgentScheduler(
             ctx.get(THREADING), ctx.get(BrokerContext.THREAD_FACTORY), failStop(), ctx.counters().errors());
         consumeQueues = ConsumeQueueStore.open(journal);
-        consumeQueues.packWhen(ctx.versions()::isPacked);
+        consumeQueues.packWhen(ctx.versions()::hasPackedRecords);
         final int segmentLength = journal.get(JournalContext.SEGMENT_LENGTH);
         final double share = ctx.get(BrokerContext.PRODUCERS_SHARE);
         tables = new Tables(consumeQueues, ctx.versions(), segmentLength, share, true);

@@ -109,7 +109,8 @@ class DeletedRowsTest
     private void start(final int maxVersion)
     {
         fixture = new BrokerFixture(
-            FlushMode.SYNC, (ctx) -> context = ctx.set(BrokerContext.MAX_RECORD_VERSION, maxVersion));
+            FlushMode.SYNC, (ctx) -> context = ctx.set(BrokerContext.MAX_RECORD_VERSION, maxVersion)
+            .set(BrokerContext.FOUNDING_VERSION, 5));
         client = new TestMember(fixture, 1);
     }
 

@@ -40,13 +40,7 @@ public final class RecordVersions implements ReplicatedTable
         return committed;
     }
 
-    /** Whether batch records and blocks of consume queues may be packed. */
-    public boolean isPacked()
-    {
-        return committed >= RecordFormat.PACKED_VERSION;
-    }
-
-    /** Whether a packed batch record was dispatched since the start. */
+    /** Whether a packed batch record was dispatched since the start. Blocks of consume queues are then packed too. */
     public boolean hasPackedRecords()
     {
         return hasPackedRecords;

@@ -29,7 +29,8 @@ import java.util.Set;
  * <p>
  * A topic must not find the files of an earlier one with its name, so its directory is then named with its id. Until
  * the log has {@link RecordFormat#SPARSE_IDS_VERSION}, the names of deleted topics are kept to decide that as older
- * programs do. From then on every new topic gets such a directory, and nothing of a deleted one is kept.
+ * programs do. From then on nothing of a deleted one is kept, so every topic that follows a deletion gets such a
+ * directory.
  */
 public final class TopicTable implements ReplicatedTable
 {
@@ -215,7 +216,7 @@ public final class TopicTable implements ReplicatedTable
     public Topic add(final int topicId, final String name, final int queues)
     {
         checkNext(topicId);
-        return add(topicId, name, queues, isSparse || deletedNames.contains(name));
+        return add(topicId, name, queues, isSparse ? byName.size() < lastId : deletedNames.contains(name));
     }
 
     Topic add(final int topicId, final String name, final int queues, final boolean hasLaterDirectory)

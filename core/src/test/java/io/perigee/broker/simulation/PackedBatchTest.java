@@ -102,7 +102,7 @@ class PackedBatchTest extends SubscriberCluster
 
         send(TOPIC, COUNT, values);
 
-        assertTrue(node.context().versions().isPacked());
+        assertTrue(node.context().versions().hasPackedRecords());
         assertRead(last, read(new Subscription().topic(TOPIC).conflate()));
         node.kill();
         node.restart();
