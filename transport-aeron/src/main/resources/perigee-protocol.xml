@@ -648,6 +648,49 @@
   </sbe:message>
 
   <!-- NameServer: datagrams, one question and one answer. -->
+  <sbe:message name="Watch" id="140" sinceVersion="13" description="A part of a change of a watch list, which lasts as long as the session; a session sends one change at a time">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="listId" id="3" type="int32" description="Chosen by the client, more than 0"/>
+    <field name="topicId" id="4" type="int32"/>
+    <field name="number" id="5" type="int32" description="Of the change: more than 0, and higher than the last one of the list"/>
+    <field name="action" id="6" type="int32" description="0 defines a list of keys, 1 a list of tags; 2 adds keys, 3 removes keys; 4 drops the list"/>
+    <field name="isLast" id="7" type="int32" description="1: the change is complete"/>
+    <group name="patterns" id="8" dimensionType="groupSizeEncoding">
+      <field name="value" id="9" type="int32" description="Action 0: number of the change since which the pattern is watched; action 1: the tag hash"/>
+      <data name="pattern" id="10" type="text" description="Empty for a tag"/>
+    </group>
+  </sbe:message>
+  <sbe:message name="WatchReply" id="141" sinceVersion="13" description="The broker accepts or refuses a whole change of a watch list">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="listId" id="3" type="int32"/>
+    <field name="number" id="4" type="int32"/>
+    <field name="status" id="5" type="int32"/>
+    <data name="explanation" id="6" type="text" description="The pattern or the limit"/>
+  </sbe:message>
+  <sbe:message name="PullWatch" id="142" sinceVersion="13" description="Precedes a Pull that selects by watch lists; the numbers are those of the queue's last WatchMark, at first that of the list">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="pullId" id="3" type="int64"/>
+    <field name="valuesOffset" id="4" type="int64" description="After the last value that has followed that mark; 0 if none has"/>
+    <field name="keyListId" id="5" type="int32" description="0 for all keys"/>
+    <field name="tagListId" id="6" type="int32" description="In place of the tagHashes of the Pull; 0 for none"/>
+    <field name="startedNumber" id="7" type="int32"/>
+    <field name="appliedNumber" id="8" type="int32"/>
+    <field name="completeNumber" id="9" type="int32"/>
+    <field name="takesValues" id="10" type="int32" description="1: added keys bring their last values, if the topic keeps them"/>
+  </sbe:message>
+  <sbe:message name="WatchMark" id="143" sinceVersion="13" description="How far a pull has applied the changes of its list of keys">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="pullId" id="3" type="int64"/>
+    <field name="nextQueueOffset" id="4" type="int64" description="As in Records"/>
+    <field name="maxQueueOffset" id="5" type="int64" description="As in Records"/>
+    <field name="startedNumber" id="6" type="int32" description="If higher than appliedNumber: the records up to the next mark are last values of the keys that were added in between"/>
+    <field name="appliedNumber" id="7" type="int32" description="The following messages are selected by the list as of this change"/>
+    <field name="completeNumber" id="8" type="int32" description="Each key that was added up to this change has had its value, or has none"/>
+  </sbe:message>
   <sbe:message name="FilterPart" id="111" sinceVersion="12" description="The next part of the text of a SQL filter, which lasts as long as the session">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>

@@ -126,6 +126,12 @@ public enum ErrorCode
     LAST_VALUE_LIMITS_INVALID(1047, "the limits of the last values are not valid",
         "Allow 1 to 10,000,000 keys, no fewer than the topic has, and 1 to 65,536 bytes. " +
         "A topic whose name starts with '%' cannot keep last values."),
+    /** A pattern of a watch list is malformed. */
+    PATTERN_INVALID(1050, "the key pattern is not valid",
+        "Write a whole key such as fx.EURUSD, or a prefix such as eq.XNAS.>, of at most 255 bytes."),
+    /** A watch list is full, or the broker has no room for its patterns. */
+    TOO_MANY_PATTERNS(1051, "the watch list would exceed a limit",
+        "Watch fewer keys or tags, or use prefixes. If the broker is full, raise perigee.broker.max.watch.memory."),
 
     /** The delay is longer than the limit. */
     DELAY_TOO_LONG(1030, "the message is delayed by more than 40 days",

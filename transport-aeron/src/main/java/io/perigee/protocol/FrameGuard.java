@@ -120,6 +120,11 @@ public final class FrameGuard
         texts(DirectReportDecoder.TEMPLATE_ID, DirectReportDecoder.BLOCK_LENGTH, 0);
         bytes(FilterPartDecoder.TEMPLATE_ID, FilterPartDecoder.BLOCK_LENGTH);
         texts(FilterReplyDecoder.TEMPLATE_ID, FilterReplyDecoder.BLOCK_LENGTH, 1);
+        texts(WatchDecoder.TEMPLATE_ID, WatchDecoder.BLOCK_LENGTH, 0);
+        group(WatchDecoder.TEMPLATE_ID, WatchDecoder.PatternsDecoder.sbeBlockLength(), 1);
+        texts(WatchReplyDecoder.TEMPLATE_ID, WatchReplyDecoder.BLOCK_LENGTH, 1);
+        texts(PullWatchDecoder.TEMPLATE_ID, PullWatchDecoder.BLOCK_LENGTH, 0);
+        texts(WatchMarkDecoder.TEMPLATE_ID, WatchMarkDecoder.BLOCK_LENGTH, 0);
         texts(LogFetchDecoder.TEMPLATE_ID, LogFetchDecoder.BLOCK_LENGTH, 0);
         bytes(LogBytesDecoder.TEMPLATE_ID, LogBytesDecoder.BLOCK_LENGTH);
         texts(LogAckDecoder.TEMPLATE_ID, LogAckDecoder.BLOCK_LENGTH, 0);

@@ -186,6 +186,12 @@ final class FrameSamples
         add(begin(new DirectReportEncoder()), new DirectReportDecoder());
         add(begin(new FilterPartEncoder()).putSlice(BODY, 0, BODY.length), new FilterPartDecoder());
         add(begin(new FilterReplyEncoder()).explanation("syntax error"), new FilterReplyDecoder());
+        final WatchEncoder watch = begin(new WatchEncoder());
+        watch.patternsCount(2).next().pattern("fx.EURUSD").next().pattern("eq.XNAS.>");
+        add(watch, new WatchDecoder());
+        add(begin(new WatchReplyEncoder()).explanation("the pattern is empty"), new WatchReplyDecoder());
+        add(begin(new PullWatchEncoder()), new PullWatchDecoder());
+        add(begin(new WatchMarkEncoder()), new WatchMarkDecoder());
     }
 
     private void addReplicationFrames()

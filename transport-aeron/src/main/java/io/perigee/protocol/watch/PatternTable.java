@@ -1,0 +1,207 @@
+package io.perigee.protocol.watch;
+
+import org.agrona.DirectBuffer;
+
+import java.util.Arrays;
+import java.util.stream.IntStream;
+
+/**
+ * A set of patterns that finds those of a key without allocation. It takes one lookup for the key, and one for each of
+ * its dots at which a prefix of the set could end, however many patterns there are. The hashes have their own array,
+ * so a key without a match touches no pattern. One owner.
+ *
+ * @param <P> a pattern with the owner's state.
+ */
+public final class PatternTable<P extends KeyPattern>
+{
+    private static final int MIN_CAPACITY = 4;
+    private static final int FREE = 0;
+    private static final int[] NO_PREFIXES = {};
+
+    /** Open addressing with linear probing; between a fifth and a half of the slots are used. */
+    private int[] hashes = new int[MIN_CAPACITY];
+    private KeyPattern[] patterns = new KeyPattern[MIN_CAPACITY];
+    /** By the length of the stem. */
+    private int[] prefixCounts = NO_PREFIXES;
+    /** The lengths that have a count, in rising order. */
+    private int[] prefixLengths = NO_PREFIXES;
+    private int[] matchedSlots = new int[1];
+    private int size;
+    private int exactCount;
+
+    public int size()
+    {
+        return size;
+    }
+
+    /** The equal pattern of this set, or null. */
+    public P get(final KeyPattern pattern)
+    {
+        return at(slotOf(pattern));
+    }
+
+    /** Add a pattern, and return the equal one that it replaces, or null. */
+    public P put(final P pattern)
+    {
+        final int slot = slotOf(pattern);
+        final P replaced = at(slot);
+        hashes[slot] = pattern.hash;
+        patterns[slot] = pattern;
+        if (null == replaced)
+        {
+            count(pattern, 1);
+        }
+
+        return replaced;
+    }
+
+    /** Remove and return the equal pattern; null if there is none. */
+    public P remove(final KeyPattern pattern)
+    {
+        int hole = slotOf(pattern);
+        final P removed = at(hole);
+        if (null == removed)
+        {
+            return null;
+        }
+
+        final int mask = hashes.length - 1;
+        for (int slot = hole + 1 & mask; FREE != hashes[slot]; slot = slot + 1 & mask)
+        {
+            // A pattern moves back, unless that would put it before its first slot.
+            if ((slot - hashes[slot] & mask) >= (slot - hole & mask))
+            {
+                hashes[hole] = hashes[slot];
+                patterns[hole] = patterns[slot];
+                hole = slot;
+            }
+        }
+        hashes[hole] = FREE;
+        patterns[hole] = null;
+        count(removed, -1);
+
+        return removed;
+    }
+
+    /**
+     * Find the patterns that match a key, of which at most {@link KeyPattern#MAX_LENGTH_BYTES} bytes are read.
+     *
+     * @return their number. They are {@link #matched} until the next match or change.
+     */
+    public int match(final DirectBuffer key, final int offset, final int length)
+    {
+        int count = 0;
+        for (int i = 0; i < prefixLengths.length && prefixLengths[i] <= length; i++)
+        {
+            final int stemLength = prefixLengths[i];
+            if (0 == stemLength || KeyPattern.SEPARATOR == key.getByte(offset + stemLength - 1))
+            {
+                count = find(key, offset, stemLength, true, count);
+            }
+        }
+
+        return 0 == exactCount || length > KeyPattern.MAX_LENGTH_BYTES ?
+            count : find(key, offset, length, false, count);
+    }
+
+    public P matched(final int index)
+    {
+        return at(matchedSlots[index]);
+    }
+
+    /** Returns the new count of matches. */
+    private int find(
+        final DirectBuffer key, final int offset, final int length, final boolean isPrefix, final int count)
+    {
+        final int hash = KeyPattern.hash(key, offset, length);
+        final int mask = hashes.length - 1;
+        for (int slot = hash & mask; FREE != hashes[slot]; slot = slot + 1 & mask)
+        {
+            if (hash == hashes[slot] && isPrefix == patterns[slot].isPrefix() &&
+                patterns[slot].hasStem(key, offset, length))
+            {
+                matchedSlots[count] = slot;
+                return count + 1;
+            }
+        }
+
+        return count;
+    }
+
+    /** The slot of a pattern, or the free one that it would get. */
+    private int slotOf(final KeyPattern pattern)
+    {
+        final int mask = hashes.length - 1;
+        int slot = pattern.hash & mask;
+        while (FREE != hashes[slot] && !(pattern.hash == hashes[slot] && pattern.equals(patterns[slot])))
+        {
+            slot = slot + 1 & mask;
+        }
+
+        return slot;
+    }
+
+    @SuppressWarnings("unchecked")
+    private P at(final int slot)
+    {
+        return (P)patterns[slot];
+    }
+
+    private void count(final KeyPattern pattern, final int added)
+    {
+        size += added;
+        if (pattern.isPrefix())
+        {
+            countPrefix(pattern.stem().length, added);
+        }
+        else
+        {
+            exactCount += added;
+        }
+
+        if (size > hashes.length / 2)
+        {
+            resize(2 * hashes.length);
+        }
+        else if (size < hashes.length / 5)
+        {
+            resize(hashes.length / 2);
+        }
+    }
+
+    private void countPrefix(final int stemLength, final int added)
+    {
+        if (stemLength >= prefixCounts.length)
+        {
+            prefixCounts = Arrays.copyOf(prefixCounts, stemLength + 1);
+        }
+        final boolean isFirst = 0 == prefixCounts[stemLength];
+        prefixCounts[stemLength] += added;
+        if (isFirst || 0 == prefixCounts[stemLength])
+        {
+            prefixLengths = IntStream.range(0, prefixCounts.length).filter((i) -> prefixCounts[i] > 0).toArray();
+            matchedSlots = new int[prefixLengths.length + 1];
+        }
+    }
+
+    private void resize(final int capacity)
+    {
+        final int[] oldHashes = hashes;
+        final KeyPattern[] oldPatterns = patterns;
+        hashes = new int[capacity];
+        patterns = new KeyPattern[capacity];
+        for (int i = 0; i < oldHashes.length; i++)
+        {
+            if (FREE != oldHashes[i])
+            {
+                int slot = oldHashes[i] & capacity - 1;
+                while (FREE != hashes[slot])
+                {
+                    slot = slot + 1 & capacity - 1;
+                }
+                hashes[slot] = oldHashes[i];
+                patterns[slot] = oldPatterns[i];
+            }
+        }
+    }
+}

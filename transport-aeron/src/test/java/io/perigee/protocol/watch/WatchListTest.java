@@ -1,0 +1,82 @@
+package io.perigee.protocol.watch;
+
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+class WatchListTest
+{
+    private static final List<String> PARTS = List.of("a", "b.", ".", " ", "株", "EURUSD.", "\uD83D\uDCC8");
+
+    private final SplittableRandom random = new SplittableRandom(54);
+
+    @Test
+    void shouldAcceptExactlyTheTextsOfTheSyntax()
+    {
+        for (int i = 0; i < 3000; i++)
+        {
+            final String text = text(List.of("a", ".", ">", "*", " ", "株"));
+            assertEquals(text.matches("[^>*]+|([^>*]*\\.)?>"), null == KeyPattern.defect(text), text);
+        }
+
+        assertNull(KeyPattern.defect("株".repeat(85)));
+        assertNotNull(KeyPattern.defect("株".repeat(85) + "a"));
+        assertNotNull(KeyPattern.defect("\uD83D"));
+        assertThrows(IllegalArgumentException.class, () -> KeyPattern.parse(null));
+    }
+
+    @Test
+    void shouldMatchLikeAComparisonWithEachPatternWhileItGrowsAndShrinks()
+    {
+        final WatchList<WatchedPattern> list = new WatchList<>();
+        final Map<String, Integer> expected = new LinkedHashMap<>();
+        for (int number = 1; number < 2500; number++)
+        {
+            final String stem = text(PARTS);
+            final String text = stem.isEmpty() || stem.endsWith(".") && random.nextBoolean() ? stem + ">" : stem;
+            if (expected.isEmpty() || random.nextInt(10) < (number % 1000 < 600 ? 9 : 1))
+            {
+                assertEquals(null == expected.putIfAbsent(text, Math.min(number, since(expected, text))),
+                    list.add(new WatchedPattern(KeyPattern.parse(text), number)));
+            }
+            else
+            {
+                final String removed = List.copyOf(expected.keySet()).get(random.nextInt(expected.size()));
+                assertEquals(expected.remove(removed), list.remove(KeyPattern.parse(removed)).since());
+            }
+
+            final String key = text(PARTS);
+            final byte[] bytes = ("." + key + ".").getBytes(UTF_8);
+            assertEquals(since(expected, key), list.since(new UnsafeBuffer(bytes), 1, bytes.length - 2), key);
+        }
+
+        assertEquals(List.copyOf(expected.keySet()),
+            Stream.iterate(list.after(null), Objects::nonNull, list::after).map(KeyPattern::toString).toList());
+    }
+
+    private static int since(final Map<String, Integer> patterns, final String key)
+    {
+        return patterns.keySet().stream()
+            .filter((text) -> text.endsWith(">") ? key.regionMatches(0, text, 0, text.length() - 1) : key.equals(text))
+            .mapToInt(patterns::get).min().orElse(WatchList.NEVER);
+    }
+
+    private String text(final List<String> parts)
+    {
+        final int count = 0 == random.nextInt(300) ? 0 : 1 + random.nextInt(4);
+        return random.ints(count, 0, parts.size()).mapToObj(parts::get).collect(Collectors.joining());
+    }
+}
