@@ -4,6 +4,7 @@ import io.perigee.journal.JournalContext;
 import io.perigee.journal.checkpoint.Checkpoint;
 import io.perigee.journal.checkpoint.CheckpointWriter;
 import io.perigee.journal.record.BatchExcerpt;
+import io.perigee.journal.record.KeyView;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.StorageIo;
@@ -239,6 +240,17 @@ public final class CommitLog implements AutoCloseable
     {
         excerpt.measure(window.buffer(), window.offset(position), distance, maxCount, maxLength, credit);
         return window.holds(position);
+    }
+
+    /**
+     * Find the key of a message in the tail window. All that is read of it is valid if its record
+     * {@link #isInWindow} afterwards. Any agent.
+     *
+     * @param distance from the start of the record, 0 if that is the message.
+     */
+    public void findKeyInWindow(final KeyView key, final long position, final int distance)
+    {
+        key.wrap(window.buffer(), window.offset(position), distance > 0);
     }
 
     /** End of the last published record. */

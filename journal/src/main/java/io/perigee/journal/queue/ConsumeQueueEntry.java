@@ -83,6 +83,14 @@ public final class ConsumeQueueEntry
         return tagHash;
     }
 
+    /** Take the place of a message that was read before. The tag hash is then undefined. */
+    public void set(final long newPosition, final int newLength, final int newDistance)
+    {
+        position = newPosition;
+        length = newLength;
+        distance = newDistance;
+    }
+
     /** Read from a file; false if housekeeping must open it or rebuild the block first. */
     boolean read(final ConsumeQueueFile newFile, final long queueOffset)
     {
