@@ -24,12 +24,14 @@ import io.perigee.protocol.PolicyReadEncoder;
 import io.perigee.protocol.PullLastValuesEncoder;
 import io.perigee.protocol.PullLogEncoder;
 import io.perigee.protocol.PullStopEncoder;
+import io.perigee.protocol.PullWatchEncoder;
 import io.perigee.protocol.ReplicaRequestEncoder;
 import io.perigee.protocol.SendBackEncoder;
 import io.perigee.protocol.SnapshotFetchEncoder;
 import io.perigee.protocol.TransactionEndEncoder;
 import io.perigee.protocol.TransactionQueryEncoder;
 import io.perigee.protocol.TransactionReadEncoder;
+import io.perigee.protocol.WatchEncoder;
 import io.perigee.protocol.WindowRequestEncoder;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Policy;
@@ -64,8 +66,7 @@ class AccessFramesTest extends AccessFixture
     private static final String ALL = "read:* write:* groups:* manage:* monitor";
     /** Answers, and the datagrams of NameServers. */
     private static final Pattern NOT_FOR_BROKERS = Pattern.compile(".*Reply|SendAck|GroupMembers|GroupInfo|" +
-        "TransactionInfo|Records|RecordPart|PullEnd|DirectStart|SnapshotMark|LogMark|" +
-        "LogBytes|LogRefusal|SnapshotPart|" +
+        "TransactionInfo|Records|RecordPart|PullEnd|DirectStart|.*Mark|LogBytes|LogRefusal|SnapshotPart|" +
         "LeaderNotice|PolicyPart|RouteQuery|BrokerRegister|BrokerUnregister|IdentityQuery");
 
     private long message;
@@ -313,6 +314,13 @@ class AccessFramesTest extends AccessFixture
             new Case("FilterPart", "read:orders", ANY, (t, c) ->
                 c.send(c.begin(new FilterPartEncoder()).filterId(1).lengthBytes(3).putSlice(FILTER, 0, 3))),
             new Case("PullLastValues", "client", ONLY, (t, c) -> c.send(c.begin(new PullLastValuesEncoder()))),
+            new Case("PullWatch", "read:orders", ANY, (t, c) -> c.send(c.begin(new PullWatchEncoder()))),
+            new Case("Watch", "read:orders", ANY, (t, c) ->
+            {
+                final WatchEncoder watch = c.begin(new WatchEncoder()).listId(1).topicId(1).number(1).isLast(1);
+                watch.patternsCount(0);
+                c.send(watch);
+            }),
             new Case("Credit", "client", ONLY, (t, c) -> c.send(c.begin(new CreditEncoder()))),
             new Case("PullStop", "client", ONLY, (t, c) -> c.send(c.begin(new PullStopEncoder()))),
             new Case("WindowRequest", "client", ONLY, (t, c) -> c.send(c.begin(new WindowRequestEncoder()))),

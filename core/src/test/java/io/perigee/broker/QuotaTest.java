@@ -6,6 +6,7 @@ import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterPartEncoder;
 import io.perigee.protocol.SendBackEncoder;
+import io.perigee.protocol.WatchEncoder;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Quotas;
 import io.perigee.transport.ClientLink;
@@ -175,6 +176,25 @@ class QuotaTest extends AccessFixture
         settings = (ctx) -> ctx.set(BrokerContext.MAX_FILTERS_LENGTH, 512);
         restart(true);
         assertEquals(List.of(OK, ErrorCode.TOO_MANY_FILTERS, OK), Stream.of(ANN, ANN, BOB).map(this::filter).toList());
+    }
+
+    @Test
+    void shouldLeaveMemoryForTheWatchListsOfOtherUsers()
+    {
+        allow(ORDINARY);
+        settings = (ctx) -> ctx.set(BrokerContext.MAX_WATCH_MEMORY, 2048);
+        restart(true);
+
+        assertEquals(List.of(OK, ErrorCode.TOO_MANY_PATTERNS, OK), Stream.of(ANN, ANN, BOB).map(this::watch).toList());
+    }
+
+    private ErrorCode watch(final Identity identity)
+    {
+        final AccessClient client = connect(identity, Lane.DELIVERY);
+        final WatchEncoder watch = client.begin(new WatchEncoder()).listId(1).topicId(1).number(1).isLast(1);
+        watch.patternsCount(0);
+        client.send(watch);
+        return client.status();
     }
 
     private ErrorCode filter(final Identity identity)

@@ -3,19 +3,22 @@ package io.perigee.server;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.RowCost;
 import io.perigee.journal.JournalContext;
+import io.perigee.settings.Setting;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import static io.perigee.broker.config.BrokerContext.MAX_FILTERS_LENGTH;
+import static io.perigee.broker.config.BrokerContext.MAX_WATCH_MEMORY;
 import static io.perigee.journal.JournalContext.KEY_INDEX_MEMORY;
 
 /**
  * Divides the heap of a broker. The tables share one part, and new rows are refused when that is full. The idempotent
  * producers and the key index, which refuse nothing, shrink with a heap that is smaller than the default one; so
- * does the default limit of SQL filters.
+ * do the default limits of SQL filters and watch lists, which share a part.
  *
  * @param heapBytes that the process may use.
  */
@@ -28,8 +31,6 @@ public record HeapBudget(long heapBytes)
     private static final long CACHES_MIB = 168;
     /** From this heap on they have their full size. */
     private static final double FULL_HEAP_MIB = 900;
-    /** The compiled form of one byte of a SQL filter with many short terms. */
-    private static final long FILTER_BYTES = 30;
     /** The collector needs the rest. */
     private static final double USABLE_SHARE = 0.8;
     /** The serial collector keeps a survivor space of the heap that it is given. */
@@ -46,9 +47,12 @@ public record HeapBudget(long heapBytes)
     {
         final double share = Math.min(1, heapBytes / FULL_HEAP_MIB / MIB);
         final long neededMib = (long)(fullBytes(context) / USABLE_SHARE / GRANTED_SHARE / MIB);
-        if (share < 1 && context.get(MAX_FILTERS_LENGTH).equals(new BrokerContext().get(MAX_FILTERS_LENGTH)))
+        for (final Setting<Integer> limit : List.of(MAX_FILTERS_LENGTH, MAX_WATCH_MEMORY))
         {
-            context.set(MAX_FILTERS_LENGTH, (int)(share * context.get(MAX_FILTERS_LENGTH)));
+            if (share < 1 && context.get(limit).equals(new BrokerContext().get(limit)))
+            {
+                context.set(limit, (int)(share * context.get(limit)));
+            }
         }
         // Filters are not stored, so a high limit of them must not leave the tables without space.
         final double freeMib = USABLE_SHARE * heapBytes / MIB - BASE_MIB - share * CACHES_MIB;
@@ -74,7 +78,8 @@ public record HeapBudget(long heapBytes)
 
     private static long filtersMib(final PerigeeServerContext context)
     {
-        return FILTER_BYTES * context.get(MAX_FILTERS_LENGTH) / MIB;
+        return Math.max(
+            BrokerContext.HEAP_PER_FILTER_BYTE * context.get(MAX_FILTERS_LENGTH), context.get(MAX_WATCH_MEMORY)) / MIB;
     }
 
     private static long rowsMib(final PerigeeServerContext context)

@@ -42,9 +42,10 @@ class HeapBudgetTest
         ofSerialCollector(256).apply(context, (warning) -> {});
 
         final BrokerContext broker = new BrokerContext().setAll(context);
-        assertEquals(111L << 20, broker.get(BrokerContext.TABLES_HEAP));
+        assertEquals(108L << 20, broker.get(BrokerContext.TABLES_HEAP));
         assertEquals(0.27, broker.get(BrokerContext.PRODUCERS_SHARE), 0.01);
         assertEquals(563, broker.get(BrokerContext.MAX_FILTERS_LENGTH) / 1024);
+        assertEquals(19, broker.get(BrokerContext.MAX_WATCH_MEMORY) >> 20);
         assertEquals(10_000, broker.get(BrokerContext.MAX_TOPICS));
     }
 

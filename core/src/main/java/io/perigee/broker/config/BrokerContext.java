@@ -101,6 +101,9 @@ public class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Integer> MAX_FILTERS_LENGTH = size(
         "perigee.broker.max.filters.length", "2m", "0", "1g",
         "Texts of the SQL filters of all consumers together; each counts at least 256 bytes. 0 refuses all filters.");
+    public static final Setting<Integer> MAX_WATCH_MEMORY = size(
+        "perigee.broker.max.watch.memory", "72m", "0", "1g",
+        "Heap for the watched keys and tags of all consumers together; each takes 128 bytes plus its length.");
     public static final Setting<Integer> MAX_TOPICS = count(
         "perigee.broker.max.topics", 10_000, 1, 1 << 20, "Topics.");
     public static final Setting<Integer> MAX_QUEUES_PER_TOPIC = count(
@@ -224,6 +227,8 @@ public class BrokerContext extends Settings<BrokerContext>
     public static final int FRAMES_PER_CYCLE = 256;
     /** Records, or frames of clients, that an agent handles at most in one duty cycle. */
     public static final int RECORDS_PER_CYCLE = 512;
+    /** The compiled form of one byte of a SQL filter with many short terms. */
+    public static final long HEAP_PER_FILTER_BYTE = 30;
     /** Most slaves and mirrors of a master. */
     public static final int MAX_SLAVES = 8;
     public static final long HANDSHAKE_TIMEOUT_NS = SECONDS.toNanos(2);

@@ -2,6 +2,7 @@ package io.perigee.broker.delivery;
 
 import io.perigee.broker.lastvalue.LastValueFeed;
 import io.perigee.journal.queue.ConsumeQueue;
+import io.perigee.journal.record.MessageCursor;
 import io.perigee.protocol.ErrorCode;
 
 /**
@@ -54,6 +55,7 @@ final class CatchUpReader implements PullReader
 
     private boolean sendStretch(final PullSession pull, final long maxOffset)
     {
+        pull.skipUnwanted();
         long offset = pull.nextOffset;
         if (offset >= maxOffset || isAtTail(pull))
         {
@@ -73,7 +75,7 @@ final class CatchUpReader implements PullReader
 
         final long endOffset = Math.min(maxOffset, pull.prefetchedOffset);
         publisher.begin(pull);
-        while (offset < endOffset && publisher.hasRoom())
+        while (publisher.hasRoom() && (offset = pull.nextCandidate(offset)) < endOffset)
         {
             final int result = read(pull, offset);
             if (VerifiedRecordReader.VALID != result)
@@ -86,14 +88,32 @@ final class CatchUpReader implements PullReader
                 }
                 break;
             }
-            if (pull.wants(records.entry().tagHash()) ? !publisher.add(records.entry()) : !publisher.skip())
+            if (!take(pull, offset))
             {
                 break;
             }
             offset++;
         }
 
-        return publisher.send(offset, maxOffset);
+        final boolean isSent = publisher.send(offset, maxOffset);
+        if (isSent)
+        {
+            pull.onReported(maxOffset);
+        }
+        return isSent;
+    }
+
+    /** Add the message that was read to the frame, or pass it. Returns false if the frame is finished. */
+    private boolean take(final PullSession pull, final long offset)
+    {
+        boolean isWanted = pull.wants(records.entry().tagHash());
+        if (isWanted && pull.needsKey(offset))
+        {
+            final MessageCursor message = records.message();
+            isWanted = pull.selection.wantsKey(message.buffer(), message.keysOffset(), message.keysLength());
+        }
+
+        return isWanted ? publisher.add(records.entry()) : publisher.skip();
     }
 
     /** Release the files that were read last. */
@@ -142,10 +162,11 @@ final class CatchUpReader implements PullReader
             final int result = read(pull, offset);
             if (VerifiedRecordReader.VALID != result && publisher.isEmpty())
             {
+                pull.nextOffset = offset;
                 stop(pull, result);
                 return false;
             }
-            if (VerifiedRecordReader.VALID != result || !publisher.add(records.entry()))
+            if (VerifiedRecordReader.VALID != result || !take(pull, offset))
             {
                 break;
             }

@@ -9,6 +9,9 @@ import io.perigee.broker.session.SessionPublisher;
 import io.perigee.broker.session.SessionReceiver;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.Term;
+import io.perigee.broker.watch.FilterMemory;
+import io.perigee.broker.watch.Router;
+import io.perigee.broker.watch.WatchLists;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.queue.ConsumeQueueStore;
 import io.perigee.pipeline.Duty;
@@ -22,7 +25,9 @@ import io.perigee.protocol.PullDecoder;
 import io.perigee.protocol.PullLastValuesDecoder;
 import io.perigee.protocol.PullLogDecoder;
 import io.perigee.protocol.PullStopDecoder;
+import io.perigee.protocol.PullWatchDecoder;
 import io.perigee.protocol.TraceDecoder;
+import io.perigee.protocol.WatchDecoder;
 import io.perigee.protocol.WindowRequestDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
@@ -59,6 +64,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private final Prefetcher prefetcher;
     private final FilterEvaluator evaluator;
     private final FilterAdapter filters;
+    private final WatchAdapter watches;
     private final LastValueFeed lastValues;
     private final LogShipper shipper;
     private final BrokerPositions positions;
@@ -84,14 +90,20 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         final PrefetchQueue scans = new PrefetchQueue(this::signalEvaluator);
         this.evaluator = new FilterEvaluator(
             ctx, scans, new VerifiedRecordReader(hotTail, log.newReader(), null), this::signalEvaluator);
-        this.filters = new FilterAdapter(ctx, evaluator);
+        final FilterMemory filterMemory = new FilterMemory(ctx);
+        final WatchLists lists = new WatchLists(ctx, filterMemory);
+        final Router router = new Router(ctx, log, lists, dispatcher.wakeQueue()::announceWaiter);
+        this.filters = new FilterAdapter(ctx, evaluator, filterMemory);
         this.lastValues = dispatcher.lastValues();
-        this.pulls = new PullScheduler(
-            ctx, new TailReader(hotTail, records),
+        final PullScheduler.Readers readers = new PullScheduler.Readers(
+            new TailReader(hotTail, records),
             new CatchUpReader(new VerifiedRecordReader(hotTail, log.newReader(), damaged), records, lastValues),
-            records, direct, dispatcher.wakeQueue(), consumeQueues, scans);
+            new WatchReader(lastValues, records, router));
+        this.pulls =
+            new PullScheduler(ctx, readers, router, records, direct, dispatcher.wakeQueue(), consumeQueues, scans);
+        this.watches = new WatchAdapter(lists, pulls, this);
         this.publisher = new SessionPublisher(ctx, log.logId());
-        this.pullAdapter = new PullAdapter(ctx, groups, log);
+        this.pullAdapter = new PullAdapter(ctx, groups, log, watches);
         this.prefetcher = new Prefetcher(ctx, pulls.singlePrefetches(), pulls.prefetches(), log.newReader(), hotTail);
         this.logPulls = new LogPulls(ctx, new LogPullAdapter(ctx, groups.topics(), log),
             new LogOrderReader(ctx, log, groups.topics(), hotTail, records, damaged), pulls);
@@ -136,7 +148,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         }
         logPulls.beginCycle(nowNs);
         final int workCount = direct.publish() + lastValues.drain() + poll(nowNs) + pulls.doWork(nowNs) +
-            shipper.doWork(nowNs) + filters.doWork();
+            shipper.doWork(nowNs) + filters.doWork() + watches.doWork();
         if (nowNs - nextTickNs >= 0)
         {
             nextTickNs = nowNs + TICK_NS;
@@ -215,6 +227,11 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
                     new LastValuePull(new PullLastValuesDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
                 break;
 
+            case PullWatchDecoder.TEMPLATE_ID:
+                session.nextWatch =
+                    new WatchPull(new PullWatchDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
+                break;
+
             case PullStopDecoder.TEMPLATE_ID:
                 stopDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
                 final PullSession stopped = session.pulls.get(stopDecoder.pullId());
@@ -243,13 +260,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
                 break;
 
             default:
-                final ErrorCode status = FilterPartDecoder.TEMPLATE_ID == templateId ?
-                    filters.onPart(session, buffer, offset) : shipper.onFrame(session, templateId, buffer, offset);
-                if (ErrorCode.OK != status)
-                {
-                    end(session, status);
-                }
-                break;
+                return onOtherRequest(session, templateId, buffer, offset);
         }
 
         return FrameAction.CONTINUE;
@@ -264,8 +275,27 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         }
         session.pulls.clear();
         filters.remove(session);
+        watches.remove(session);
         shipper.remove(session);
         publisher.close(session, status, nowNs());
+    }
+
+    /** The frames that belong to no pull. */
+    private FrameAction onOtherRequest(
+        final DeliverySession session, final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        if (WatchDecoder.TEMPLATE_ID == templateId)
+        {
+            return watches.onPart(session, buffer, offset);
+        }
+
+        final ErrorCode status = FilterPartDecoder.TEMPLATE_ID == templateId ?
+            filters.onPart(session, buffer, offset) : shipper.onFrame(session, templateId, buffer, offset);
+        if (ErrorCode.OK != status)
+        {
+            end(session, status);
+        }
+        return FrameAction.CONTINUE;
     }
 
     private void signalEvaluator()

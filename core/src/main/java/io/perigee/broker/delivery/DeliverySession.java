@@ -1,6 +1,7 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.session.Session;
+import io.perigee.broker.watch.SessionList;
 import io.perigee.transport.Link;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -14,6 +15,12 @@ final class DeliverySession extends Session
     final Long2ObjectHashMap<PullSession> pulls = new Long2ObjectHashMap<>();
     /** The SQL filters, by the client's ids. */
     final Int2ObjectHashMap<SessionFilter> filters = new Int2ObjectHashMap<>();
+    /** The watch lists, by the client's ids. */
+    final Int2ObjectHashMap<SessionList> lists = new Int2ObjectHashMap<>();
+    /** Null between two changes of them. */
+    WatchAdapter.Change change;
+    /** The tags of the last Pull frame that had any. Only its pulls hold this list. */
+    SessionList lastTags;
     /** Last cycle in which the transport had no room for this session. */
     long blockedCycle = -1;
     /** When catch-up readers may try again after that. */
@@ -30,6 +37,7 @@ final class DeliverySession extends Session
     int refusedFilterBytes;
     /** For the next pull, if that has the same id. */
     LastValuePull nextLastValues;
+    WatchPull nextWatch;
 
     DeliverySession(final Link link, final long nowNs)
     {

@@ -1,6 +1,7 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.watch.FilterMemory;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterLimits;
 import io.perigee.protocol.FilterPartDecoder;
@@ -30,14 +31,17 @@ final class FilterAdapter
     private final FilterEvaluator evaluator;
     private final AtomicCounter filterCount;
     private final String limit;
+    private final FilterMemory memory;
     private long freeLength;
 
-    FilterAdapter(final BrokerContext ctx, final FilterEvaluator evaluator)
+    FilterAdapter(final BrokerContext ctx, final FilterEvaluator evaluator, final FilterMemory memory)
     {
+        this.memory = memory;
         this.evaluator = evaluator;
         this.filterCount = ctx.counters().filters();
         this.freeLength = ctx.get(BrokerContext.MAX_FILTERS_LENGTH);
-        this.limit = "it allows " + freeLength + " bytes (perigee.broker.max.filters.length)";
+        this.limit = "it allows " + freeLength + " bytes (perigee.broker.max.filters.length), " +
+            "and less while long watch lists use their memory";
     }
 
     /** Returns why the session must end, or OK. */
@@ -55,6 +59,7 @@ final class FilterAdapter
         {
             // A user takes no more than it leaves free.
             if (session.refusedFilterBytes > 0 ||
+                !memory.hasRoom(BrokerContext.HEAP_PER_FILTER_BYTE * countedLength(length)) ||
                 countedLength(length) > freeLength - (null == session.user ? 0 : session.user.filtersLength))
             {
                 return 1 == part.takesRefusal() && tryRefuse(session) ? ErrorCode.OK : ErrorCode.TOO_MANY_FILTERS;
@@ -160,6 +165,7 @@ final class FilterAdapter
     private void use(final DeliverySession session, final int lengthBytes)
     {
         freeLength -= lengthBytes;
+        memory.use(BrokerContext.HEAP_PER_FILTER_BYTE * lengthBytes);
         if (null != session.user)
         {
             session.user.filtersLength += lengthBytes;

@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.record.BatchExcerpt;
+import io.perigee.journal.record.KeyView;
 
 import static io.perigee.broker.config.BrokerContext.HOT_TAIL_LENGTH;
 
@@ -37,6 +38,17 @@ final class HotTail
         final long credit)
     {
         return log.measureInWindow(excerpt, entry.recordPosition(), entry.distance(), maxCount, maxLength, credit);
+    }
+
+    /** Find the key of a message. All that is read of it is valid if the message {@link #isInWindow} afterwards. */
+    void findKey(final KeyView key, final ConsumeQueueEntry entry)
+    {
+        log.findKeyInWindow(key, entry.position(), entry.distance());
+    }
+
+    boolean isInWindow(final ConsumeQueueEntry entry)
+    {
+        return log.isInWindow(entry.recordPosition());
     }
 
     /** Log position where a stretch of prefetched records ends. */

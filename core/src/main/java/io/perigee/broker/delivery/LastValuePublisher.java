@@ -83,7 +83,7 @@ final class LastValuePublisher
             .sessionId(session.id)
             .sequence(session.nextSendSequence++)
             .pullId(pull.id())
-            .nextQueueOffset(pull.lastValues.sentOffset)
+            .nextQueueOffset(pull.sentOffset())
             .maxQueueOffset(endOffset)
             .recordCount(values.size())
             .suggestedBrokerId(0)
@@ -103,11 +103,10 @@ final class LastValuePublisher
     /** Send the next part of a long value; false if the transport has no room now. */
     boolean sendPart(final PullSession parted, final long endOffset)
     {
-        final LastValuePull read = parted.lastValues;
         final DeliverySession session = parted.session();
         final Link link = session.link();
         final int length = Math.min(
-            read.longRecordLength - parted.partOffset, link.maxFrameLengthBytes() - PART_HEADER_LENGTH & ~7);
+            parted.longValueLength - parted.partOffset, link.maxFrameLengthBytes() - PART_HEADER_LENGTH & ~7);
         if (!records.claim(session, PART_HEADER_LENGTH + length))
         {
             return false;
@@ -117,16 +116,16 @@ final class LastValuePublisher
             .sessionId(session.id)
             .sequence(session.nextSendSequence++)
             .pullId(parted.id())
-            .nextQueueOffset(read.sentOffset)
+            .nextQueueOffset(parted.sentOffset())
             .maxQueueOffset(endOffset)
-            .recordLengthBytes(read.longRecordLength)
+            .recordLengthBytes(parted.longValueLength)
             .recordOffset(parted.partOffset)
             .suggestedBrokerId(0)
-            .putSlice(read.longRecord, parted.partOffset, length);
+            .putSlice(parted.longValue, parted.partOffset, length);
         parted.partOffset += length;
-        if (read.longRecordLength == parted.partOffset)
+        if (parted.longValueLength == parted.partOffset)
         {
-            read.longRecordLength = 0;
+            parted.longValueLength = 0;
             parted.partOffset = 0;
         }
 
@@ -160,10 +159,9 @@ final class LastValuePublisher
 
     private boolean beginParts(final LastValue value, final long endOffset)
     {
-        final LastValuePull read = pull.lastValues;
-        read.longRecord = read.longRecord.length < value.length() ? new byte[value.record().length] : read.longRecord;
-        read.longRecordLength = value.length();
-        System.arraycopy(value.record(), 0, read.longRecord, 0, value.length());
+        pull.longValue = pull.longValue.length < value.length() ? new byte[value.record().length] : pull.longValue;
+        pull.longValueLength = value.length();
+        System.arraycopy(value.record(), 0, pull.longValue, 0, value.length());
 
         return sendPart(pull, endOffset);
     }

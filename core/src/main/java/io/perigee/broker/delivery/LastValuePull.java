@@ -10,8 +10,6 @@ final class LastValuePull
 {
     static final long NONE = -1;
 
-    private static final byte[] EMPTY = {};
-
     final long pullId;
     final boolean conflates;
     /** Slots whose values are still to be sent in a sweep. */
@@ -27,14 +25,12 @@ final class LastValuePull
     long sentOffset;
     /** The last values before this offset were sent, or are among the changed slots. */
     long seenOffset;
+    /** Each key that had a value before this offset was sent. An unfinished pass lacks the keys that moved on. */
+    long settledOffset;
     /** End of the queue when the current pass or sweep started; {@link #NONE} if the pull has caught up. */
     long passEndOffset = NONE;
     boolean isSweeping;
     int nextSlot;
-    /** A copy of a value that is sent in parts, because the table may change between two parts. */
-    byte[] longRecord = EMPTY;
-    /** 0 if no value is sent in parts. */
-    int longRecordLength;
 
     LastValuePull(final PullLastValuesDecoder frame)
     {
@@ -58,10 +54,17 @@ final class LastValuePull
         isInSnapshot = true;
         sentOffset = 0;
         seenOffset = 0;
+        settledOffset = 0;
         passEndOffset = NONE;
         isSweeping = false;
         nextSlot = 0;
         changedSlots.clear();
+    }
+
+    /** Whether it has its snapshot, and is between two passes. */
+    boolean isCaughtUp()
+    {
+        return NONE != snapshotOffset && !isInSnapshot && NONE == passEndOffset;
     }
 
     /** All last values were sent, as they are at the end of the queue. */
@@ -69,6 +72,7 @@ final class LastValuePull
     {
         sentOffset = endOffset;
         seenOffset = endOffset;
+        settledOffset = endOffset;
         passEndOffset = NONE;
         isSweeping = false;
         isSnapshotEndDue = isInSnapshot;

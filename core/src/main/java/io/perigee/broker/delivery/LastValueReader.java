@@ -5,6 +5,7 @@ import io.perigee.broker.lastvalue.LastValueFeed;
 import io.perigee.broker.lastvalue.QueueValues;
 import io.perigee.broker.lastvalue.TopicValues;
 import io.perigee.protocol.ErrorCode;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.BitSet;
 
@@ -24,6 +25,7 @@ final class LastValueReader
 
     private final LastValueFeed feed;
     private final LastValuePublisher publisher;
+    private final UnsafeBuffer key = new UnsafeBuffer(0, 0);
 
     LastValueReader(final LastValueFeed feed, final LastValuePublisher publisher)
     {
@@ -47,7 +49,7 @@ final class LastValueReader
         read.topic = topic;
         final QueueValues queue = topic.queue(pull.queue().queueId());
         final long endOffset = Math.max(maxOffset, queue.endOffset());
-        if (read.longRecordLength > 0)
+        if (pull.longValueLength > 0)
         {
             return publisher.sendPart(pull, endOffset);
         }
@@ -83,6 +85,7 @@ final class LastValueReader
             read.isSnapshotEndDue = false;
             read.isInSnapshot = false;
             pull.nextOffset = read.sentOffset;
+            pull.reportedOffset = PullSession.END_REPORTED;
             pull.lastValues = read.conflates ? read : null;
         }
 
@@ -92,9 +95,10 @@ final class LastValueReader
     private boolean sendValues(
         final PullSession pull, final LastValuePull read, final QueueValues queue, final long endOffset)
     {
-        if (read.sentOffset >= endOffset && !read.isInSnapshot && !read.isSweeping && !pull.isUnconfirmed)
+        final long limitOffset = read.isCaughtUp() ? pull.limitOffset(endOffset) : endOffset;
+        if (read.sentOffset >= limitOffset && !read.isInSnapshot && !read.isSweeping && !pull.isUnconfirmed)
         {
-            pull.nextOffset = endOffset;
+            pull.nextOffset = Math.min(read.sentOffset, endOffset);
             pull.transition(PullSession.State.LONG_POLL, "all last values were sent");
             return false;
         }
@@ -124,10 +128,9 @@ final class LastValueReader
         final PullSession pull, final LastValuePull read, final QueueValues queue, final long endOffset)
     {
         int index = queue.indexOf(read.seenOffset);
-        final int limit = Math.min(queue.size(), index + MAX_EXAMINED);
-        while (index < limit && take(pull, queue.value(index)))
+        for (int i = 0; index < queue.size() && i < MAX_EXAMINED && take(pull, queue.value(index)); i++)
         {
-            index++;
+            index = after(pull, queue, index);
         }
         if (!publisher.claim())
         {
@@ -151,7 +154,7 @@ final class LastValueReader
         final PullSession pull, final LastValuePull read, final QueueValues queue, final long endOffset)
     {
         final BitSet changed = read.changedSlots;
-        for (int index = queue.indexOf(read.seenOffset); index < queue.size(); index++)
+        for (int index = queue.indexOf(read.seenOffset); index < queue.size(); index = after(pull, queue, index))
         {
             if (null != queue.value(index))
             {
@@ -180,16 +183,37 @@ final class LastValueReader
         else if (slot < 0)
         {
             read.sentOffset = read.passEndOffset;
+            read.settledOffset = read.passEndOffset;
             read.isSnapshotEndDue = read.isInSnapshot;
         }
 
         return true;
     }
 
+    /** The next index whose value the router has not ruled out. */
+    private static int after(final PullSession pull, final QueueValues queue, final int index)
+    {
+        final long offset = queue.offset(index) + 1;
+        final long candidate = pull.nextCandidate(offset);
+
+        return candidate == offset ? index + 1 : queue.indexOf(candidate);
+    }
+
+    private boolean wants(final PullSession pull, final LastValue value)
+    {
+        if (null == pull.watch)
+        {
+            return pull.wants(value.tagHash());
+        }
+        value.wrapKey(key);
+
+        return pull.wants(value.tagHash()) && pull.selection.wantsKey(key, 0, key.capacity());
+    }
+
     /** Add a value to the frame, or pass one that the client does not need. Returns false if the frame is full. */
     private boolean take(final PullSession pull, final LastValue value)
     {
-        return null == value || value.queueId() != pull.queue().queueId() || !pull.wants(value.tagHash()) ||
+        return null == value || value.queueId() != pull.queue().queueId() || !wants(pull, value) ||
             value.isMarker() && value.queueOffset() < pull.lastValues.snapshotOffset || publisher.add(value);
     }
 }

@@ -34,7 +34,7 @@ final class LogPullAdapter
 
     PullSession open(final DeliverySession session, final PullLogDecoder frame, final LogPull logPull)
     {
-        final PullSession pull = new PullSession(session, frame.pullId(), null, new long[0], Long.MAX_VALUE, 0, 0);
+        final PullSession pull = new PullSession(session, frame.pullId(), null, Long.MAX_VALUE, 0, 0);
         pull.log = logPull;
         pull.creditLimit = frame.creditLimitBytes();
 

@@ -1,6 +1,7 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.watch.Router;
 import org.agrona.collections.IntArrayList;
 
 import java.util.ArrayList;
@@ -15,6 +16,13 @@ final class LongPolls
     private final IntArrayList freeLists = new IntArrayList();
     /** The newest pull of each list; number 0 stands for none. */
     private final ArrayList<PullSession> heads = new ArrayList<>(Collections.singleton(null));
+    private final Router router;
+
+    /** @param router waits for the messages of its queues too. */
+    LongPolls(final Router router)
+    {
+        this.router = router;
+    }
 
     void add(final PullSession pull)
     {
@@ -57,7 +65,7 @@ final class LongPolls
         {
             freeLists.addInt(queue.longPollList);
             queue.longPollList = 0;
-            queue.hasWaiters(false);
+            queue.hasWaiters(router.isRouted(queue));
         }
     }
 

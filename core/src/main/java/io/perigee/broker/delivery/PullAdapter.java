@@ -10,6 +10,7 @@ import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.PullDecoder;
+import org.agrona.collections.IntHashSet;
 import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.concurrent.TimeUnit;
@@ -24,7 +25,6 @@ final class PullAdapter
     private static final long EARLIEST = -1;
     private static final long LATEST = -2;
     private static final int MAX_TAGS = 64;
-    private static final long[] NO_FILTER = new long[0];
     /** Last shared term of the broker's own log. */
     private static final long SAME_LOG = Long.MAX_VALUE;
 
@@ -33,10 +33,12 @@ final class PullAdapter
     private final AtomicCounter quotaHits;
     private final CommitLog log;
     private final BrokerPositions positions;
+    private final WatchAdapter watches;
     private final long maxLongPollNs;
 
-    PullAdapter(final BrokerContext ctx, final GroupTable groups, final CommitLog log)
+    PullAdapter(final BrokerContext ctx, final GroupTable groups, final CommitLog log, final WatchAdapter watches)
     {
+        this.watches = watches;
         this.topics = groups.topics();
         this.groups = groups;
         this.quotaHits = ctx.counters().quotaHits();
@@ -74,9 +76,7 @@ final class PullAdapter
         final PullDecoder.TagHashesDecoder tags = frame.tagHashes();
         final boolean hasTooManyTags = tags.count() > MAX_TAGS;
 
-        final PullSession pull = new PullSession(
-            session, frame.pullId(), queue, hasTooManyTags ? NO_FILTER : tagHashes(tags), longPollNs, groupId,
-            generation);
+        final PullSession pull = new PullSession(session, frame.pullId(), queue, longPollNs, groupId, generation);
         pull.creditLimit = creditLimit;
         pull.takesExcerpts = takesExcerpts;
         pull.nextOffset = requestedOffset;
@@ -105,6 +105,12 @@ final class PullAdapter
             start(pull, Math.min(lastSharedTerm, passedTerm), !hasRead || SAME_LOG != lastSharedTerm, lastSharedTerm);
             addFilter(pull, filterId, nowNs);
         }
+
+        if (PullSession.State.READY == pull.state())
+        {
+            watches.select(pull, 0 == tags.count() ? null : tagHashes(tags));
+        }
+        session.nextWatch = null;
 
         return pull;
     }
@@ -197,12 +203,17 @@ final class PullAdapter
         }
     }
 
-    private static long[] tagHashes(final PullDecoder.TagHashesDecoder tags)
+    /** No message has a hash of more than 32 bits. */
+    private static IntHashSet tagHashes(final PullDecoder.TagHashesDecoder tags)
     {
-        final long[] hashes = 0 == tags.count() ? NO_FILTER : new long[tags.count()];
-        for (int i = 0; i < hashes.length; i++)
+        final IntHashSet hashes = new IntHashSet();
+        while (tags.hasNext())
         {
-            hashes[i] = tags.next().tagHash();
+            final long hash = tags.next().tagHash();
+            if ((int)hash == hash)
+            {
+                hashes.add((int)hash);
+            }
         }
 
         return hashes;

@@ -2,6 +2,9 @@ package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.watch.Router;
+import io.perigee.broker.watch.Selection;
+import io.perigee.broker.watch.SessionList;
 import io.perigee.journal.queue.ConsumeQueueStore;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
@@ -29,13 +32,22 @@ final class PullScheduler
     /** A turn is longer by a multiple of the growth of the log, so that a reader gains on producers at full load. */
     private static final int GROWTH_FACTOR = 4;
     private static final int MAX_GROWTH_LENGTH = 256 * 1024;
+    /** A pull that cannot send for so long leaves the memory of its matches to the others. */
+    private static final long STALLED_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The readers that take the turns. */
+    record Readers(TailReader tail, CatchUpReader catchUp, WatchReader watch)
+    {
+    }
+
+    private final Router router;
+    private final WatchReader watchReader;
     private final TailReader tailReader;
     private final CatchUpReader catchUpReader;
     private final RecordPublisher publisher;
     private final WindowPublisher direct;
     private final WakeQueue wakeQueue;
-    private final LongPolls longPolls = new LongPolls();
+    private final LongPolls longPolls;
     private final ConsumeQueueStore consumeQueues;
     private final PrefetchQueue singlePrefetches = new PrefetchQueue();
     private final PrefetchQueue prefetches = new PrefetchQueue();
@@ -61,8 +73,8 @@ final class PullScheduler
 
     PullScheduler(
         final BrokerContext ctx,
-        final TailReader tailReader,
-        final CatchUpReader catchUpReader,
+        final Readers readers,
+        final Router router,
         final RecordPublisher publisher,
         final WindowPublisher direct,
         final WakeQueue wakeQueue,
@@ -70,8 +82,11 @@ final class PullScheduler
         final PrefetchQueue scans)
     {
         this.scans = scans;
-        this.tailReader = tailReader;
-        this.catchUpReader = catchUpReader;
+        this.tailReader = readers.tail;
+        this.catchUpReader = readers.catchUp;
+        this.watchReader = readers.watch;
+        this.router = router;
+        this.longPolls = new LongPolls(router);
         this.publisher = publisher;
         this.direct = direct;
         this.wakeQueue = wakeQueue;
@@ -101,7 +116,7 @@ final class PullScheduler
     int doWork(final long nowNs)
     {
         int workCount = wake() + resume(singlePrefetches, nowNs) + resume(prefetches, nowNs) + resume(scans, nowNs) +
-            retryUnreadable();
+            retryUnreadable() + router.doWork();
         resumePaused(nowNs);
         publisher.beginCycle(nowNs);
         final long lastPosition = dispatchPosition;
@@ -142,6 +157,23 @@ final class PullScheduler
         pulls.add(pull);
         count(pull, 1);
         enlist(pull);
+    }
+
+    /** For a pull that is going to be added. One of the lists may be null. */
+    Selection newSelection(final PullSession pull, final SessionList keys, final SessionList tags)
+    {
+        return router.open(pull.queue(), keys, tags, () -> onMessage(pull));
+    }
+
+    void onKeysChanged(final PullSession pull)
+    {
+        pull.onKeysChanged();
+        if (PullSession.State.LONG_POLL == pull.state() || PullSession.State.NO_CREDIT == pull.state())
+        {
+            leaveLongPolls(pull);
+            pull.transition(PullSession.State.READY, "its keys have changed");
+            ready(pull);
+        }
     }
 
     /** Raise the credit of a pull; a limit lower than before has no effect. */
@@ -190,6 +222,10 @@ final class PullScheduler
         leaveLongPolls(pull);
         pull.transition(PullSession.State.ENDED, "its session is over");
         count(pull, -1);
+        if (null != pull.selection)
+        {
+            router.close(pull.selection);
+        }
     }
 
     /** Release the files that were read last. */
@@ -208,10 +244,11 @@ final class PullScheduler
             case LONG_POLL -> awaitMessage(pull);
             case PREFETCH -> prefetchQueue(pull).add(pull);
             case UNREADABLE -> unreadable.add(pull);
-            case ENDING -> ending.addLast(pull);
+            case ENDING -> ending.addLast(detach(pull));
+            case DIRECT -> detach(pull);
             default ->
             {
-                // Without credit, or in direct read, it waits for its client, and after its end for nothing.
+                // Without credit it waits for its client, and after its end for nothing.
             }
         }
     }
@@ -220,6 +257,30 @@ final class PullScheduler
     void ready(final PullSession pull)
     {
         (pull.isCatchingUp ? catchUp : tail).addLast(pull);
+    }
+
+    private PullSession detach(final PullSession pull)
+    {
+        if (null != pull.selection)
+        {
+            router.detach(pull.selection);
+        }
+        return pull;
+    }
+
+    /** Follow the router, once the start of a pull is certain. The evaluator of a SQL filter examines all messages. */
+    private void followRouter(final PullSession pull)
+    {
+        if (null != pull.selection && null == pull.scan && null == pull.startSearch)
+        {
+            pull.skipUnwanted();
+            router.passTo(pull.selection, pull.seenOffset());
+        }
+    }
+
+    private static boolean isRouted(final PullSession pull)
+    {
+        return null != pull.selection && pull.selection.isRouted();
     }
 
     private PrefetchQueue prefetchQueue(final PullSession pull)
@@ -249,11 +310,13 @@ final class PullScheduler
             return 0;
         }
 
+        followRouter(pull);
         final boolean wasCatchingUp = pull.isCatchingUp;
         int sent = 0;
         final int limit = 0 == frames ?
             0 : frames + GROWTH_FACTOR * growthLength / pull.session().link().maxFrameLengthBytes();
-        while (sent < limit && !direct.tryHandOver(pull, nowNs) && send(pull, reader, nowNs))
+        while (sent < limit && (pull.isChanging() || !direct.tryHandOver(pull, nowNs)) &&
+            send(pull, watchReader.isDue(pull) ? watchReader : reader, nowNs))
         {
             sent++;
         }
@@ -325,6 +388,20 @@ final class PullScheduler
 
     private void awaitMessage(final PullSession pull)
     {
+        followRouter(pull);
+        if (pull.isChanging() || isRouted(pull) && !pull.selection.tryAwait(pull.nextOffset))
+        {
+            pull.transition(PullSession.State.READY, "it has a mark or a match to send");
+            ready(pull);
+        }
+        else if (!isRouted(pull))
+        {
+            awaitAnyMessage(pull);
+        }
+    }
+
+    private void awaitAnyMessage(final PullSession pull)
+    {
         final TopicQueue queue = pull.queue();
         longPolls.add(pull);
         wakeQueue.announceWaiter(queue);
@@ -338,10 +415,22 @@ final class PullScheduler
 
     private void leaveLongPolls(final PullSession pull)
     {
-        if (PullSession.State.LONG_POLL == pull.state())
+        if (PullSession.State.LONG_POLL == pull.state() && isRouted(pull))
+        {
+            pull.selection.stopWaiting();
+            pull.skipUnwanted();
+        }
+        else if (PullSession.State.LONG_POLL == pull.state())
         {
             longPolls.remove(pull);
         }
+    }
+
+    private void onMessage(final PullSession pull)
+    {
+        pull.transition(PullSession.State.READY, "a message came");
+        ready(pull);
+        longPollsWoken.incrementRelease();
     }
 
     private int wake()
@@ -353,10 +442,9 @@ final class PullScheduler
             PullSession pull;
             while (null != (pull = longPolls.poll(queue)))
             {
-                pull.transition(PullSession.State.READY, "a message came");
-                ready(pull);
-                longPollsWoken.increment();
+                onMessage(pull);
             }
+            router.onMessages(queue);
             count++;
         }
         return count;
@@ -436,6 +524,12 @@ final class PullScheduler
             else if (pull.isLongPollOver(nowNs))
             {
                 end(pull, ErrorCode.LONG_POLL_EXPIRED);
+            }
+            else if (isRouted(pull) && PullSession.State.LONG_POLL != pull.state() &&
+                nowNs - pull.lastActivityNs >= STALLED_NS)
+            {
+                pull.skipUnwanted();
+                detach(pull);
             }
         }
     }

@@ -2,6 +2,7 @@ package io.perigee.broker.delivery;
 
 import io.perigee.broker.topic.Lease;
 import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.watch.Selection;
 import io.perigee.protocol.ErrorCode;
 
 /**
@@ -34,11 +35,13 @@ final class PullSession
     }
 
     static final long NULL_POSITION = -1;
+    static final long END_REPORTED = Long.MAX_VALUE;
+
+    private static final byte[] EMPTY = {};
 
     private final DeliverySession session;
     private final long id;
     private final TopicQueue queue;
-    private final long[] tagHashes;
     private final long longPollNs;
     private final int groupId;
     private final long generation;
@@ -74,6 +77,16 @@ final class PullSession
     StartSearch startSearch;
     /** Null unless a user reads a topic that exists. */
     PullAccess access;
+    /** Null if it wants all keys and tags. */
+    Selection selection;
+    /** Null without a list of keys. */
+    WatchPull watch;
+    /** The next offset as the client of a selection knows it, or {@link #END_REPORTED} if that has caught up. */
+    long reportedOffset = END_REPORTED;
+    /** A copy of a last value that is sent in parts, because the table may change between two parts. */
+    byte[] longValue = EMPTY;
+    /** 0 if no value is sent in parts. */
+    int longValueLength;
     /** Null if it reads the log. */
     LastValuePull lastValues;
     /** Null without a SQL filter. With one the pull never stops catching up, and the evaluator prefetches for it. */
@@ -95,7 +108,6 @@ final class PullSession
         final DeliverySession session,
         final long id,
         final TopicQueue queue,
-        final long[] tagHashes,
         final long longPollNs,
         final int groupId,
         final long generation)
@@ -103,7 +115,6 @@ final class PullSession
         this.session = session;
         this.id = id;
         this.queue = queue;
-        this.tagHashes = tagHashes;
         this.longPollNs = longPollNs;
         this.groupId = groupId;
         this.generation = generation;
@@ -209,18 +220,83 @@ final class PullSession
     /** Whether the hash is one of the client's tags. Two tags may share a hash, so the client compares the tags. */
     boolean wants(final long tagHash)
     {
-        if (0 == tagHashes.length)
-        {
-            return true;
-        }
-        for (final long wanted : tagHashes)
-        {
-            if (wanted == tagHash)
-            {
-                return true;
-            }
-        }
+        return null == selection || selection.wantsTag(tagHash);
+    }
 
-        return false;
+    /** @param newWatch must not be null if the selection has keys. */
+    void select(final Selection newSelection, final WatchPull newWatch)
+    {
+        selection = newSelection;
+        reportedOffset = nextOffset;
+        if (null != selection.keys())
+        {
+            watch = newWatch;
+            selection.appliedNumber(watch.firstAppliedNumber);
+            onKeysChanged();
+            watch.onApplied(watch.firstAppliedNumber, watch.takesValues ? watch.newestOffset : 0);
+        }
+    }
+
+    void onKeysChanged()
+    {
+        selection.onKeysChanged();
+        watch.onChanged(selection.keys().number(), queue.consumeQueue().maxOffset());
+    }
+
+    /** Whether the client waits for the mark of a change of its keys. */
+    boolean isChanging()
+    {
+        return null != watch && watch.completeNumber < selection.keys().number();
+    }
+
+    /** The first offset from this one on that may be wanted. A record that is sent in parts is always finished. */
+    long nextCandidate(final long queueOffset)
+    {
+        return null == selection || 0 != partOffset ? queueOffset : selection.next(queueOffset);
+    }
+
+    /** Whether the key of a candidate has to be looked up. */
+    boolean needsKey(final long queueOffset)
+    {
+        return null != watch && 0 == partOffset && !selection.isKeyMatched(queueOffset);
+    }
+
+    /** Where it stops reading: the router has not examined the later messages yet, and wakes it for them. */
+    long limitOffset(final long endOffset)
+    {
+        return null == selection || isUnconfirmed || 0 != partOffset ?
+            endOffset : Math.min(endOffset, selection.limitOffset());
+    }
+
+    /** Where a later pull resumes. */
+    long sentOffset()
+    {
+        return null == lastValues ? nextOffset : lastValues.sentOffset;
+    }
+
+    /** All wanted messages or values from this offset on are still to be examined. */
+    long seenOffset()
+    {
+        return null == lastValues ? nextOffset : lastValues.seenOffset;
+    }
+
+    /** Move past the messages that the router has ruled out. */
+    void skipUnwanted()
+    {
+        if (null == lastValues)
+        {
+            nextOffset = nextCandidate(nextOffset);
+        }
+        else if (lastValues.isCaughtUp() && 0 == longValueLength)
+        {
+            nextOffset = nextCandidate(lastValues.sentOffset);
+            lastValues.onCaughtUp(nextOffset);
+        }
+    }
+
+    /** A frame has named the next offset, and this end of the queue. */
+    void onReported(final long maxOffset)
+    {
+        reportedOffset = null != selection && nextOffset < maxOffset ? nextOffset : END_REPORTED;
     }
 }

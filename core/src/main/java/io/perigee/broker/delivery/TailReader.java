@@ -3,6 +3,7 @@ package io.perigee.broker.delivery;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.record.BatchExcerpt;
+import io.perigee.journal.record.KeyView;
 
 import java.util.concurrent.TimeUnit;
 
@@ -19,6 +20,7 @@ final class TailReader implements PullReader
     private final RecordPublisher publisher;
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
     private final BatchExcerpt excerpt = new BatchExcerpt();
+    private final KeyView key = new KeyView();
 
     TailReader(final HotTail hotTail, final RecordPublisher publisher)
     {
@@ -31,8 +33,9 @@ final class TailReader implements PullReader
     {
         final ConsumeQueue queue = pull.queue().consumeQueue();
         final long maxOffset = queue.maxOffset();
+        pull.skipUnwanted();
         long offset = pull.nextOffset;
-        if (offset >= maxOffset && !pull.isUnconfirmed)
+        if (offset >= pull.limitOffset(maxOffset) && !isFrameDue(pull))
         {
             pull.transition(PullSession.State.LONG_POLL, "all messages were sent");
             return false;
@@ -43,17 +46,19 @@ final class TailReader implements PullReader
             return false;
         }
         // In this order, so that the first message after a silence takes no branch that the compiler has left out.
-        if (!queue.isEntryInMemory(offset) && nowNs - pull.lastActivityNs >= RESIDENT_NS)
+        if (!queue.isEntryInMemory(offset) && nowNs - pull.lastActivityNs >= RESIDENT_NS && !isRouted(pull, offset))
         {
             pull.isCatchingUp = true;
             return false;
         }
 
         final long hotPosition = hotTail.startPosition();
+        final long endOffset = pull.limitOffset(maxOffset);
         publisher.begin(pull);
-        while (offset < maxOffset && publisher.hasRoom())
+        while (publisher.hasRoom() && (offset = pull.nextCandidate(offset)) < endOffset)
         {
-            final int result = queue.read(offset, entry);
+            final int result = null != pull.selection && pull.selection.tryRead(offset, entry) ?
+                ConsumeQueue.FOUND : queue.read(offset, entry);
             if (ConsumeQueue.FOUND != result || entry.isLost() || entry.recordPosition() < hotPosition)
             {
                 if (publisher.isEmpty())
@@ -62,7 +67,7 @@ final class TailReader implements PullReader
                 }
                 break;
             }
-            final int count = take(pull, maxOffset - offset);
+            final int count = take(pull, offset, maxOffset - offset);
             if (0 == count)
             {
                 break;
@@ -70,13 +75,44 @@ final class TailReader implements PullReader
             offset += count;
         }
 
-        return publisher.send(offset, maxOffset);
+        final boolean isSent = publisher.send(offset, maxOffset);
+        if (isSent)
+        {
+            pull.onReported(maxOffset);
+        }
+        return isSent;
+    }
+
+    /** A client that was behind is told that it has reached the end, even if it wanted none of the last messages. */
+    private static boolean isFrameDue(final PullSession pull)
+    {
+        pull.isUnconfirmed |= pull.nextOffset > pull.reportedOffset;
+        pull.reportedOffset = PullSession.END_REPORTED;
+
+        return pull.isUnconfirmed;
+    }
+
+    private static boolean isRouted(final PullSession pull, final long offset)
+    {
+        return null != pull.selection && pull.selection.covers(offset);
     }
 
     /** Add the message of the entry to the frame, with its neighbours if possible, or pass it. Returns their number. */
-    private int take(final PullSession pull, final long maxCount)
+    private int take(final PullSession pull, final long offset, final long maxCount)
     {
-        if (!pull.wants(entry.tagHash()))
+        boolean isWanted = isRouted(pull, offset) || pull.wants(entry.tagHash());
+        if (isWanted && pull.needsKey(offset))
+        {
+            hotTail.findKey(key, entry);
+            isWanted = pull.selection.wantsKey(key.buffer(), key.offset(), key.length());
+            if (!hotTail.isInWindow(entry))
+            {
+                pull.isCatchingUp = true;
+                return 0;
+            }
+        }
+
+        if (!isWanted)
         {
             return publisher.skip() ? 1 : 0;
         }

@@ -1,5 +1,8 @@
 package io.perigee.broker.lastvalue;
 
+import io.perigee.journal.record.RecordLayout;
+import org.agrona.DirectBuffer;
+
 /**
  * A slot of a topic: the last message of a key, which is its value or the marker of its deletion. Slots and their
  * arrays are reused.
@@ -46,6 +49,13 @@ public final class LastValue
     public int length()
     {
         return length;
+    }
+
+    /** Let a buffer hold just the key, until the table changes. */
+    public void wrapKey(final DirectBuffer key)
+    {
+        key.wrap(record);
+        key.wrap(record, RecordLayout.headerLength(key, 0), RecordLayout.keysLength(key, 0));
     }
 
     public int tagHash()

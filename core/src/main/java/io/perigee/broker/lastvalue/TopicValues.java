@@ -4,6 +4,7 @@ import io.perigee.journal.index.KeyHash;
 import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordLayout;
 import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayList;
@@ -124,10 +125,21 @@ public final class TopicValues
         return true;
     }
 
+    /** The value or marker of a key; null if it has neither. */
+    public LastValue find(final DirectBuffer key, final int offset, final int length)
+    {
+        return find(key, offset, length, (int)KeyHash.STANDARD.hash(0, topicId, key, offset, length));
+    }
+
     private LastValue find(final MessageCursor message, final int keyHash)
     {
+        return find(message.buffer(), message.keysOffset(), message.keysLength(), keyHash);
+    }
+
+    private LastValue find(final DirectBuffer key, final int offset, final int length, final int keyHash)
+    {
         LastValue value = buckets[keyHash & buckets.length - 1];
-        while (null != value && !(keyHash == value.keyHash && hasKey(value, message)))
+        while (null != value && !(keyHash == value.keyHash && hasKey(value, key, offset, length)))
         {
             value = value.next;
         }
@@ -135,20 +147,19 @@ public final class TopicValues
         return value;
     }
 
-    private boolean hasKey(final LastValue value, final MessageCursor message)
+    private boolean hasKey(final LastValue value, final DirectBuffer key, final int offset, final int length)
     {
         stored.wrap(value.record);
-        final int length = message.keysLength();
         final int start = RecordLayout.headerLength(stored, 0);
         boolean isEqual = length == RecordLayout.keysLength(stored, 0);
         int i = 0;
         for (; isEqual && i + Long.BYTES <= length; i += Long.BYTES)
         {
-            isEqual = stored.getLong(start + i) == message.buffer().getLong(message.keysOffset() + i);
+            isEqual = stored.getLong(start + i) == key.getLong(offset + i);
         }
         for (; isEqual && i < length; i++)
         {
-            isEqual = value.record[start + i] == message.buffer().getByte(message.keysOffset() + i);
+            isEqual = value.record[start + i] == key.getByte(offset + i);
         }
 
         return isEqual;

@@ -34,6 +34,7 @@ import io.perigee.protocol.PullDecoder;
 import io.perigee.protocol.PullLastValuesDecoder;
 import io.perigee.protocol.PullLogDecoder;
 import io.perigee.protocol.PullStopDecoder;
+import io.perigee.protocol.PullWatchDecoder;
 import io.perigee.protocol.ReplicaRequestDecoder;
 import io.perigee.protocol.SendBackDecoder;
 import io.perigee.protocol.SendBatchDecoder;
@@ -50,6 +51,7 @@ import io.perigee.protocol.TraceDecoder;
 import io.perigee.protocol.TransactionEndDecoder;
 import io.perigee.protocol.TransactionQueryDecoder;
 import io.perigee.protocol.TransactionReadDecoder;
+import io.perigee.protocol.WatchDecoder;
 import io.perigee.protocol.WindowRequestDecoder;
 import org.agrona.collections.Int2ObjectHashMap;
 
@@ -69,7 +71,7 @@ public enum FrameRight
     READ(PullDecoder.TEMPLATE_ID, PullLastValuesDecoder.TEMPLATE_ID, CreditDecoder.TEMPLATE_ID,
         PullStopDecoder.TEMPLATE_ID, PullLogDecoder.TEMPLATE_ID),
     /** Needs the right to read some topic. */
-    READ_ANY(FilterPartDecoder.TEMPLATE_ID),
+    READ_ANY(FilterPartDecoder.TEMPLATE_ID, WatchDecoder.TEMPLATE_ID, PullWatchDecoder.TEMPLATE_ID),
     /** The tail window has all topics. A session with an identity gets the answer that there is none. */
     WINDOW(WindowRequestDecoder.TEMPLATE_ID, DirectReportDecoder.TEMPLATE_ID),
     /** The sequencer checks the right that the kind of the request declares. */

@@ -15,6 +15,7 @@ public final class User
 
     public int pullCount;
     public long filtersLength;
+    public long watchBytes;
     int sessionCount;
     /** The rate of its {@link Throttle}s, and the time until which they have used it. */
     long bytesPerSecond;

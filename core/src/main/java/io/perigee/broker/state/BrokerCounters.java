@@ -89,6 +89,14 @@ public final class BrokerCounters
     public static final int TYPE_FILTER_EXAMINED = 7111;
     /** Those of them that have passed. */
     public static final int TYPE_FILTER_PASSED = 7112;
+    /** Keys, prefixes and tags in the watch lists of sessions. */
+    public static final int TYPE_WATCH_PATTERNS = 7113;
+    /** The heap that these lists count for. */
+    public static final int TYPE_WATCH_BYTES = 7114;
+    /** Messages that were matched against them. */
+    public static final int TYPE_ROUTED_MESSAGES = 7115;
+    /** How often a pull was left to scan for itself. */
+    public static final int TYPE_ROUTER_OVERFLOWS = 7116;
     /** Checks of transactions that producers have taken. */
     public static final int TYPE_TRANSACTION_CHECKS = 7080;
     /** Commits that this broker has appended. */
@@ -138,6 +146,10 @@ public final class BrokerCounters
     private final AtomicCounter filters;
     private final AtomicCounter filterExamined;
     private final AtomicCounter filterPassed;
+    private final AtomicCounter watchPatterns;
+    private final AtomicCounter watchBytes;
+    private final AtomicCounter routedMessages;
+    private final AtomicCounter routerOverflows;
     private final AtomicCounter checkpointRunning;
     private final AtomicCounter snapshotPosition;
     private final AtomicCounter slaves;
@@ -182,6 +194,10 @@ public final class BrokerCounters
         filters = factory.newCounter(TYPE_FILTERS, "filters");
         filterExamined = factory.newCounter(TYPE_FILTER_EXAMINED, "messages examined by filters");
         filterPassed = factory.newCounter(TYPE_FILTER_PASSED, "messages passed by filters");
+        watchPatterns = factory.newCounter(TYPE_WATCH_PATTERNS, "watched patterns");
+        watchBytes = factory.newCounter(TYPE_WATCH_BYTES, "watch lists, bytes");
+        routedMessages = factory.newCounter(TYPE_ROUTED_MESSAGES, "messages matched against watch lists");
+        routerOverflows = factory.newCounter(TYPE_ROUTER_OVERFLOWS, "overflows of matches");
         checkpointRunning = factory.newCounter(TYPE_CHECKPOINT_RUNNING, "checkpoint running");
         snapshotPosition = factory.newCounter(TYPE_SNAPSHOT, "started from snapshot");
         slaves = factory.newCounter(TYPE_SLAVES, "slaves");
@@ -240,6 +256,26 @@ public final class BrokerCounters
     public AtomicCounter filterPassed()
     {
         return filterPassed;
+    }
+
+    public AtomicCounter watchPatterns()
+    {
+        return watchPatterns;
+    }
+
+    public AtomicCounter watchBytes()
+    {
+        return watchBytes;
+    }
+
+    public AtomicCounter routedMessages()
+    {
+        return routedMessages;
+    }
+
+    public AtomicCounter routerOverflows()
+    {
+        return routerOverflows;
     }
 
     public AtomicCounter longPollsWoken()

@@ -32,6 +32,8 @@ import static io.perigee.broker.state.BrokerCounters.TYPE_PULLS;
 import static io.perigee.broker.state.BrokerCounters.TYPE_QUOTA_HITS;
 import static io.perigee.broker.state.BrokerCounters.TYPE_REPAIRED_RECORDS;
 import static io.perigee.broker.state.BrokerCounters.TYPE_RING_USED;
+import static io.perigee.broker.state.BrokerCounters.TYPE_ROUTED_MESSAGES;
+import static io.perigee.broker.state.BrokerCounters.TYPE_ROUTER_OVERFLOWS;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SEGMENTS_REMOVED;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SESSIONS;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SESSIONS_REFUSED;
@@ -46,6 +48,8 @@ import static io.perigee.broker.state.BrokerCounters.TYPE_TRANSACTIONS_COMMITTED
 import static io.perigee.broker.state.BrokerCounters.TYPE_TRANSACTIONS_GIVEN_UP;
 import static io.perigee.broker.state.BrokerCounters.TYPE_TRANSACTIONS_ROLLED_BACK;
 import static io.perigee.broker.state.BrokerCounters.TYPE_TRANSACTION_CHECKS;
+import static io.perigee.broker.state.BrokerCounters.TYPE_WATCH_BYTES;
+import static io.perigee.broker.state.BrokerCounters.TYPE_WATCH_PATTERNS;
 
 /**
  * Creates the counters of a broker and exports some of them. Their metrics have names of their own, because alerts and
@@ -83,6 +87,12 @@ public final class CounterMetrics implements CounterFactory
         new Metric(TYPE_FILTERS, "perigee_filters", "SQL filters of connected consumers."),
         new Metric(TYPE_FILTER_EXAMINED, "perigee_filter_examined_total", "Messages examined by SQL filters."),
         new Metric(TYPE_FILTER_PASSED, "perigee_filter_passed_total", "Messages that have passed SQL filters."),
+        new Metric(TYPE_WATCH_PATTERNS, "perigee_watch_patterns", "Keys, prefixes and tags that consumers select."),
+        new Metric(TYPE_WATCH_BYTES, "perigee_watch_memory_bytes", "Used part of perigee.broker.max.watch.memory."),
+        new Metric(TYPE_ROUTED_MESSAGES, "perigee_watch_examined_total",
+            "Messages that were matched once for all watch lists."),
+        new Metric(TYPE_ROUTER_OVERFLOWS, "perigee_watch_overflows_total",
+            "Times that a slow consumer was left to scan a queue for itself."),
         new Metric(TYPE_RING_USED, "perigee_ring_events", "Requests in the ring."),
         new Metric(TYPE_INGRESS_BACK_PRESSURE, "perigee_back_pressure_total", "Times that a request found no room."),
         new Metric(TYPE_INVALID_FRAMES, "perigee_invalid_frames_total", "Frames that were not valid."),

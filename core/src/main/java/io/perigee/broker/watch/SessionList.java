@@ -1,0 +1,127 @@
+package io.perigee.broker.watch;
+
+import io.perigee.broker.session.User;
+import io.perigee.protocol.watch.KeyPattern;
+import io.perigee.protocol.watch.WatchList;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.IntHashSet;
+
+import java.util.Arrays;
+
+/** The keys or the tags that pulls of one session select in a topic. {@link WatchLists} creates and changes it. */
+public final class SessionList
+{
+    /** Returned by {@link #addedKeys}. */
+    public static final int UNLISTED = -1;
+
+    private static final Selection[] NO_SELECTIONS = {};
+
+    final WatchList<Watcher> patterns = new WatchList<>();
+    /** Null for tags that have found no room, and are not routed. */
+    final TopicIndex index;
+    /** Null in a list of keys. Other agents read it, so it does not change once a pull has it. */
+    final IntHashSet tagHashes;
+    /** Null without access control. */
+    final User user;
+    /** Its session, and its pulls. */
+    int holderCount = 1;
+    long countedBytes;
+
+    /** By queue id: the first of the selections that are routed by this list. */
+    private Selection[] selections = NO_SELECTIONS;
+    private int number;
+
+    SessionList(final TopicIndex index, final IntHashSet tagHashes, final User user)
+    {
+        this.index = index;
+        this.tagHashes = tagHashes;
+        this.user = user;
+    }
+
+    public boolean hasTags()
+    {
+        return null != tagHashes;
+    }
+
+    public boolean isOfTopic(final int topicId)
+    {
+        return null != index && topicId == index.topicId;
+    }
+
+    /** Whether these are its tags, and it is still in use. */
+    public boolean canShare(final IntHashSet otherHashes)
+    {
+        return holderCount > 0 && otherHashes.equals(tagHashes);
+    }
+
+    /** Of its last complete change. */
+    public int number()
+    {
+        return number;
+    }
+
+    /** A change is complete, and its patterns count from now on. */
+    public void commit(final int newNumber)
+    {
+        number = newNumber;
+    }
+
+    /** As {@link WatchList#since}. */
+    public int since(final DirectBuffer key, final int offset, final int length)
+    {
+        return patterns.since(key, offset, length);
+    }
+
+    /**
+     * Collect the patterns that were added after a change.
+     *
+     * @return their count; {@link #UNLISTED} if the array is too short, or one of them is a prefix.
+     */
+    public int addedKeys(final int afterNumber, final KeyPattern[] keys)
+    {
+        int count = 0;
+        for (Watcher key = patterns.before(null); null != key && key.number > afterNumber; key = patterns.before(key))
+        {
+            if (key.isPrefix() || keys.length == count)
+            {
+                return UNLISTED;
+            }
+            keys[count++] = key;
+        }
+
+        return count;
+    }
+
+    Selection firstSelection(final int queueId)
+    {
+        return queueId < selections.length ? selections[queueId] : null;
+    }
+
+    void link(final Selection selection)
+    {
+        final int queueId = selection.queue.queueId();
+        if (queueId >= selections.length)
+        {
+            selections = Arrays.copyOf(selections, queueId + 1);
+        }
+        selection.nextOfList = selections[queueId];
+        selections[queueId] = selection;
+    }
+
+    void unlink(final Selection selection)
+    {
+        final int queueId = selection.queue.queueId();
+        Selection previous = selections[queueId];
+        if (selection == previous)
+        {
+            selections[queueId] = selection.nextOfList;
+            return;
+        }
+
+        while (selection != previous.nextOfList)
+        {
+            previous = previous.nextOfList;
+        }
+        previous.nextOfList = selection.nextOfList;
+    }
+}
