@@ -218,7 +218,8 @@ class RouterTest
     @Test
     void shouldReportRetentionOnlyToAPullThatMayHaveMissedAMessage()
     {
-        restart((ctx) -> ctx.journal().set(JournalContext.RETENTION_LENGTH, 4L * BrokerFixture.SEGMENT_LENGTH)
+        restart((ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, SECONDS.toNanos(1))
+            .journal().set(JournalContext.RETENTION_LENGTH, 4L * BrokerFixture.SEGMENT_LENGTH)
             .set(JournalContext.RETENTION_INTERVAL, SECONDS.toNanos(1) / 100));
         final WatchClient idle = watching("a");
         final WatchClient stopped = new WatchClient(fixture).change(DEFINE_KEYS, "b").resume(0);

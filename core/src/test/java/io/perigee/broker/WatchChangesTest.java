@@ -76,6 +76,8 @@ class WatchChangesTest
             }
 
             producer.store();
+            readers.forEach(Reader::unblock);
+            fixture.pass(1_000_000);
             readers.forEach(Reader::finish);
             assertEquals(List.of(), fixture.errors);
         }
@@ -137,10 +139,14 @@ class WatchChangesTest
             read(random.nextInt(4));
         }
 
-        void finish()
+        void unblock()
         {
             link().room(Integer.MAX_VALUE);
             credit(pullId, MUCH_CREDIT);
+        }
+
+        void finish()
+        {
             assertEquals(List.of(), events());
             assertEquals(number, completeNumber);
             KEYS.stream().filter((key) -> watches.containsKey(patternOf(key)))
