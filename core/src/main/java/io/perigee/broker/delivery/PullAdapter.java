@@ -108,7 +108,7 @@ final class PullAdapter
 
         if (PullSession.State.READY == pull.state())
         {
-            watches.select(pull, 0 == tags.count() ? null : tagHashes(tags));
+            watches.select(pull, tagHashes(tags));
         }
         session.nextWatch = null;
 
@@ -203,10 +203,10 @@ final class PullAdapter
         }
     }
 
-    /** No message has a hash of more than 32 bits. */
+    /** Null for all tags. No message has a hash of more than 32 bits. */
     private static IntHashSet tagHashes(final PullDecoder.TagHashesDecoder tags)
     {
-        final IntHashSet hashes = new IntHashSet();
+        final IntHashSet hashes = 0 == tags.count() ? null : new IntHashSet();
         while (tags.hasNext())
         {
             final long hash = tags.next().tagHash();

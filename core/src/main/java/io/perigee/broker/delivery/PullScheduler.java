@@ -35,7 +35,6 @@ final class PullScheduler
     /** A pull that cannot send for so long leaves the memory of its matches to the others. */
     private static final long STALLED_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The readers that take the turns. */
     record Readers(TailReader tail, CatchUpReader catchUp, WatchReader watch)
     {
     }

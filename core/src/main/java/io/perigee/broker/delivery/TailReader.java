@@ -34,7 +34,7 @@ final class TailReader implements PullReader
         final ConsumeQueue queue = pull.queue().consumeQueue();
         final long maxOffset = queue.maxOffset();
         pull.skipUnwanted();
-        long offset = pull.nextOffset;
+        final long offset = pull.nextOffset;
         if (offset >= pull.limitOffset(maxOffset) && !isFrameDue(pull))
         {
             pull.transition(PullSession.State.LONG_POLL, "all messages were sent");
@@ -52,8 +52,14 @@ final class TailReader implements PullReader
             return false;
         }
 
+        return sendFrame(pull, queue, maxOffset);
+    }
+
+    private boolean sendFrame(final PullSession pull, final ConsumeQueue queue, final long maxOffset)
+    {
         final long hotPosition = hotTail.startPosition();
         final long endOffset = pull.limitOffset(maxOffset);
+        long offset = pull.nextOffset;
         publisher.begin(pull);
         while (publisher.hasRoom() && (offset = pull.nextCandidate(offset)) < endOffset)
         {

@@ -114,8 +114,7 @@ final class WatchAdapter
             null != session.nextWatch && pull.id() == session.nextWatch.pullId ? session.nextWatch : null;
         final SessionList keys = null == watch ? null : named(pull, watch.keyListId, false);
         final SessionList tags = null == watch ? null : named(pull, watch.tagListId, true);
-        if (null != watch && (0 != watch.keyListId && (null == keys || !watch.isValid(keys.number())) ||
-            0 != watch.tagListId && (null == tags || null != tagHashes)))
+        if (null != watch && !watch.fits(keys, tags) || null != tags && null != tagHashes)
         {
             pull.end(ErrorCode.REQUEST_INVALID);
         }

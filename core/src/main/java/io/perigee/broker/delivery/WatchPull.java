@@ -1,5 +1,6 @@
 package io.perigee.broker.delivery;
 
+import io.perigee.broker.watch.SessionList;
 import io.perigee.protocol.PullWatchDecoder;
 
 /**
@@ -42,11 +43,14 @@ final class WatchPull
         valuesOffset = frame.valuesOffset();
     }
 
-    /** Whether a list with this number can have led to the numbers of the client. */
-    boolean isValid(final int listNumber)
+    /** Whether its lists were found, and the keys can have led to the numbers of the client. */
+    boolean fits(final SessionList keys, final SessionList tags)
     {
-        return 0 <= completeNumber && completeNumber <= firstAppliedNumber && firstAppliedNumber <= startedNumber &&
-            startedNumber <= listNumber;
+        final boolean areInOrder =
+            0 <= completeNumber && completeNumber <= firstAppliedNumber && firstAppliedNumber <= startedNumber;
+
+        return (0 == tagListId || null != tags) &&
+            (0 == keyListId || null != keys && areInOrder && startedNumber <= keys.number());
     }
 
     void onChanged(final int number, final long endOffset)
