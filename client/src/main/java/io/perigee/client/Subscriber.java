@@ -51,6 +51,39 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
+     * Add patterns to the {@linkplain Subscription#keys watch list} of a topic. If the topic is read from its last
+     * values, each added key brings its value and then its changes; other keys are not delivered again. The next poll
+     * sends the change, and a later one calls {@link SubscriptionListener#onWatching} for each pattern. A handler or
+     * listener may call it, and the subscriber need not be connected.
+     *
+     * @throws PerigeeException if a pattern is malformed, the list would be too long, the topic has no list, or the
+     *                          subscriber has a group. The list is then unchanged.
+     */
+    default void watch(final String topic, final String... patterns)
+    {
+        throw new UnsupportedOperationException("this subscriber has no watch lists");
+    }
+
+    /**
+     * Remove patterns from the watch list of a topic. From this call on their messages are not handed out, unless
+     * another pattern matches them. A pattern that is not on the list is ignored, even if a prefix covers it.
+     *
+     * @throws PerigeeException as {@link #watch}.
+     */
+    default void unwatch(final String topic, final String... patterns)
+    {
+        throw new UnsupportedOperationException("this subscriber has no watch lists");
+    }
+
+    /**
+     * Whether the subscriber is connected, has a pattern on its list, and has had its last values if it reads any.
+     */
+    default boolean isWatching(final String topic, final String pattern)
+    {
+        return false;
+    }
+
+    /**
      * Whether the queues that this member of a group reads are certainly still its own. While they are not, because the
      * broker was not reached for the session timeout, no message of them may be consumed. Any thread.
      *

@@ -241,8 +241,22 @@ public final class Subscription
     }
 
     /**
-     * Read only messages with one of these tags, as {@link TagFilter} compares them. The broker filters for up to 64
-     * tags of a topic; with more, all messages travel to the subscriber, which leaves the others out.
+     * Read only messages whose key is on a watch list, which starts with these patterns. The broker selects them. The
+     * list applies together with tags and SQL, and {@link Subscriber#watch} changes it unless there is a group.
+     *
+     * @param patterns to add, or none for an empty list. Each is a whole key such as {@code fx.EURUSD}, a prefix that
+     *                 ends at a dot such as {@code eq.XNAS.>}, or {@code >} for all messages.
+     * @return this.
+     * @throws PerigeeException if a pattern is malformed, or the list would have more than 200,000.
+     */
+    public Subscription keys(final String... patterns)
+    {
+        last().addKeys(patterns);
+        return this;
+    }
+
+    /**
+     * Read only messages with one of these tags, as {@link TagFilter} compares them. The broker selects them.
      *
      * @param tags to read. Each may be an expression of the classic API: {@code A || B}, or {@code *} for all messages.
      *             The empty tag selects the messages without one.
@@ -515,7 +529,7 @@ public final class Subscription
         return topics.stream()
             .sorted(Comparator.comparing(TopicFilter::name))
             .map((topic) -> topic.name() + sorted(Arrays.stream(topic.queueIds()).asLongStream().toArray()) +
-                sorted(topic.tagHashes()) + topic.sql())
+                sorted(topic.tagHashes()) + topic.sql() + topic.keySelection())
             .collect(Collectors.joining(" "));
     }
 
@@ -539,7 +553,7 @@ public final class Subscription
         if (topics.stream().anyMatch((topic) -> topic.readsLastValues() && !topic.sql().isEmpty()))
         {
             throw new PerigeeException(
-                ErrorCode.CONFIGURATION_INVALID, "last values cannot be selected by SQL: select them by tag");
+                ErrorCode.CONFIGURATION_INVALID, "last values cannot be selected by SQL: select them by tag or key");
         }
         if (commitsDelivered && !hasGroup())
         {

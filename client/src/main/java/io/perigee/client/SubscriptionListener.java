@@ -73,6 +73,25 @@ public interface SubscriptionListener
     }
 
     /**
+     * A pattern of {@link Subscriber#watch} applies in all queues. With last values, each of its keys has had its
+     * value, or has none. Not called if the pattern is removed first.
+     */
+    default void onWatching(final String topic, final String pattern)
+    {
+    }
+
+    /**
+     * The broker has refused a pattern of {@link Subscriber#watch}, which is no longer on the list.
+     *
+     * @param code        why, such as TOO_MANY_PATTERNS.
+     * @param explanation names the limit and its setting.
+     */
+    default void onWatchRefused(
+        final String topic, final String pattern, final ErrorCode code, final String explanation)
+    {
+    }
+
+    /**
      * This member of the group reads a queue from now on. Also called for each queue if the group has no other member.
      */
     default void onQueueAcquired(final String topic, final int queueId)

@@ -160,6 +160,34 @@ class AllocationTest extends ClientFixture
     }
 
     @Test
+    void shouldWatchWithoutAllocating()
+    {
+        final Publisher publisher = other.addPublisher("orders", 0);
+        final Subscriber subscriber = client().addSubscriber(new Subscription().topic("orders").queue(0).keys("a"));
+        final MessageHandler handler = (record) -> handled++;
+        publisher.awaitConnected(TIMEOUT);
+        subscriber.watch("orders", "fx.>");
+        subscriber.awaitConnected(TIMEOUT);
+
+        assertNoAllocation(() ->
+        {
+            for (int i = 0; i < WINDOW; i++)
+            {
+                publisher.offer(message.keys(bytes("fx." + i), 0, 4).body(body, 0, 100));
+            }
+            publisher.awaitAnswers(TIMEOUT);
+            passMs(50);
+            return allocatedBy(() ->
+            {
+                while (link(Lane.DELIVERY).hasUnread())
+                {
+                    subscriber.poll(handler, 3);
+                }
+            });
+        });
+    }
+
+    @Test
     void shouldCarryATraceParentWithoutAllocating()
     {
         final Publisher publisher = other.addPublisher("orders", 0);

@@ -81,6 +81,12 @@ public final class TagFilter
             .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
+    /** The distinct hashes of the tags, in rising order; none for all messages. */
+    public long[] hashes()
+    {
+        return tagsByHash.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
+    }
+
     /** Whether a message has one of the tags. */
     public boolean accepts(final RecordView message)
     {

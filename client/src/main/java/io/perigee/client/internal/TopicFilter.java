@@ -4,6 +4,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterLimits;
+import io.perigee.protocol.watch.KeyPattern;
 import org.agrona.collections.IntArrayList;
 
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,8 @@ public final class TopicFilter
     private final String name;
     private final IntArrayList queueIds = new IntArrayList();
     private final Set<String> tags = new LinkedHashSet<>();
+    private final Set<KeyPattern> keys = new LinkedHashSet<>();
+    private boolean hasKeys;
     private String sql = "";
     private BooleanSupplier isRefusedAlone = () -> false;
     private long startOffset = EARLIEST;
@@ -199,6 +202,30 @@ public final class TopicFilter
             tags.clear();
         }
         named.forEach(this::tag);
+    }
+
+    /** Whether only the messages of {@link #keys()} are selected, which may be none. */
+    public boolean hasKeys()
+    {
+        return hasKeys;
+    }
+
+    /** The watch list with which a subscriber starts. */
+    public Set<KeyPattern> keys()
+    {
+        return Collections.unmodifiableSet(keys);
+    }
+
+    public void addKeys(final String... patterns)
+    {
+        keys.addAll(KeyPatterns.parseAdded(patterns, keys.size(), keys::contains));
+        hasKeys = true;
+    }
+
+    /** Equal for equal watch lists, in any order; empty without one. */
+    public String keySelection()
+    {
+        return hasKeys ? keys.stream().map((key) -> key.lengthBytes() + " " + key).sorted().toList().toString() : "";
     }
 
     public void sql(final String condition)

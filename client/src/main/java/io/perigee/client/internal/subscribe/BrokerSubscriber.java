@@ -16,6 +16,7 @@ import io.perigee.client.internal.subscribe.queue.QueuePosition;
 import io.perigee.client.internal.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.subscribe.queue.TopicSubscription;
+import io.perigee.client.internal.subscribe.queue.WatchedKeys;
 import io.perigee.protocol.ErrorCode;
 
 import java.time.Duration;
@@ -95,6 +96,25 @@ public final class BrokerSubscriber implements Subscriber
             }
         }
         return isConnected();
+    }
+
+    @Override
+    public void watch(final String topic, final String... patterns)
+    {
+        changeableKeys(topic).watch(patterns);
+    }
+
+    @Override
+    public void unwatch(final String topic, final String... patterns)
+    {
+        changeableKeys(topic).unwatch(patterns);
+    }
+
+    @Override
+    public boolean isWatching(final String topic, final String pattern)
+    {
+        final TopicSubscription known = topics.topic(topic);
+        return isConnected() && null != known && null != known.keys() && known.keys().isWatching(pattern);
     }
 
     @Override
@@ -360,6 +380,26 @@ public final class BrokerSubscriber implements Subscriber
         // A session that has ended sends no CloseSession.
         connection.session().end(ErrorCode.SHUTTING_DOWN, "");
         closeNow();
+    }
+
+    private WatchedKeys changeableKeys(final String topic)
+    {
+        if (isClosed)
+        {
+            throw new IllegalStateException("the subscriber is closed");
+        }
+        final TopicSubscription known = topics.topic(topic);
+        if (null == known || null == known.keys())
+        {
+            throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID,
+                "topic '" + topic + "' has no watch list: subscribe to it with keys(), which may be empty");
+        }
+        if (subscription.hasGroup())
+        {
+            throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID,
+                "the members of a group share a fixed watch list: subscribe without a group to change it");
+        }
+        return known.keys();
     }
 
     private boolean hasSessionFault()

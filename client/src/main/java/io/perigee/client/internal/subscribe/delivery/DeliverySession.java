@@ -14,6 +14,7 @@ import io.perigee.protocol.DirectStartDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.SnapshotMarkDecoder;
 import io.perigee.protocol.WindowReplyDecoder;
+import io.perigee.protocol.WatchMarkDecoder;
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
 
@@ -38,6 +39,7 @@ public final class DeliverySession extends PullStream
     private final SubscriberTopics topics;
     private final OffsetCommits commits;
     private final Pulls pulls;
+    private final WatchMarkDecoder watchMarkDecoder = new WatchMarkDecoder();
     /** Null in the session with the slave itself. */
     private final SlaveDelivery slave;
     /** Null unless the subscription asks for direct read, and in the session with the slave. */
@@ -99,6 +101,7 @@ public final class DeliverySession extends PullStream
         }
         session.close();
         slave.close();
+        lists.reset();
     }
 
     /**
@@ -118,6 +121,7 @@ public final class DeliverySession extends PullStream
         {
             direct.poll(nowNs, frameLimit);
         }
+        pollLists();
         if (defineFilters())
         {
             filters.retry(nowNs);
@@ -174,6 +178,10 @@ public final class DeliverySession extends PullStream
     @Override
     FrameAction onOtherFrame(final int templateId, final DirectBuffer buffer, final int offset)
     {
+        if (WatchMarkDecoder.TEMPLATE_ID == templateId)
+        {
+            return onWatchMark(watchMarkDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+        }
         if (SnapshotMarkDecoder.TEMPLATE_ID == templateId)
         {
             return onSnapshotMark(new SnapshotMarkDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
@@ -187,6 +195,32 @@ public final class DeliverySession extends PullStream
         {
             direct.onFrame(templateId, buffer, offset);
         }
+        return FrameAction.CONTINUE;
+    }
+
+    private void pollLists()
+    {
+        lists.report();
+        if (lists.poll())
+        {
+            pulls.direct().giveBackChanged();
+        }
+    }
+
+    private FrameAction onWatchMark(final WatchMarkDecoder mark)
+    {
+        final QueueSubscription queue = pulls.find(mark.pullId());
+        if (null == queue || isDropping)
+        {
+            return FrameAction.CONTINUE;
+        }
+        if (null == queue.watch())
+        {
+            return refuseFrame(WatchMarkDecoder.TEMPLATE_ID);
+        }
+
+        queue.onWatchMark(mark);
+        lists.report();
         return FrameAction.CONTINUE;
     }
 
@@ -239,7 +273,8 @@ public final class DeliverySession extends PullStream
             commits.commit(queue, queue.position().nextOffset());
         }
         pulls.giveCredit(queue);
-        pulls.onSuggestion(queue, suggestedBrokerId);
+        // Only this session has the lists.
+        pulls.onSuggestion(queue, queue.topic().needsList() ? 0 : suggestedBrokerId);
     }
 
     /** The session goes on, because the next one would meet the same message. The caller raises the limit or seeks. */

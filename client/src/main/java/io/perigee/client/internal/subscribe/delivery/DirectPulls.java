@@ -63,6 +63,7 @@ public final class DirectPulls
             direct.isListed = true;
             queues.add(queue);
         }
+        giveBackIfChanged(queue);
     }
 
     /** Whether the application has room for another message of a queue. */
@@ -78,6 +79,23 @@ public final class DirectPulls
         {
             queue.pull().direct().transition(DirectPull.State.RETURNING);
             isReturnDue = true;
+        }
+    }
+
+    /** Only the broker applies the changes of watch lists. */
+    void giveBackChanged()
+    {
+        for (int i = 0; i < queues.size(); i++)
+        {
+            giveBackIfChanged(queues.get(i));
+        }
+    }
+
+    private void giveBackIfChanged(final QueueSubscription queue)
+    {
+        if (null != queue.watch() && queue.watch().isBehind())
+        {
+            giveBack(queue);
         }
     }
 

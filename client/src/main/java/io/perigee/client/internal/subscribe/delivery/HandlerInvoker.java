@@ -88,6 +88,34 @@ public final class HandlerInvoker
         return onMessages(queue, entry.expand(), entry.queueOffset(), entry.term(), entry.expandedLength(), entry);
     }
 
+    /** The same for the last value of an added key, which lies before the position of its queue. */
+    boolean onAddedValue(final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
+    {
+        view.wrap(buffer, offset);
+        final Pull pull = queue.pull();
+        final long pullId = pull.id();
+        final long queueOffset = view.queueOffset();
+        final boolean isSelected = isSelected(queue, view);
+        if (isSelected && !invoke(view))
+        {
+            return false;
+        }
+
+        final int keptLength = isSelected && subscription.returnsCredit() ? length : 0;
+        pull.onKept(keptLength);
+        if (pull.id() == pullId)
+        {
+            queue.watch().onValue(queueOffset);
+            pull.onConsumed(length - keptLength);
+        }
+        return true;
+    }
+
+    private static boolean isSelected(final QueueSubscription queue, final RecordView message)
+    {
+        return queue.topic().tags().accepts(message) && (null == queue.watch() || queue.watch().accepts(message));
+    }
+
     /** @param entry null for a message that has a record of its own. */
     private boolean onMessages(
         final QueueSubscription queue,
@@ -100,7 +128,7 @@ public final class HandlerInvoker
         final Pull pull = queue.pull();
         final long pullId = pull.id();
         final QueuePosition queuePosition = queue.position();
-        if (!queue.topic().tags().accepts(message))
+        if (!isSelected(queue, message))
         {
             queuePosition.onRead(firstOffset, term);
             pull.onConsumed(length);
@@ -108,8 +136,8 @@ public final class HandlerInvoker
         }
 
         final boolean isKept = subscription.returnsCredit();
-        // A direct reader checks its credit between the calls.
-        final boolean mayContinue = null != entry && !isKept;
+        // A direct reader checks its credit between the calls, and the handler may change a watch list.
+        final boolean mayContinue = null != entry && !isKept && null == queue.watch();
         long queueOffset = firstOffset;
         do
         {

@@ -22,6 +22,7 @@ import io.perigee.protocol.PullEndDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.protocol.TraceDecoder;
+import io.perigee.protocol.WatchReplyDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import io.perigee.transport.session.BrokerSession;
@@ -29,6 +30,7 @@ import io.perigee.transport.session.SessionFrameHandler;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -42,6 +44,7 @@ import java.util.Locale;
 public abstract class PullStream implements SessionFrameHandler
 {
     protected final BrokerSession session;
+    protected final WatchDefinitions lists;
     final HandlerInvoker invoker;
     final FilterDefinitions filters;
     final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
@@ -75,6 +78,8 @@ public abstract class PullStream implements SessionFrameHandler
         this.session = Sessions.newSession(context, Lane.DELIVERY, this);
         this.invoker = new HandlerInvoker(subscription, commits, session.tracer());
         this.filters = new FilterDefinitions(session, topics.topics(), isAtSlave);
+        this.lists =
+            new WatchDefinitions(session, isAtSlave ? List.of() : List.of(topics.topics()), subscription.listener());
     }
 
     /** The queue of a frame, to which the following calls and messages belong; null if its pull has ended. */
@@ -102,6 +107,7 @@ public abstract class PullStream implements SessionFrameHandler
         resumeOffset = 0;
         resumeEntry = 0;
         filters.begin(nowNs);
+        lists.reset();
         session.connect(broker.address(), broker.name(), nowNs);
     }
 
@@ -111,6 +117,7 @@ public abstract class PullStream implements SessionFrameHandler
         invoker.beginPoll(handler, Integer.MAX_VALUE);
         final int workCount = session.poll(nowNs, frameLimit);
         defineFilters();
+        lists.poll();
         invoker.rethrowFailure();
         return workCount;
     }
@@ -123,7 +130,7 @@ public abstract class PullStream implements SessionFrameHandler
     /** Whether the session is open, and the broker has accepted its filters. */
     public boolean isReady()
     {
-        return session.isOpen() && filters.areAccepted();
+        return session.isOpen() && filters.areAccepted() && lists.areDefined();
     }
 
     /** Send the filters that are due, and return whether all are accepted. */
@@ -131,7 +138,7 @@ public abstract class PullStream implements SessionFrameHandler
     {
         if (filters.areAccepted())
         {
-            return true;
+            return lists.areDefined();
         }
         filters.poll();
         return false;
@@ -163,6 +170,10 @@ public abstract class PullStream implements SessionFrameHandler
 
             case FilterReplyDecoder.TEMPLATE_ID:
                 filters.onReply(buffer, offset);
+                break;
+
+            case WatchReplyDecoder.TEMPLATE_ID:
+                lists.onReply(buffer, offset);
                 break;
 
             case TraceDecoder.TEMPLATE_ID:
@@ -244,6 +255,10 @@ public abstract class PullStream implements SessionFrameHandler
         if (RecordType.BATCH == RecordLayout.type(buffer, offset))
         {
             return onExcerpt(queue, buffer, offset, length);
+        }
+        if (null != queue.watch() && queue.watch().isInValues())
+        {
+            return invoker.onAddedValue(queue, buffer, offset, length) ? FrameAction.CONTINUE : FrameAction.ABORT;
         }
         final long queueOffset = RecordLayout.queueOffset(buffer, offset);
         if (!isNext(queue, queueOffset) && !queue.isLastValue(queueOffset))

@@ -3,6 +3,7 @@ package io.perigee.client.internal.subscribe.queue;
 import io.perigee.client.Subscriber;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.WatchMarkDecoder;
 import io.perigee.transport.Transitions;
 import org.agrona.concurrent.NanoClock;
 
@@ -45,6 +46,7 @@ public final class QueueSubscription
     private final LastValueRead lastValues;
     /** Null unless the topic is conflated. */
     private final PacedCredit pacedCredit;
+    private final QueueWatch watch;
     private State state = State.START_OFFSET_DUE;
     private String reason = "new";
     private boolean isLocating;
@@ -65,6 +67,7 @@ public final class QueueSubscription
         this.queueId = queueId;
         this.lastValues = topic.newLastValueRead();
         this.pacedCredit = null != lastValues && lastValues.conflates() ? new PacedCredit() : null;
+        this.watch = null == topic.keys() ? null : new QueueWatch(topic.keys());
     }
 
     public TopicSubscription topic()
@@ -101,6 +104,12 @@ public final class QueueSubscription
     public Pull pull()
     {
         return pull;
+    }
+
+    /** Null without a watch list. */
+    public QueueWatch watch()
+    {
+        return watch;
     }
 
     public State state()
@@ -317,6 +326,7 @@ public final class QueueSubscription
     public void seek(final Subscriber.Position newPosition)
     {
         position.moveTo(newPosition);
+        moveWatch();
         if (null != lastValues)
         {
             lastValues.seek(newPosition.queueOffset());
@@ -345,6 +355,11 @@ public final class QueueSubscription
     LastValueRead lastValues()
     {
         return null != lastValues && lastValues.isActive() ? lastValues : null;
+    }
+
+    boolean readsLastValues()
+    {
+        return null != lastValues;
     }
 
     public boolean awaitsSnapshot()
@@ -434,7 +449,22 @@ public final class QueueSubscription
         position.moveTo(lastValues.resumeOffset());
         maxOffset = lastValues.endOffset();
         onConfirmed();
+        moveWatch();
         return true;
+    }
+
+    public void onWatchMark(final WatchMarkDecoder mark)
+    {
+        onConfirmed();
+        onReadTo(mark.nextQueueOffset());
+        maxOffset = mark.maxQueueOffset();
+        if (null != lastValues)
+        {
+            lastValues.onQueueEnd(maxOffset);
+            // The next session must not reread skipped messages: those of an added key are older than its value.
+            position.moveTo(position.nextOffset());
+        }
+        watch.onMark(mark);
     }
 
     public void onPullEnd(final ErrorCode status)
@@ -470,6 +500,14 @@ public final class QueueSubscription
         if (null != lastValues)
         {
             lastValues.restart();
+        }
+    }
+
+    private void moveWatch()
+    {
+        if (null != watch)
+        {
+            watch.onMoved();
         }
     }
 

@@ -17,6 +17,7 @@ import io.perigee.protocol.PullLastValuesEncoder;
 import io.perigee.protocol.PullLogEncoder;
 import io.perigee.protocol.PullStopEncoder;
 import io.perigee.protocol.WindowRequestEncoder;
+import io.perigee.protocol.PullWatchEncoder;
 import io.perigee.transport.session.BrokerSession;
 
 /**
@@ -36,6 +37,7 @@ public final class SubscriberProxy extends RequestProxy
     private final PullEncoder pullEncoder = new PullEncoder();
     private final FilterPartEncoder filterPartEncoder = new FilterPartEncoder();
     private final PullLastValuesEncoder lastValuesEncoder = new PullLastValuesEncoder();
+    private final PullWatchEncoder pullWatchEncoder = new PullWatchEncoder();
     private final CreditEncoder creditEncoder = new CreditEncoder();
     private final PullStopEncoder pullStopEncoder = new PullStopEncoder();
     private final WindowRequestEncoder windowRequestEncoder = new WindowRequestEncoder();
@@ -106,7 +108,8 @@ public final class SubscriberProxy extends RequestProxy
     public long pull(final GroupMembership membership, final QueueSubscription queue, final int longPollMs)
     {
         final LastValueRead lastValues = queue.lastValues();
-        final long announced = null == lastValues ? 1 : pullLastValues(queue, lastValues);
+        final long selected = null == queue.watch() && 0 == queue.topic().tagListId() ? 1 : pullWatch(queue);
+        final long announced = null == lastValues || selected <= 0 ? selected : pullLastValues(queue, lastValues);
         if (announced <= 0)
         {
             return announced;
@@ -157,6 +160,20 @@ public final class SubscriberProxy extends RequestProxy
             .takesRefusal(1)
             .putSlice(topic.sql(), offset, length);
         return write(filterPartEncoder.encodedLength()) > 0 ? length : 0;
+    }
+
+    private long pullWatch(final QueueSubscription queue)
+    {
+        pullWatchEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(queue.pull().id())
+            .tagListId(queue.topic().tagListId())
+            .takesValues(queue.readsLastValues() ? 1 : 0)
+            .keyListId(0).valuesOffset(0).startedNumber(0).appliedNumber(0).completeNumber(0);
+        if (null != queue.watch())
+        {
+            queue.watch().onPull(pullWatchEncoder, null != queue.lastValues() && queue.lastValues().needsSnapshot());
+        }
+        return write(pullWatchEncoder.encodedLength());
     }
 
     private long pullLastValues(final QueueSubscription queue, final LastValueRead lastValues)

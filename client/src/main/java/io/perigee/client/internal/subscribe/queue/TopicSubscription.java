@@ -6,6 +6,7 @@ import io.perigee.client.internal.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.TopicReplyDecoder;
+import io.perigee.protocol.watch.WatchList;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -15,14 +16,18 @@ import java.util.Arrays;
  */
 public final class TopicSubscription
 {
-    /** A broker refuses a pull with more. */
+    /** More do not fit into a pull, and need a list. */
     private static final int MAX_TAG_HASHES = 64;
+    private static final long[] NO_TAGS = {};
 
     private final TopicFilter filter;
     private final TagFilter tags;
     private final long[] tagHashes;
     private final byte[] sql;
     private final int filterId;
+    private final WatchedKeys keys;
+    private int tagListId;
+    private boolean sendsTags = true;
     private ErrorCode sqlRefusal = ErrorCode.OK;
     private String sqlRefusalDetail = "";
     private BrokerStart start;
@@ -50,8 +55,8 @@ public final class TopicSubscription
         this.sql = filter.sql().getBytes(StandardCharsets.UTF_8);
         this.filterId = 0 == sql.length ? 0 : index + 1;
         this.tags = new TagFilter(filter.tags());
-        final long[] hashes = filter.tagHashes();
-        this.tagHashes = hashes.length > MAX_TAG_HASHES ? new long[0] : hashes;
+        this.tagHashes = filter.tagHashes();
+        this.keys = filter.hasKeys() ? new WatchedKeys(this, filter.keys()) : null;
     }
 
     private TopicSubscription(final TopicSubscription model, final TagFilter tags)
@@ -59,11 +64,12 @@ public final class TopicSubscription
         this.filter = model.filter;
         this.sql = model.sql;
         this.filterId = model.filterId;
-        this.tagHashes = model.tagHashes;
+        this.tagHashes = tags.hashes();
+        this.keys = null;
         this.tags = tags;
     }
 
-    /** A queue of any topic, outside a subscriber. The broker applies this topic's filter, the client the tags. */
+    /** A queue of any topic, outside a subscriber, with this topic's SQL filter and its own tags. */
     public QueueSubscription newDetachedQueue(final int queueId, final TagFilter clientTags)
     {
         return new QueueSubscription(new TopicSubscription(this, clientTags), queueId);
@@ -95,10 +101,44 @@ public final class TopicSubscription
         return tags;
     }
 
-    /** That the broker filters by; none if it sends all messages. */
+    /** Null without a watch list. */
+    public WatchedKeys keys()
+    {
+        return keys;
+    }
+
+    /** Whether a session must define keys or tags before it pulls. */
+    public boolean needsList()
+    {
+        return null != keys || needsTagList();
+    }
+
+    public boolean needsTagList()
+    {
+        return tagHashes.length > MAX_TAG_HASHES && tagHashes.length <= WatchList.MAX_PATTERNS;
+    }
+
+    /** Names the tags in this session; 0 unless the broker has accepted them as a list. */
+    int tagListId()
+    {
+        return tagListId;
+    }
+
+    public void tagListId(final int id)
+    {
+        tagListId = id;
+    }
+
+    /** With false the next pulls name no tags, so that the client passes every offset. */
+    public void sendsTags(final boolean areSent)
+    {
+        sendsTags = areSent;
+    }
+
+    /** Those that a pull carries itself. */
     public long[] tagHashes()
     {
-        return tagHashes;
+        return sendsTags && tagHashes.length <= MAX_TAG_HASHES ? tagHashes : NO_TAGS;
     }
 
     public boolean hasSql()
@@ -145,7 +185,7 @@ public final class TopicSubscription
     /** Whether the broker leaves messages out. */
     public boolean hasGaps()
     {
-        return tagHashes.length > 0 || hasSql();
+        return tagHashes().length > 0 || 0 != tagListId || null != keys || hasSql();
     }
 
     /** The credit of one queue, given that of a topic without conflation. */

@@ -1,0 +1,301 @@
+package io.perigee.client;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ConnectReplyDecoder;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.RecordsDecoder;
+import io.perigee.protocol.WatchDecoder;
+import io.perigee.protocol.watch.WatchList;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Watch lists at one broker. A message is written as KEY=BODY, and has its key as its tag. The events of a pattern are
+ * +PATTERN if it is watched, and !PATTERN if it is refused.
+ */
+class WatchTest extends ClientFixture implements SubscriptionListener
+{
+    private static final String ORDERS = "orders";
+
+    private final List<String> events = new ArrayList<>();
+    private Subscriber subscriber;
+    private int unwantedBytes;
+
+    @BeforeEach
+    void keepLastValues()
+    {
+        broker.admin().keepLastValues(ORDERS, 100, 8192);
+        edit(RecordsDecoder.TEMPLATE_ID, ALWAYS, (frame) -> unwantedBytes += new RecordsDecoder()
+            .wrap(frame, 0, RecordsDecoder.BLOCK_LENGTH, RecordsDecoder.SCHEMA_VERSION).recordsLength());
+    }
+
+    @Test
+    void shouldSelectWholeKeysAndPrefixesAtTheBroker()
+    {
+        subscribe(keys("a b", "end.", "\u682a.>", "fx.>", "fx.a"));
+        send("a=1", "a b=1", "end=1", "end.=1", "end.x=1", "\u682a.\u00e9=1", "fx=1", "fx.=1", "fxa=1", "fx.a=1");
+
+        expect("a b=1", "end.=1", "\u682a.\u00e9=1", "fx.=1", "fx.a=1");
+        assertEquals(0, unwantedBytes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldBringTheValueOfAnAddedKeyAndThenItsChanges(final boolean conflates)
+    {
+        final String longValue = "b=" + "2".repeat(5000);
+        send("a=1", "b=1", longValue, "c=1", "c=");
+        subscribe(conflates ? keys("a").conflate() : keys("a").fromLastValues());
+        expect("a=1");
+
+        subscriber.watch(ORDERS, "a", "b", "c");
+        assertFalse(subscriber.isWatching(ORDERS, "b"));
+        expect("+a", longValue, "+b", "+c");
+        assertTrue(subscriber.isWatching(ORDERS, "b"));
+
+        send("a=2", "b=3", "c=2");
+        subscriber.unwatch(ORDERS, "a", "never listed");
+        expect("b=3", "c=2");
+    }
+
+    @Test
+    void shouldBringNoValuesUnlessTheTopicIsReadFromThem()
+    {
+        send("a=1");
+        subscribe(keys().fromLatest());
+        subscriber.watch(ORDERS, "a");
+        expect("+a");
+        send("a=2");
+        expect("a=2");
+    }
+
+    @Test
+    void shouldNotRepeatAKeyWhenItsPatternIsWidenedOrNarrowed()
+    {
+        send("x.a=1", "x.b=1");
+        subscribe(keys("x.a").fromLastValues());
+        send("x.a=2");
+        subscriber.watch(ORDERS, "x.>");
+        subscriber.unwatch(ORDERS, "x.a");
+        expect("x.a=1", "x.a=2", "x.b=1", "+x.>");
+
+        send("x.a=3", "x.b=2");
+        subscriber.watch(ORDERS, "x.b");
+        subscriber.unwatch(ORDERS, "x.>");
+        expect("x.b=2", "+x.b");
+    }
+
+    @Test
+    void shouldStartAReturningKeyWithItsValue()
+    {
+        subscribe(keys("a").fromLastValues());
+        expect();
+        send("a=1", "a=2");
+        subscriber.unwatch(ORDERS, "a");
+        subscriber.watch(ORDERS, "a");
+        expect("a=2", "+a");
+    }
+
+    @Test
+    void shouldResumeTheValuesAfterARestartWithoutOlderMessages()
+    {
+        subscribe(keys().fromLastValues());
+        expect();
+        send("a=1", "b=1", "a=2", "b=2", "c=1");
+        subscriber.watch(ORDERS, "a", "b");
+        passMs(50, () -> subscriber.poll(this::onMessage, events.isEmpty() ? 1 : 0));
+        restart(1 << 20);
+        subscriber.watch(ORDERS, "c");
+
+        expect("a=2", "b=2", "+a", "+b", "c=1", "+c");
+    }
+
+    @Test
+    void shouldServeOthersWhileASubscriberDoesNotRead()
+    {
+        final Subscriber stalled = other.addSubscriber(keys("a").creditBytes(1));
+        stalled.awaitConnected(TIMEOUT);
+        subscribe(keys("a"));
+        final String[] changes = numbered("a=", 200);
+        send(changes);
+        expect(changes);
+
+        passMs(3_000, () -> stalled.poll(this::onMessage, 10));
+        assertEquals(List.of(changes), events);
+    }
+
+    @Test
+    void shouldKeepTheListAfterAMalformedPattern()
+    {
+        subscribe(keys("a"));
+        for (final String pattern : new String[]{null, "", "a>", "a.>.b", "a.*", "\ud800", "x".repeat(256)})
+        {
+            assertCode(ErrorCode.PATTERN_INVALID, () -> keys(pattern));
+            assertCode(ErrorCode.PATTERN_INVALID, () -> subscriber.watch(ORDERS, "b", pattern));
+            assertCode(ErrorCode.PATTERN_INVALID, () -> subscriber.unwatch(ORDERS, "a", pattern));
+        }
+        assertCode(ErrorCode.CONFIGURATION_INVALID, () -> subscriber.watch("other", "b"));
+
+        send("a=1", "b=1");
+        expect("a=1");
+    }
+
+    @Test
+    @Tag("long")
+    void shouldRefuseOnePatternPastTheLimit()
+    {
+        subscribe(keys(numbered("k", WatchList.MAX_PATTERNS - 1)));
+        assertCode(ErrorCode.TOO_MANY_PATTERNS, () -> subscriber.watch(ORDERS, "a", "b"));
+        subscriber.watch(ORDERS, "k7", "b");
+        expect("+k7", "+b");
+
+        send("a=1", "b=1", "k199998=1");
+        expect("b=1", "k199998=1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTheListIfTheBrokerIsFull(final boolean reconnects)
+    {
+        restart(16 * 1024);
+        subscribe(keys("a").fromLastValues());
+        subscriber.watch(ORDERS, numbered("k", 500));
+        if (reconnects)
+        {
+            cutAll();
+        }
+        expect(numbered("!k", 500));
+
+        send("a=1", "k0=1", "k1=1");
+        subscriber.watch(ORDERS, "k1");
+        expect("a=1", "k1=1", "+k1");
+        assertCode(ErrorCode.TOO_MANY_PATTERNS, () -> subscribe(keys(numbered("k", 500))));
+    }
+
+    @Test
+    void shouldKeepAKeyThatWasAddedUnderARefusedPrefix()
+    {
+        restart(16 * 1024);
+        send("x.a=1", "x.b=1");
+        subscribe(keys("other").fromLastValues());
+        expect();
+        subscriber.watch(ORDERS, numbered("k", 500));
+        subscriber.watch(ORDERS, "x.>");
+        subscriber.unwatch(ORDERS, numbered("k", 500));
+        subscriber.watch(ORDERS, "x.a");
+
+        expect("!x.>", "x.a=1", "+x.a");
+    }
+
+    @Test
+    void shouldFixTheListOfAGroup()
+    {
+        subscribe(keys("a", "b").group("g"));
+        assertCode(ErrorCode.CONFIGURATION_INVALID, () -> subscriber.watch(ORDERS, "c"));
+        assertCode(ErrorCode.SUBSCRIPTION_DIFFERS,
+            () -> other.addSubscriber(keys("a").group("g")).awaitConnected(TIMEOUT));
+
+        send("a=1", "c=1");
+        expect("a=1");
+    }
+
+    @Test
+    void shouldSelectManyTagsAtTheBrokerWhileItHasRoom()
+    {
+        subscribe(new Subscription().topic(ORDERS).tags(numbered("k", 5000)));
+        send("a=1", "k4999=1");
+        expect("k4999=1");
+        assertEquals(0, unwantedBytes);
+
+        restart(0);
+        send("a=2", "k0=2");
+        expect("k0=2");
+    }
+
+    @Test
+    void shouldRefuseKeysAndServeTagsAtAnOldBroker()
+    {
+        edit(ConnectReplyDecoder.TEMPLATE_ID, ALWAYS, (frame) -> new MessageHeaderEncoder()
+            .wrap(new UnsafeBuffer(frame.byteArray()), frame.wrapAdjustment() - HEADER).version(12));
+        assertTrue(assertCode(ErrorCode.VERSION_UNSUPPORTED, () -> subscribe(keys("a"))).getMessage().contains("0.4"));
+
+        subscribe(new Subscription().topic(ORDERS).tags(numbered("k", 65)));
+        send("a=1", "k64=1");
+        expect("k64=1");
+        assertEquals(0, sent(WatchDecoder.TEMPLATE_ID).count());
+    }
+
+    @Override
+    public void onWatching(final String topic, final String pattern)
+    {
+        events.add("+" + pattern);
+    }
+
+    @Override
+    public void onWatchRefused(final String topic, final String pattern, final ErrorCode code, final String explanation)
+    {
+        events.add(explanation.contains(BrokerContext.MAX_WATCH_MEMORY.name()) ? "!" + pattern : explanation);
+    }
+
+    private static Subscription keys(final String... patterns)
+    {
+        return new Subscription().topic(ORDERS).queue(0).keys(patterns);
+    }
+
+    private static String[] numbered(final String prefix, final int count)
+    {
+        return IntStream.range(0, count).mapToObj((i) -> prefix + i).toArray(String[]::new);
+    }
+
+    private void restart(final int watchMemoryBytes)
+    {
+        broker.restart((ctx) -> ctx.set(BrokerContext.MAX_WATCH_MEMORY, watchMemoryBytes));
+    }
+
+    private void subscribe(final Subscription subscription)
+    {
+        subscriber = client().addSubscriber(subscription.listener(this));
+        subscriber.awaitConnected(TIMEOUT);
+    }
+
+    private void send(final String... texts)
+    {
+        broker.store(ORDERS, Stream.of(texts).map((text) ->
+        {
+            final String[] parts = text.split("=", -1);
+            final UnsafeBuffer key = new UnsafeBuffer(parts[0].getBytes(UTF_8));
+            return new OutgoingMessage()
+                .keys(key, 0, key.capacity()).tag(parts[0]).body(bytes(parts[1]), 0, parts[1].length());
+        }).toArray(OutgoingMessage[]::new));
+    }
+
+    private void expect(final String... expected)
+    {
+        passMs(1_000, () -> subscriber.poll(this::onMessage, 100));
+        assertEquals(List.of(expected), events);
+        events.clear();
+    }
+
+    private void onMessage(final RecordView message)
+    {
+        unwantedBytes -= message.length();
+        events.add(message.buffer().getStringWithoutLengthUtf8(message.keysOffset(), message.keysLength()) + "=" +
+            body(message));
+    }
+}
