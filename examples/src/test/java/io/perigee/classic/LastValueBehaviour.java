@@ -113,6 +113,54 @@ interface LastValueBehaviour extends Behaviour
         assertThrows(MQClientException.class, () -> puller.pull(app.firstQueue(), selector, 0, 1));
     }
 
+    @Test
+    default void shouldChangeAWatchListAtAllBrokers() throws Exception
+    {
+        final Application app = app();
+        keepLastValues(app, 8);
+        send(app, "a=1", "b=1");
+        app.send(new Message(app.topic, "", "x.\u682a y", new byte[]{'1'}), app.lastQueue());
+        final List<String> events = new CopyOnWriteArrayList<>();
+        final DefaultMQPushConsumer consumer = newConsumer(app, MessageSelector.byKeys("a").conflate(), events);
+        assertThrows(MQClientException.class, () -> consumer.watch(app.topic, "b"));
+        consumer.setMessageModel(MessageModel.BROADCASTING);
+        consumer.setWatchListener((topic, pattern) -> events.add("+" + pattern));
+        consumer.start();
+        app.cluster.await("the snapshot has ended", () -> events.contains("end"));
+
+        assertThrows(MQClientException.class, () -> consumer.watch(app.topic, "b", "x>"));
+        consumer.watch(app.topic, "x.>");
+        consumer.unwatch(app.topic, "a");
+        app.cluster.await("the prefix is watched", () -> events.contains("+x.>"));
+        send(app, "a=2", "b=2", "x.z=1");
+        app.cluster.await("the change has arrived", () -> events.contains("x.z=1"));
+        assertEquals(List.of("start", "a=1", "end", "x.\u682a y=1", "+x.>", "x.z=1"), events);
+    }
+
+    @Test
+    default void shouldPollNoCachedMessageOfARemovedKey() throws Exception
+    {
+        final Application app = app();
+        keepLastValues(app, 8);
+        send(app, "a=1", "b=1", "c=1", "\u682a d=1", "e=1");
+        final DefaultLitePullConsumer consumer = app.newLitePullConsumer();
+        consumer.setMessageModel(MessageModel.BROADCASTING);
+        consumer.setPullBatchSize(1);
+        consumer.subscribe(app.topic, MessageSelector.byKeys("a", "b", "c").fromLastValues());
+        consumer.watch(app.topic, "\u682a d");
+        consumer.start();
+        app.cluster.await("a value has arrived", () -> !consumer.poll(10).isEmpty());
+
+        consumer.unwatch(app.topic, "b", "c");
+        send(app, "b=");
+        consumer.watch(app.topic, "b", "e");
+        final List<String> values = new ArrayList<>();
+        app.cluster.await("the added value has arrived", () ->
+            values.addAll(consumer.poll(10).stream().map(LastValueBehaviour::text).toList()) && values.contains("e=1"));
+        values.remove("b=");
+        assertEquals(List.of("\u682a d=1", "e=1"), values);
+    }
+
     private static void keepLastValues(final Application app, final int maxKeys)
     {
         try (PerigeeClient client = PerigeeClient.connect(app.cluster.newContext(Users.OWNER)))

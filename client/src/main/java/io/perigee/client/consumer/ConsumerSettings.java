@@ -48,6 +48,7 @@ abstract class ConsumerSettings extends MQAdminMethods
     private static final long DEFAULT_CONSUME_AGE_MS = 30 * 60 * 1000;
     private static final DateTimeFormatter TIMESTAMP_FORMAT = DateTimeFormatter.ofPattern("yyyyMMddHHmmss");
 
+    private volatile WatchListener watchListener;
     private String consumerGroup;
     private MessageModel messageModel = MessageModel.CLUSTERING;
     private ConsumeFromWhere consumeFromWhere = ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET;
@@ -284,6 +285,21 @@ abstract class ConsumerSettings extends MQAdminMethods
         return messages;
     }
 
+    public WatchListener getWatchListener()
+    {
+        return watchListener;
+    }
+
+    /**
+     * Set the listener for the patterns that are added to a {@linkplain MessageSelector#byKeys watch list}.
+     *
+     * @param watchListener null for none.
+     */
+    public void setWatchListener(final WatchListener watchListener)
+    {
+        this.watchListener = watchListener;
+    }
+
     /** What the machinery reads of this consumer. */
     abstract ConsumerOptions options();
 
@@ -347,6 +363,12 @@ abstract class ConsumerSettings extends MQAdminMethods
         public String getConsumerGroup()
         {
             return ConsumerSettings.this.getConsumerGroup();
+        }
+
+        @Override
+        public WatchListener watchListener()
+        {
+            return watchListener;
         }
 
         @Override

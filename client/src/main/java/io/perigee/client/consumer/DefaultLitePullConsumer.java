@@ -4,6 +4,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.QueueOffsets;
 import io.perigee.client.Validators;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.consumer.ConsumerWatches;
 import io.perigee.client.internal.consumer.QueueChangeMonitor;
 import io.perigee.client.internal.consumer.RunningConsumer;
 import io.perigee.client.internal.consumer.SubscriptionExpression;
@@ -148,6 +149,29 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
         }
     }
 
+    /**
+     * Add patterns to the {@linkplain MessageSelector#byKeys watch list} of a broadcasting consumer. Returns at once;
+     * the {@link WatchListener} gets the result. With last values, each added key brings its value and then its
+     * changes, and other keys are not delivered again.
+     *
+     * @throws MQClientException if a pattern is malformed, the list would be too long, the topic has no list, or the
+     *                           consumer is not broadcasting. The list is then unchanged.
+     */
+    public void watch(final String topic, final String... patterns) throws MQClientException
+    {
+        changeKeys(topic, true, patterns);
+    }
+
+    /**
+     * Remove patterns from a watch list. Their cached messages are dropped, unless another pattern matches them.
+     *
+     * @throws MQClientException as {@link #watch}.
+     */
+    public void unwatch(final String topic, final String... patterns) throws MQClientException
+    {
+        changeKeys(topic, false, patterns);
+    }
+
     @Override
     public synchronized void assign(final Collection<MessageQueue> messageQueues)
     {
@@ -203,12 +227,13 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
     @Override
     public List<MessageExt> poll(final long timeout)
     {
-        running();
+        final ConsumerWatches watches = running().watches();
         if (timeout < 0)
         {
             throw new IllegalArgumentException("Timeout must not be negative");
         }
-        return onPulled(messages.poll(getPullBatchSize(), isAutoCommit, TimeUnit.MILLISECONDS.toNanos(timeout)));
+        return onPulled(watches.retainWatched(
+            messages.poll(getPullBatchSize(), isAutoCommit, TimeUnit.MILLISECONDS.toNanos(timeout))));
     }
 
     @Override
@@ -361,6 +386,12 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
         {
             select(running);
         }
+    }
+
+    private synchronized void changeKeys(final String topic, final boolean isAdded, final String[] patterns)
+        throws MQClientException
+    {
+        ConsumerWatches.change(running, isBroadcasting(), topic, subscription.get(topic), isAdded, patterns);
     }
 
     /** Consume what is subscribed or assigned now. */

@@ -10,6 +10,7 @@ import io.perigee.client.consumer.listener.StepListener;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.impl.consumer.DefaultMQPushConsumerImpl;
+import io.perigee.client.internal.consumer.ConsumerWatches;
 import io.perigee.client.internal.consumer.MessageReturn;
 import io.perigee.client.internal.consumer.RunningConsumer;
 import io.perigee.client.internal.consumer.SubscriptionExpression;
@@ -27,6 +28,7 @@ import org.agrona.CloseHelper;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -224,6 +226,29 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         }
     }
 
+    /**
+     * Add patterns to the {@linkplain MessageSelector#byKeys watch list} of a broadcasting consumer. Returns at once;
+     * the {@link WatchListener} gets the result. With last values, each added key brings its value and then its
+     * changes, and other keys are not delivered again.
+     *
+     * @throws MQClientException if a pattern is malformed, the list would be too long, the topic has no list, or the
+     *                           consumer is not broadcasting. The list is then unchanged.
+     */
+    public void watch(final String topic, final String... patterns) throws MQClientException
+    {
+        changeKeys(topic, true, patterns);
+    }
+
+    /**
+     * Remove patterns from a watch list. Their cached messages are dropped, unless another pattern matches them.
+     *
+     * @throws MQClientException as {@link #watch}.
+     */
+    public void unwatch(final String topic, final String... patterns) throws MQClientException
+    {
+        changeKeys(topic, false, patterns);
+    }
+
     /** RocketMQ's older way to {@link #registerConsumeMessageHook}. */
     public DefaultMQPushConsumerImpl getDefaultMQPushConsumerImpl()
     {
@@ -352,6 +377,18 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         }
     }
 
+    private synchronized void changeKeys(final String topic, final boolean isAdded, final String[] patterns)
+        throws MQClientException
+    {
+        ConsumerWatches.change(running, isBroadcasting(), topic, subscription.get(topic), isAdded, patterns);
+    }
+
+    private List<MessageExt> retainWatched(final List<MessageExt> messages)
+    {
+        final RunningConsumer current = running;
+        return null == current ? messages : current.watches().retainWatched(messages);
+    }
+
     private void onSubscriptionChanged()
     {
         if (null != running && !isShutDown)
@@ -399,16 +436,26 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     private MessageListenerOrderly orderlyWithHooks(final MessageListenerOrderly listener)
     {
         final long timeoutMs = TimeUnit.MINUTES.toMillis(getConsumeTimeout());
-        return (messages, context) -> !hasHooks() ? listener.consumeMessage(messages, context) :
-            callWithHooks(context.getMessageQueue(), messages, () -> listener.consumeMessage(messages, context),
-            ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT, timeoutMs);
+        return (cached, context) ->
+        {
+            final List<MessageExt> messages = retainWatched(cached);
+            return messages.isEmpty() ? ConsumeOrderlyStatus.SUCCESS :
+                !hasHooks() ? listener.consumeMessage(messages, context) :
+                callWithHooks(context.getMessageQueue(), messages, () -> listener.consumeMessage(messages, context),
+                ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT, timeoutMs);
+        };
     }
 
     private MessageListenerConcurrently concurrentWithHooks(final MessageListenerConcurrently listener)
     {
         final long timeoutMs = TimeUnit.MINUTES.toMillis(getConsumeTimeout());
-        return (messages, context) -> !hasHooks() ? listener.consumeMessage(messages, context) :
-            callWithHooks(context.getMessageQueue(), messages, () -> listener.consumeMessage(messages, context),
-            ConsumeConcurrentlyStatus.RECONSUME_LATER, timeoutMs);
+        return (cached, context) ->
+        {
+            final List<MessageExt> messages = retainWatched(cached);
+            return messages.isEmpty() ? ConsumeConcurrentlyStatus.CONSUME_SUCCESS :
+                !hasHooks() ? listener.consumeMessage(messages, context) :
+                callWithHooks(context.getMessageQueue(), messages, () -> listener.consumeMessage(messages, context),
+                ConsumeConcurrentlyStatus.RECONSUME_LATER, timeoutMs);
+        };
     }
 }

@@ -9,6 +9,7 @@ public final class MessageSelector
 {
     private final String type;
     private final String expression;
+    private String[] keys;
     private boolean isFromLastValues;
     private boolean isConflated;
 
@@ -39,6 +40,19 @@ public final class MessageSelector
     }
 
     /**
+     * Select by a watch list, which a broadcasting consumer can {@linkplain DefaultMQPushConsumer#watch change}.
+     *
+     * @param patterns with which it starts, perhaps none. Each is the whole keys field of a message, such as
+     *                 {@code fx.EURUSD}, or a prefix that ends at a dot, such as {@code eq.XNAS.>}.
+     */
+    public static MessageSelector byKeys(final String... patterns)
+    {
+        final MessageSelector selector = byTag("*");
+        selector.keys = patterns.clone();
+        return selector;
+    }
+
+    /**
      * The same selection, but each queue starts with the last value of each key, whatever the group has committed. The
      * topic must keep last values. A message with an empty body deletes its key. Only an orderly listener gets the
      * values of a key in order.
@@ -48,6 +62,7 @@ public final class MessageSelector
     public MessageSelector fromLastValues()
     {
         final MessageSelector copy = new MessageSelector(type, expression);
+        copy.keys = keys;
         copy.isFromLastValues = true;
         copy.isConflated = isConflated;
         return copy;
@@ -61,6 +76,12 @@ public final class MessageSelector
         final MessageSelector copy = fromLastValues();
         copy.isConflated = true;
         return copy;
+    }
+
+    /** The patterns of {@link #byKeys}; null for another selector. */
+    public String[] getKeys()
+    {
+        return null == keys ? null : keys.clone();
     }
 
     public boolean isFromLastValues()

@@ -329,6 +329,11 @@ public final class BrokerConsumer
         return null == intake ? QueueWindow.UNKNOWN : intake.window().committedOffset();
     }
 
+    QueueOwnership ownership()
+    {
+        return ownership;
+    }
+
     /** The topics that it consumes. */
     Set<String> topics()
     {

@@ -3,6 +3,7 @@ package io.perigee.client.internal.consumer;
 import io.perigee.client.consumer.AllocateMessageQueueStrategy;
 import io.perigee.client.consumer.MessageQueueListener;
 import io.perigee.client.consumer.SnapshotListener;
+import io.perigee.client.consumer.WatchListener;
 import io.perigee.client.internal.Namespace;
 import io.perigee.common.consumer.ConsumeFromWhere;
 
@@ -104,6 +105,12 @@ public interface ConsumerOptions
     default boolean makesSteps()
     {
         return false;
+    }
+
+    /** Null for none. */
+    default WatchListener watchListener()
+    {
+        return null;
     }
 
     /** Whether the consumer gets the messages that members of its group have sent back. */

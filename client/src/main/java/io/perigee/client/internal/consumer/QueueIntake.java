@@ -2,11 +2,14 @@ package io.perigee.client.internal.consumer;
 
 import io.perigee.client.internal.consumer.dispatch.CachedMessage;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
+import io.perigee.common.message.MessageExt;
 import io.perigee.journal.record.RecordView;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides when the records of a queue become messages of its window, a run at a time. Until then a record waits as it
@@ -38,6 +41,7 @@ final class QueueIntake
     /** Each stands for the next held record that has no head. */
     private final ArrayDeque<SnapshotMark> marks = new ArrayDeque<>(0);
     private long heldBytes;
+    private long receivedCount;
     private long pullStartNs;
     private int pullCount;
     private long pullBytes;
@@ -85,6 +89,7 @@ final class QueueIntake
         view.buffer().getBytes(view.offset(), head);
         view.buffer().getBytes(bodyOffset, body);
         held.addLast(record);
+        receivedCount++;
         heldBytes += record.lengthBytes;
     }
 
@@ -148,6 +153,40 @@ final class QueueIntake
     long position(final long nextOffset)
     {
         return window.commitOffset(held.isEmpty() ? nextOffset : held.peekFirst().queueOffset);
+    }
+
+    /** A condition that holds once the records that have arrived so far are done or dropped. */
+    BooleanSupplier whenConsumed()
+    {
+        final long count = receivedCount;
+        return () ->
+        {
+            final CachedMessage oldest = window.first();
+            final long openCount = held.size() - marks.size() + (null == oldest ? 0 : window.countFrom(oldest));
+            return window.isDropped() || 0 == openCount || receivedCount - openCount >= count;
+        };
+    }
+
+    /** Drop the waiting records of other keys, and return such messages of the window. */
+    List<MessageExt> retain(final ConsumerKeys keys)
+    {
+        final RecordView view = new RecordView();
+        for (int i = held.size(); i > 0; i--)
+        {
+            final HeldRecord record = held.removeFirst();
+            if (null == record.head || keys.accepts(
+                view.wrap(new UnsafeBuffer(record.head), 0).buffer(), view.keysOffset(), view.keysLength()))
+            {
+                held.addLast(record);
+            }
+            else
+            {
+                receivedCount--;
+                heldBytes -= record.lengthBytes;
+                window.skipped(record.lengthBytes);
+            }
+        }
+        return window.cached().stream().map(CachedMessage::message).filter((it) -> !keys.accepts(it)).toList();
     }
 
     /** Report the cached messages to the limits. */

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.consumer;
 
+import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
@@ -96,6 +97,12 @@ final class QueueOwnership implements SubscriptionListener
             .anyMatch(dispatcher::isHeld);
     }
 
+    /** The watch list by which it reads a topic; null for none. */
+    ConsumerKeys keys(final String topic)
+    {
+        return topics.containsKey(topic) ? topics.get(topic).keys() : null;
+    }
+
     /** The queue continues at another offset. */
     void restart(final MessageQueue queue)
     {
@@ -148,6 +155,12 @@ final class QueueOwnership implements SubscriptionListener
         {
             queues.mark(topic, queueId, queueOffset, snapshots::onSnapshotEnd);
         }
+    }
+
+    @Override
+    public void onWatchRefused(final String topic, final String pattern, final ErrorCode code, final String explanation)
+    {
+        keys(topic).refusals.put(pattern, new PerigeeException(code, explanation));
     }
 
     @Override

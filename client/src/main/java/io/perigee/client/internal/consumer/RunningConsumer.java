@@ -53,8 +53,11 @@ public final class RunningConsumer implements Agent, AutoCloseable
     private static final long ALERT_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final Set<ErrorCode> FILTER_REFUSALS =
         EnumSet.of(ErrorCode.FILTER_INVALID, ErrorCode.FILTER_TOO_COMPLEX, ErrorCode.TOO_MANY_FILTERS);
+    private static final Set<ErrorCode> KEY_REFUSALS =
+        EnumSet.of(ErrorCode.TOO_MANY_PATTERNS, ErrorCode.VERSION_UNSUPPORTED);
 
     private final ConsumerOptions settings;
+    private final ConsumerWatches watches;
     private final MessageDispatcher dispatcher;
     private final PerigeeClient client;
     private final NanoClock clock;
@@ -109,6 +112,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
         this.routes = new SubscribedRoutes((listener) -> client.followOrCreateRoutes(group.before(listener)), clock);
         this.consumers =
             new BrokerConsumers(routes, this::consume, client.context().get(ClientContext.CLOSE_TIMEOUT));
+        this.watches = new ConsumerWatches(settings, consumers, threadOnDemand("WatchListener_"));
         this.runner = new SharedRunner(this, client.context(), () -> false).spread();
         this.lastWorkNs = clock.nanoTime();
         this.startDeadlineNs = lastWorkNs + TimeUnit.MILLISECONDS.toNanos(settings.getMqClientApiTimeout());
@@ -159,6 +163,11 @@ public final class RunningConsumer implements Agent, AutoCloseable
         return client;
     }
 
+    public ConsumerWatches watches()
+    {
+        return watches;
+    }
+
     public PollingTurn pollingTurn()
     {
         return runner.pollingTurn();
@@ -201,30 +210,32 @@ public final class RunningConsumer implements Agent, AutoCloseable
         {
             group.subscribe(copy, nowNs);
             consumers.subscribe(copy);
+            watches.subscribe(copy);
         });
     }
 
     /**
-     * Have a broker of the topic check a SQL filter, before that becomes part of the subscription. Waits for the
+     * Have a broker of the topic check a SQL filter or watch list, before that joins the subscription. Waits for the
      * answer. Without the topic or an answer in time, the filter counts as valid.
      *
      * @throws MQClientException if the broker refuses the filter.
      */
     public void check(final String topic, final SubscriptionExpression expression) throws MQClientException
     {
-        if (!expression.isSql())
+        if (!expression.isSql() && null == expression.keys())
         {
             return;
         }
         runner.pollingTurn().leave();
-        try (Subscriber probe =
-            client.addSubscriber(new Subscription().topic(topic).queue(0).fromLatest().sql(expression.text())))
+        final Subscription checked = new Subscription().topic(topic).queue(0).fromLatest();
+        expression.addTo(checked);
+        try (Subscriber probe = client.addSubscriber(checked))
         {
             probe.awaitConnected(Duration.ofMillis(settings.getMqClientApiTimeout()));
         }
         catch (final PerigeeException ex)
         {
-            if (FILTER_REFUSALS.contains(ex.code()))
+            if ((expression.isSql() ? FILTER_REFUSALS : KEY_REFUSALS).contains(ex.code()))
             {
                 throw MQAdminMethods.failure(ex);
             }
@@ -401,6 +412,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
             final long nowNs = clock.nanoTime();
             periodic.poll(nowNs);
             group.poll(nowNs);
+            watches.poll();
             if (!isStarted() &&
                 (!consumers.isConnecting() && !group.awaitsQueues(this::readQueues) || nowNs - startDeadlineNs >= 0))
             {
@@ -563,7 +575,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
     }
 
     /** The I/O thread never waits, so the result comes soon, and an interrupt need not end the wait. */
-    private <T> T call(final Supplier<T> request)
+    <T> T call(final Supplier<T> request)
     {
         if (runner.isInCycle())
         {

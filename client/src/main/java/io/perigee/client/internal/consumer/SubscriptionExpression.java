@@ -16,7 +16,7 @@ import java.util.Set;
 import static io.perigee.client.internal.TagFilter.ALL;
 
 /**
- * Selects all messages of a topic, those with one of several tags, or those that meet a condition in SQL.
+ * Selects all messages of a topic, those with one of several tags or keys, or those that meet a condition in SQL.
  */
 public final class SubscriptionExpression
 {
@@ -26,6 +26,7 @@ public final class SubscriptionExpression
     private final Set<String> tags;
     private boolean readsLastValues;
     private boolean conflates;
+    private ConsumerKeys keys;
     private final boolean isSql;
 
     private SubscriptionExpression(final String text, final Set<String> tags, final boolean isSql)
@@ -65,6 +66,10 @@ public final class SubscriptionExpression
         if (null == selector)
         {
             return of(ALL);
+        }
+        if (null != selector.getKeys())
+        {
+            return ofKeys(selector);
         }
         if (selector.isFromLastValues())
         {
@@ -112,6 +117,12 @@ public final class SubscriptionExpression
         return tags.toArray(new String[0]);
     }
 
+    /** Null without a watch list. A list can change, so it equals no other one. */
+    ConsumerKeys keys()
+    {
+        return keys;
+    }
+
     public boolean isSql()
     {
         return isSql;
@@ -124,6 +135,10 @@ public final class SubscriptionExpression
         {
             subscription.sql(text);
         }
+        else if (null != keys)
+        {
+            subscription.keys(keys.patterns());
+        }
         else
         {
             // Not as expressions: among other tags, * is a tag.
@@ -131,23 +146,40 @@ public final class SubscriptionExpression
         }
     }
 
-    /** Whether the tag of a message matches. */
+    /** Whether the tag or key of a message matches. */
     public boolean accepts(final MessageExt message)
     {
-        return tags.isEmpty() || null != message.getTags() && tags.contains(message.getTags());
+        return null != keys ? keys.accepts(message) :
+            tags.isEmpty() || null != message.getTags() && tags.contains(message.getTags());
     }
 
     @Override
     public boolean equals(final Object other)
     {
         return other instanceof SubscriptionExpression that && text.equals(that.text) && isSql == that.isSql &&
-            readsLastValues == that.readsLastValues && conflates == that.conflates;
+            readsLastValues == that.readsLastValues && conflates == that.conflates && keys == that.keys;
     }
 
     @Override
     public int hashCode()
     {
         return text.hashCode();
+    }
+
+    private static SubscriptionExpression ofKeys(final MessageSelector selector) throws MQClientException
+    {
+        try
+        {
+            final SubscriptionExpression expression = new SubscriptionExpression(ALL, Set.of(), false);
+            expression.keys = new ConsumerKeys(selector.getKeys());
+            expression.readsLastValues = selector.isFromLastValues();
+            expression.conflates = selector.isConflated();
+            return expression;
+        }
+        catch (final PerigeeException ex)
+        {
+            throw MQAdminMethods.failure(ex);
+        }
     }
 
     private static SubscriptionExpression ofLastValues(final MessageSelector selector) throws MQClientException

@@ -3,6 +3,7 @@ package io.perigee.client.internal.consumer.dispatch;
 import io.perigee.client.Subscriber;
 import io.perigee.common.message.MessageQueue;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
@@ -324,6 +325,25 @@ public final class QueueWindow
     public long cachedBytes()
     {
         return cachedBytes.get();
+    }
+
+    /** A copy of the list of messages that are not done. */
+    public List<CachedMessage> cached()
+    {
+        lock.lock();
+        try
+        {
+            final List<CachedMessage> messages = new ArrayList<>();
+            for (CachedMessage message = first.get(); null != message; message = message.next)
+            {
+                messages.add(message);
+            }
+            return messages;
+        }
+        finally
+        {
+            lock.unlock();
+        }
     }
 
     /** The first message that is not done; null for none. */
