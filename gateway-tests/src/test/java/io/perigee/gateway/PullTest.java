@@ -71,6 +71,21 @@ class PullTest
         assertResult(ResultCode.PULL_NOT_FOUND, 0, consumer.pull(0).with("topic", "%RETRY%" + consumer.group));
     }
 
+    @ParameterizedTest
+    @CsvSource({"2", "1000"})
+    void shouldPassTheTagsThatTheBrokerSkips(final int tagCount) throws Exception
+    {
+        final String expression = String.join("||", IntStream.range(0, tagCount).mapToObj((i) -> "t" + i).toList());
+        consumer.produce("a", "t1");
+        assertEquals(List.of("t1"), tags(raw.call(consumer.pull(0).with("subscription", expression))));
+
+        consumer.produce("b");
+        Await.until(() -> ResultCode.PULL_RETRY_IMMEDIATELY ==
+            raw.call(consumer.pull(2).with("subscription", expression)).code());
+        consumer.produce("c", "t0");
+        assertEquals(List.of("t0"), tags(raw.call(waiting(3, 10_000).with("subscription", expression))));
+    }
+
     @Test
     void shouldNameBatchAndFindItsMessagesOldestFirst() throws Exception
     {

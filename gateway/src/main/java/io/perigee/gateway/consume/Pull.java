@@ -277,12 +277,21 @@ final class Pull
         resetDueNs = pulls.loop.nowNs() + RESET_WAIT_NS;
         if (waitMs <= 0 && Long.MAX_VALUE == endOffset)
         {
-            await(groups.session().range(key.queue()).thenAccept((range) -> endOffset = range.maxOffset()));
+            await(groups.session().range(key.queue()).thenAccept((range) -> onEnd(range.maxOffset())));
         }
         else if (isAtEnd || hasWaited(waitMs > 0 ? waitMs : BROKER_WAIT_MS) || hasSkipped && hasWaited(SKIP_WAIT_MS))
         {
             reply(hasSkipped ? Command.response(ResultCode.PULL_RETRY_IMMEDIATELY, "no message matches") :
                 Command.response(ResultCode.PULL_NOT_FOUND, "no new message"), reader.offset());
+        }
+    }
+
+    private void onEnd(final long queueOffset)
+    {
+        endOffset = queueOffset;
+        if (null != reader)
+        {
+            reader.readTo(queueOffset);
         }
     }
 

@@ -101,9 +101,14 @@ final class PullSession extends PullStream
         return workCount;
     }
 
-    /** The queue stays without a pull if the link has no room. */
+    /** The queue stays without a pull if the link has no room, and until the broker has its list of tags. */
     void open(final QueueReader opener, final QueueSubscription queue, final int creditBytes)
     {
+        if (!lists.defineTags(queue.topic()))
+        {
+            return;
+        }
+        queue.topic().sendsTags(lists.areSupported());
         queue.position().readFrom(session.handshake().logId(), session.handshake().term());
         queue.pull().start(++lastPullId, creditBytes, false);
         // A queue without a lease needs no membership.
@@ -115,6 +120,11 @@ final class PullSession extends PullStream
         {
             queue.pull().end();
         }
+    }
+
+    void dropTags(final TopicSubscription topic)
+    {
+        lists.dropTags(topic);
     }
 
     void stop(final long pullId)

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Reads ahead in one queue, so that a client's next request is answered from memory. Its pull stays open, and continues
- * after a long poll or a failover. It compares tags itself, since the broker does not report which offsets it skips.
+ * after a long poll or a failover. The broker selects by tag, unless it is too old to report the offsets that it skips.
  */
 public final class QueueReader
 {
@@ -110,6 +110,18 @@ public final class QueueReader
             (null == queue ? pulls.nowNs - pauseEndNs >= 0 : position.nextOffset() < maxOffset());
     }
 
+    /** The queue has messages up to an offset. A waiting pull skips other tags in silence, so a new one is opened. */
+    public void readTo(final long endOffset)
+    {
+        if (position.nextOffset() >= maxOffset() && position.nextOffset() < endOffset &&
+            subscription.topic().hasGaps() && !subscription.topic().hasSql())
+        {
+            subscription.maxOffset(endOffset);
+            stop();
+            onChange();
+        }
+    }
+
     /** All messages before this offset were removed, or do not match. */
     public long offset()
     {
@@ -149,6 +161,7 @@ public final class QueueReader
         listener = null;
         shed();
         pulls.readers.remove(this);
+        pulls.dropTags(subscription.topic());
         memory.removeReader(owner, footprintBytes);
     }
 
@@ -223,6 +236,7 @@ public final class QueueReader
         else if (null == queue || pulls.isReady() && queue.logId() != pulls.session().handshake().logId())
         {
             isLocating = true;
+            pulls.dropTags(subscription.topic());
             pulls.requests.range(name).whenComplete(this::onLocated);
         }
         else if (pulls.isReady() && (0 == refusedLength || beginLongRecord(refusedLength)))
