@@ -48,6 +48,7 @@ final class ReadOptions
     private boolean isBrokerMissing;
     private boolean readsLastValues;
     private boolean conflates;
+    private boolean changesKeys;
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
@@ -71,6 +72,11 @@ final class ReadOptions
 
     @Option(names = "--tag", paramLabel = "T", description = "Read only this tag, or those of 'A || B'; repeatable.")
     private List<String> tags = List.of();
+
+    @Option(
+        names = {"--key", "--keys"}, paramLabel = "PATTERN",
+        description = "Read only this key, or those with a prefix such as 'eq.XNAS.>'; repeatable.")
+    private List<String> keys = List.of();
 
     @Option(
         names = "--sql", paramLabel = "CONDITION",
@@ -122,6 +128,16 @@ final class ReadOptions
         }
         readsLastValues = true;
         conflates = isConflated;
+    }
+
+    /** Read by a watch list, even if it starts empty. */
+    void changeKeys(final boolean hasGroup)
+    {
+        if (hasGroup || null != untilMs)
+        {
+            throw new ParameterException(spec.commandLine(), "--watch-stdin goes with neither --group nor --until");
+        }
+        changesKeys = true;
     }
 
     /** Read no messages that are stored from now on. */
@@ -177,9 +193,9 @@ final class ReadOptions
             (null == untilMs || TopicReader.NEVER == untilMs);
     }
 
-    boolean hasSql()
+    boolean hasSqlOrKeys()
     {
-        return null != sql;
+        return null != sql || !keys.isEmpty();
     }
 
     Subscription subscription()
@@ -195,7 +211,11 @@ final class ReadOptions
         {
             subscription.sql(sql);
         }
-        // A filtering broker reports the end of a queue late if its last messages have other tags.
+        if (changesKeys || !keys.isEmpty())
+        {
+            subscription.keys(keys.toArray(new String[0]));
+        }
+        // A broker before version 0.4 reports the end of a queue late if its last messages have other tags.
         if (null == untilMs || subscription.isInLogOrder())
         {
             subscription.tags(tags.toArray(new String[0]));

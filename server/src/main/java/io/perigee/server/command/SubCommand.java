@@ -5,6 +5,7 @@ import io.perigee.client.GroupAssignment;
 import io.perigee.client.PerigeeClient;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.message.TopicReader;
+import io.perigee.server.command.message.WatchInput;
 import io.perigee.server.command.print.MessageFormat;
 import io.perigee.server.command.print.MessagePrinter;
 import io.perigee.server.terminal.DurationConverter;
@@ -88,6 +89,11 @@ final class SubCommand implements Callable<Integer>
         description = "Like --last-values, and skip replaced values instead of falling behind.")
     private boolean conflates;
 
+    @Option(
+        names = "--watch-stdin",
+        description = "Change the keys while running, by lines +PATTERN and -PATTERN of the standard input.")
+    private boolean readsChanges;
+
     SubCommand(final Terminal terminal)
     {
         this.terminal = terminal;
@@ -105,6 +111,10 @@ final class SubCommand implements Callable<Integer>
             throw new ParameterException(spec.commandLine(), "--format goes with neither --raw nor --output json");
         }
         read.check(null != group);
+        if (readsChanges)
+        {
+            read.changeKeys(null != group);
+        }
         if (readsLastValues || conflates)
         {
             read.fromLastValues(conflates);
@@ -115,10 +125,11 @@ final class SubCommand implements Callable<Integer>
         {
             return consumeInLogOrder(startNs);
         }
-        try (PerigeeClient perigee = client.connect(); TopicReader reader = open(perigee))
+        try (PerigeeClient perigee = client.connect(); TopicReader reader = open(perigee);
+            WatchInput changes = readsChanges ? new WatchInput(terminal.in(), terminal.err()) : null)
         {
             final MessagePrinter printer = newPrinter(read.areBrokersNamed());
-            consume(reader, printer, startNs);
+            consume(reader, changes, printer, startNs);
             final int code = exitCode(printer);
             return ExitCode.OK == code && failsOnDamage && read.hasMetDamage() ? ExitCode.PARTIAL : code;
         }
@@ -141,18 +152,23 @@ final class SubCommand implements Callable<Integer>
         return read.open(terminal, perigee, (subscription) -> subscription.group(group).assignment(assignment));
     }
 
-    private void consume(final TopicReader reader, final MessagePrinter printer, final long startNs)
+    private void consume(
+        final TopicReader reader, final WatchInput changes, final MessagePrinter printer, final long startNs)
     {
         final IdleStrategy idleStrategy = new BackoffIdleStrategy(100, 10, 1_000, MAX_PARK_NS);
         while (wantsMore(printer, startNs) && !reader.isAtEnd())
         {
+            if (null != changes)
+            {
+                changes.poll(reader);
+            }
             final int received = reader.poll(printer::print, () -> (int)Math.min(POLL_LIMIT, count - printer.count()));
             if (!printer.flush())
             {
                 return;
             }
             reader.commit();
-            if (null != group && read.hasSql())
+            if (null != group && read.hasSqlOrKeys())
             {
                 reader.commitExamined();
             }

@@ -88,6 +88,18 @@ public final class SubscriptionReporter implements SubscriptionListener
         }
     }
 
+    @Override
+    public void onWatching(final String name, final String pattern)
+    {
+        report("watching '" + pattern + "'");
+    }
+
+    @Override
+    public void onWatchRefused(final String name, final String pattern, final ErrorCode code, final String explanation)
+    {
+        report("not watching '" + pattern + "': " + code.label() + " " + code.sentence() + ": " + explanation);
+    }
+
     private void report(final String text)
     {
         err.println(prefix + text);

@@ -88,6 +88,16 @@ public final class TopicReader implements AutoCloseable
         endsAfterSnapshots = true;
     }
 
+    void watch(final String pattern)
+    {
+        subscribers.values().forEach((subscriber) -> subscriber.watch(topic, pattern));
+    }
+
+    void unwatch(final String pattern)
+    {
+        subscribers.values().forEach((subscriber) -> subscriber.unwatch(topic, pattern));
+    }
+
     /** Continue a queue at an offset. */
     public void seek(final Queue queue, final long offset)
     {
@@ -106,6 +116,7 @@ public final class TopicReader implements AutoCloseable
         if (null == ends && System.currentTimeMillis() >= untilMs)
         {
             ends = endLookup.get();
+            ends.keySet().forEach(this::pullAgain);
         }
 
         int count = 0;
@@ -176,6 +187,17 @@ public final class TopicReader implements AutoCloseable
     void release(final String broker, final RecordView message)
     {
         subscribers.get(broker).returnCredit(message.topicId(), message.queueId(), message.length());
+    }
+
+    /** A waiting pull skips other keys in silence; a new one reports the end of its queue. */
+    private void pullAgain(final Queue queue)
+    {
+        final Subscriber subscriber = subscribers.get(queue.broker());
+        final Subscriber.Position position = subscriber.position(subscriber.topicId(topic), queue.queueId());
+        if (null != position && !isAtEnd(queue))
+        {
+            subscriber.seek(subscriber.topicId(topic), queue.queueId(), position);
+        }
     }
 
     private void commitExamined(final String broker, final Subscriber subscriber)
