@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The state that one reader of last values has built, which must become that of the topic. */
@@ -14,10 +15,17 @@ public final class ValueView
     private final Checker checker;
     private final String name;
     private final String topic;
+    private final Predicate<String> isSelected;
     private final Map<Place, Map<String, Stored>> queues = new HashMap<>();
 
     public ValueView(final Checker checker, final String name, final String topic)
     {
+        this(checker, name, topic, (key) -> true);
+    }
+
+    ValueView(final Checker checker, final String name, final String topic, final Predicate<String> isSelected)
+    {
+        this.isSelected = isSelected;
         this.checker = checker;
         this.name = name;
         this.topic = topic;
@@ -53,7 +61,12 @@ public final class ValueView
             .flatMap((queueId) -> difference(stored, queueId, Long.MAX_VALUE).stream()));
     }
 
-    private Map<String, Stored> values(final Place place)
+    void dropUnselected()
+    {
+        queues.values().forEach((values) -> values.keySet().removeIf(isSelected.negate()));
+    }
+
+    Map<String, Stored> values(final Place place)
     {
         return queues.computeIfAbsent(place, (key) -> new TreeMap<>());
     }
@@ -64,7 +77,7 @@ public final class ValueView
         final Map<String, Stored> expected = new TreeMap<>();
         stored.queue(queueId).stream().limit(endOffset).filter((each) -> each.position > stored.lastValuesPosition)
             .forEach((each) -> expected.put(each.sent.key, each));
-        return Stream.concat(expected.keySet().stream(), actual.keySet().stream())
+        return Stream.concat(expected.keySet().stream(), actual.keySet().stream()).filter(isSelected)
             .filter((key) -> valueOf(expected.get(key)) != valueOf(actual.get(key))).findFirst()
             .map((key) -> new Violation(
                 Verdict.STALE, name + " has " + actual.get(key) + " for " + key + ", not " + expected.get(key)));

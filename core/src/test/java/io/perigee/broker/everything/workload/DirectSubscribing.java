@@ -9,6 +9,7 @@ import io.perigee.journal.storage.SimulatedStorageIo;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Reads from the mapped windows of the brokers. */
 final class DirectSubscribing extends Subscribing
@@ -20,18 +21,23 @@ final class DirectSubscribing extends Subscribing
         super(world, Selection.ALL, world.random.nextBoolean());
     }
 
-    @Override
-    Subscriber subscribe(final PerigeeClient client, final Subscription subscription)
+    static void readDirectly(final Workload reader, final Subscription subscription, final Supplier<Subscriber> opened)
     {
-        final SimulatedWindowMapper mapper = new SimulatedWindowMapper(() -> storageOf(subscription.broker()));
-        world.network.makeLocal(process.address);
-        process.poll(() ->
+        final SimulatedWindowMapper mapper = new SimulatedWindowMapper(() -> storageOf(reader.world, opened.get()));
+        reader.world.network.makeLocal(reader.process.address);
+        reader.process.poll(() ->
         {
             mapper.followRestart();
             return 0;
         });
-        subscribers.put(subscription.broker(),
-            client.addSubscriber(subscription.directRead(true).windowMapper(mapper)));
+        subscription.directRead(true).windowMapper(mapper);
+    }
+
+    @Override
+    Subscriber subscribe(final PerigeeClient client, final Subscription subscription)
+    {
+        readDirectly(this, subscription, () -> subscribers.get(subscription.broker()));
+        subscribers.put(subscription.broker(), client.addSubscriber(subscription));
         return subscribers.get(subscription.broker());
     }
 
@@ -41,9 +47,9 @@ final class DirectSubscribing extends Subscribing
         progress += subscribers.values().stream().anyMatch((each) -> each.directMessages() > 0) ? 1 : 0;
     }
 
-    private SimulatedStorageIo storageOf(final String broker)
+    private static SimulatedStorageIo storageOf(final World world, final Subscriber subscriber)
     {
-        final String host = subscribers.get(broker).broker().address().host();
+        final String host = subscriber.broker().address().host();
         return world.cluster.set.replicas.stream().filter((replica) -> host.equals(replica.address()))
             .map((replica) -> replica.storage).findAny().orElseGet(SimulatedStorageIo::new);
     }

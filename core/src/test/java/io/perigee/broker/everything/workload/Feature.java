@@ -40,6 +40,10 @@ public enum Feature
     SQL((world) -> List.of(new Subscribing(world, Selection.SQL, world.random.nextBoolean()))),
     LAST_VALUES((world) -> List.of(new ValueSubscribing(world, false), new ValuePublishing(world))),
     CONFLATION((world) -> List.of(new ValueSubscribing(world, true), new ValuePublishing(world))),
+    WATCH((world) -> List.of(new Watching(world, world.random.nextBoolean()), new ValuePublishing(world))),
+    CLASSIC_WATCH((world) -> List.of(new WatchPushing(world, world.random.nextBoolean()), new ValuePublishing(world))),
+    FIXED_LIST((world) -> List.of(new Subscribing(
+        world, world.random.nextBoolean() ? Selection.KEYS : Selection.MANY_TAGS, world.random.nextBoolean()))),
     CLASSIC_LAST_VALUES((world) -> List.of(new ValuePushing(world), new ValuePublishing(world))),
     CONCURRENT((world) -> members(world, () -> new ConcurrentPushing(world, Selection.ALL))),
     CLASSIC_TAGS((world) -> members(world, () -> new ConcurrentPushing(world, Selection.TAGS))),

@@ -11,7 +11,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 /** Sets and deletes the keys of a topic that keeps last values. */
 final class ValuePublishing extends Publishing
 {
-    private static final int KEYS = 12;
+    static final int KEYS = 12;
     /** More than the markers that a topic of this size keeps. */
     private static final int FLEETING_KEYS = 30;
 
@@ -21,6 +21,11 @@ final class ValuePublishing extends Publishing
         world.operator.requireTopic(topic, World.QUEUES);
         world.operator.require("last values", (admin) -> admin.keepLastValues(topic, KEYS + 2, 512));
         checker.explain(ErrorCode.TOO_MANY_KEYS);
+    }
+
+    static String key(final int number)
+    {
+        return "px." + number % 3 + "." + number;
     }
 
     @Override
@@ -45,7 +50,7 @@ final class ValuePublishing extends Publishing
         // Rare keys outlive the retention.
         final int key = random.nextInt(1 + random.nextInt(KEYS));
         final Sent sent = 0 == random.nextInt(5) ? create(0) : create();
-        sent.key = "price" + key;
+        sent.key = key(key);
         offer(sent, key % World.QUEUES);
     }
 }
