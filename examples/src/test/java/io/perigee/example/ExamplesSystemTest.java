@@ -92,6 +92,7 @@ class ExamplesSystemTest
                 final String text = run(Market::main, "");
                 assertTrue(text.contains("snapshot of 4 values: {ACME="), text);
                 assertTrue(text.matches("(?s).*After 200000 prices the slow screen has read \\d{1,3},.*"), text);
+                assertTrue(text.matches("(?s).*instead of DYNA:.*BOLT=[0-9]+, CRUX=[0-9]+, EPIC=.*"), text);
                 assertEquals(1, count(text, "A is filled at "), text);
                 assertEquals(1, count(text, "B is cancelled"), text);
                 assertEquals(1, count(text, "has expired"), text);

@@ -50,8 +50,8 @@ public final class Market
         try (PriceFeed feed = new PriceFeed(client))
         {
             feed.publish(TICKS);
-            System.out.printf("The feed has published %d prices. A screen connects:%n", feed.count());
-            try (PriceScreen screen = new PriceScreen(client))
+            System.out.printf("The feed has published %d prices. A screen watches four instruments:%n", feed.count());
+            try (PriceScreen screen = new PriceScreen(client, "ACME", "BOLT", "DYNA", "EPIC"))
             {
                 screen.awaitSnapshot();
                 System.out.printf("  snapshot of %d values: %s%n", screen.count(), screen.prices());
@@ -64,6 +64,9 @@ public final class Market
                 screen.await(feed.prices());
                 System.out.printf("After %d prices the slow screen has read %d, and is up to date:%n  %s%n",
                     feed.count(), screen.count(), screen.prices());
+
+                screen.replace("DYNA", "CRUX");
+                System.out.printf("It watches CRUX instead of DYNA:%n  %s%n", screen.prices());
                 return screen.prices();
             }
         }

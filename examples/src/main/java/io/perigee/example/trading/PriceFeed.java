@@ -21,7 +21,7 @@ final class PriceFeed implements AutoCloseable
 {
     static final String TOPIC = "prices";
 
-    private static final List<String> INSTRUMENTS = List.of("ACME", "BOLT", "CRUX", "DYNA");
+    private static final List<String> INSTRUMENTS = List.of("ACME", "BOLT", "CRUX", "DYNA", "EPIC", "FLUX");
     private static final long FIRST_PRICE = 10_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * A slow reader of prices. It starts with the last price of each instrument, and never has a backlog.
+ * A slow reader of the prices on a watch list. It starts with the last price of each, and never has a backlog.
  */
 final class PriceScreen implements MessageHandler, SubscriptionListener, AutoCloseable
 {
@@ -28,9 +28,10 @@ final class PriceScreen implements MessageHandler, SubscriptionListener, AutoClo
     private final Subscriber subscriber;
     private long count;
 
-    PriceScreen(final PerigeeClient client)
+    PriceScreen(final PerigeeClient client, final String... instruments)
     {
-        subscriber = client.addSubscriber(new Subscription().topic(PriceFeed.TOPIC).conflate().listener(this));
+        subscriber = client.addSubscriber(
+            new Subscription().topic(PriceFeed.TOPIC).keys(instruments).conflate().listener(this));
         subscriber.awaitConnected(TIMEOUT);
     }
 
@@ -61,9 +62,18 @@ final class PriceScreen implements MessageHandler, SubscriptionListener, AutoClo
         drawUntil(subscriber::isSnapshotComplete);
     }
 
-    void await(final Map<String, Long> expected)
+    /** Returns when the last price of the added instrument has arrived. The others are not sent again. */
+    void replace(final String removed, final String added)
     {
-        drawUntil(() -> prices.equals(expected));
+        subscriber.unwatch(PriceFeed.TOPIC, removed);
+        prices.remove(removed);
+        subscriber.watch(PriceFeed.TOPIC, added);
+        drawUntil(() -> subscriber.isWatching(PriceFeed.TOPIC, added));
+    }
+
+    void await(final Map<String, Long> market)
+    {
+        drawUntil(() -> market.entrySet().containsAll(prices.entrySet()));
     }
 
     int drawFrame()
