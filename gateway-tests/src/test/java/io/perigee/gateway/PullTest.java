@@ -84,6 +84,8 @@ class PullTest
             raw.call(consumer.pull(2).with("subscription", expression)).code());
         consumer.produce("c", "t0");
         assertEquals(List.of("t0"), tags(raw.call(waiting(3, 10_000).with("subscription", expression))));
+        fixture.server().broker().monitor().sentMessages(
+            (group, topic, queueId, count) -> assertTrue(!consumer.topic.equals(topic) || count <= 2));
     }
 
     @Test
