@@ -34,6 +34,7 @@ class WatchTest extends ClientFixture implements SubscriptionListener
     private static final String ORDERS = "orders";
 
     private final List<String> events = new ArrayList<>();
+    private final PerigeeClient reading = client();
     private Subscriber subscriber;
     private int unwantedBytes;
 
@@ -270,7 +271,7 @@ class WatchTest extends ClientFixture implements SubscriptionListener
 
     private void subscribe(final Subscription subscription)
     {
-        subscriber = client().addSubscriber(subscription.listener(this));
+        subscriber = reading.addSubscriber(subscription.listener(this));
         subscriber.awaitConnected(TIMEOUT);
     }
 
