@@ -281,6 +281,7 @@ public final class LogSubscriber implements Subscriber
         for (final TopicFilter topic : subscription.topics())
         {
             refuseIf(topic.readsLastValues(), "last values or conflation: read those with another subscriber");
+            refuseIf(topic.hasKeys(), "a watch list: select by tag, or in the handler");
             refuseIf(!topic.sql().isEmpty(), "a SQL filter: select by tag, or in the handler");
             refuseIf(topic.startOffset() >= 0 || topic.hasStartTimestamp(),
                 "a start at an offset or a time: start at a bookmark, or at the earliest or latest message");
