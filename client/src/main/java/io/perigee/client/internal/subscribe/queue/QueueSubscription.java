@@ -342,7 +342,7 @@ public final class QueueSubscription
     public void onConfirmed()
     {
         position.confirm();
-        if (commit.isHeld() && topic.hasSql())
+        if (commit.isHeld() && topic.hasGaps())
         {
             // The commit may cover messages that the filter left out, and that a crash has replaced by others.
             commit.moveBackTo(position.nextOffset());
