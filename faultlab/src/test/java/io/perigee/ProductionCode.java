@@ -37,6 +37,7 @@ final class ProductionCode
     /** The machinery of the low-latency client, which only {@code PerigeeClient} creates. */
     static final DescribedPredicate<JavaClass> CLIENT_LAYERS = resideInAnyPackage(
         "io.perigee.client.internal.session..", "io.perigee.client.internal.publish..",
+        "io.perigee.client.internal.service",
         "io.perigee.client.internal.subscribe..", "io.perigee.client.internal.admin..",
         "io.perigee.client.internal.request", "io.perigee.client.internal.transaction")
         .as("layers of the client");
@@ -51,7 +52,7 @@ final class ProductionCode
     static final DescribedPredicate<JavaClass> CLIENT_SHARED = topLevelNames("io.perigee.client.internal.", Set.of(
         "NameServerAddresses", "Names", "TagFilter", "message.BodyCompression", "testing.ClientObserver",
         "testing.SimulatedProcess", "testing.SimulatorThread", "thread.ClientRuntime", "reply.Replies",
-        "producer.RecallHandle"))
+        "producer.RecallHandle", "service.Replay", "service.ServiceSetup"))
         .as("shared types of the client");
 
     /** Further ones for the gateway: the client's calls, send queue, pull stream and message formats. */
@@ -149,7 +150,7 @@ final class ProductionCode
         "Broker", "BrokerTopics", "config.BrokerContext", "state.BrokerCounters", "config.FailureCode",
         "config.FlushMode", "config.MasterAccess", "BrokerLauncher", "BrokerMonitor", "latency.Stage",
         "latency.StageHistogram", "FlushMode", "config.AuditEvent", "access.PolicyTable", "state.StoredPolicy",
-        "config.RowCost"))
+        "config.RowCost", "ServiceMonitor"))
         .as("the API of the broker");
 
     /** Types of the journal that other modules may use, besides its settings and the records. */

@@ -29,6 +29,7 @@ import static io.perigee.settings.Setting.count;
 import static io.perigee.settings.Setting.duration;
 import static io.perigee.settings.Setting.internal;
 import static io.perigee.settings.Setting.list;
+import static io.perigee.settings.Setting.longSize;
 import static io.perigee.settings.Setting.secret;
 import static io.perigee.settings.Setting.size;
 import static io.perigee.settings.Setting.text;
@@ -65,6 +66,15 @@ public class ClientContext extends Settings<ClientContext>
         "Time between two commits of a Subscriber. Classic consumers use setPersistConsumerOffsetInterval instead.");
     public static final Setting<Long> CLOSE_TIMEOUT = duration(
         "perigee.client.close.timeout", "2s", "0", "1h", "How long closing a subscriber may wait for its last commit.");
+    public static final Setting<Long> SERVICE_GRACE = duration(
+        "perigee.client.service.grace", "20ms", "1ms", "1h",
+        "Silence of a service's active instance after which a standby with waiting inputs takes over.");
+    public static final Setting<Long> SERVICE_SNAPSHOT_DISTANCE = longSize(
+        "perigee.client.service.snapshot.distance", "64m", "4k", "1000g",
+        "Bytes of the log after which a standby takes a snapshot of its service; twice that without a standby.");
+    public static final Setting<Long> SERVICE_SNAPSHOT_INTERVAL = duration(
+        "perigee.client.service.snapshot.interval", "10m", "1s", "1000h",
+        "Time after which a standby takes a snapshot of its service; twice that without a standby.");
     public static final Setting<String> ADMIN_TOKEN = secret(
         "perigee.client.admin.token",
         "The broker's perigee.broker.admin.token, to change topics, groups and brokers from another host.");

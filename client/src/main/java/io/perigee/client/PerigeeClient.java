@@ -15,6 +15,8 @@ import io.perigee.client.internal.reply.Replies;
 import io.perigee.client.internal.reply.ReplyInbox;
 import io.perigee.client.internal.request.BrokerRequester;
 import io.perigee.client.internal.request.BrokerResponder;
+import io.perigee.client.internal.service.BrokerService;
+import io.perigee.client.internal.service.ServiceSetup;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.RouteQueries;
 import io.perigee.client.internal.subscribe.BrokerProcessor;
@@ -25,6 +27,7 @@ import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.transaction.BrokerTransactionPublisher;
 import io.perigee.client.internal.transaction.BrokerTransactionSession;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ServiceNames;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.DatagramTransport;
 import io.perigee.transport.TransportException;
@@ -259,6 +262,25 @@ public final class PerigeeClient implements AutoCloseable
         return new BrokerResponder(context, addSubscriber(subscription),
             (broker) -> addIdempotentPublisher(Replies.TOPIC, broker, Replies.QUEUE_ID),
             new TopicCreation(Replies.TOPIC, this::admin, context.nanoClock()));
+    }
+
+    /**
+     * Start an instance of a service; a second one with the same name is its hot standby. Returns at once;
+     * {@link ServiceInstance#poll()} connects.
+     *
+     * @param name    of 1 to 64 letters, digits, '-' and '_'. The topics NAME%progress, NAME%snapshots and NAME%ticks
+     *                are created if they are missing.
+     * @param inputs  equal in all instances. It is set to {@linkplain Subscription#inLogOrder() log order}, and must
+     *                not change afterwards. Its start counts for a new service only, and its listener is not called.
+     * @param service in its initial state, for this instance only.
+     * @return the instance, owned by the thread that uses it.
+     * @throws PerigeeException if the name is not valid, or the inputs cannot be read in log order.
+     */
+    public ServiceInstance addService(final String name, final Subscription inputs, final Service service)
+    {
+        return new BrokerService(
+            new ServiceSetup(context, new ServiceNames(name), inputs, service, this::addSubscriber),
+            (broker) -> addPublisher("", broker, 0));
     }
 
     /**

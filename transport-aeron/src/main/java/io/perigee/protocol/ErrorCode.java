@@ -242,6 +242,19 @@ public enum ErrorCode
     LAST_VALUES_UNSUPPORTED(2038, "one of the broker's replicas may be too old for last values",
         "Upgrade and start all replicas, and leave perigee.broker.max.record.version at 0 or raise it to 4. After a " +
         "start the broker waits 6 s for unknown replicas."),
+    /** An instance of a service has computed another output than the log has. */
+    SERVICE_DIVERGED(2060, "this instance differs from the one that has published",
+        "Give all instances the same build and inputs, and remove clocks and randomness from the service. " +
+        "ServiceReplay in the test kit shows both outputs."),
+    /** The code of a service has thrown. */
+    SERVICE_FAILED(2061, "the code of the service has failed",
+        "Correct it, and start the instance again. It continues without a gap or a duplicate."),
+    /** A service cannot rebuild its state. */
+    SNAPSHOT_MISSING(2062, "the service has no intact snapshot",
+        "Let a running instance take one, restore a backup, or start the service under a new name."),
+    /** A progress message has an unknown format, or does not continue the one before. */
+    PROGRESS_INVALID(2063, "a progress message of the service cannot be used",
+        "Upgrade this client to the version of the other instances, and let no other client write to its topics."),
 
     /** The offset is before the first message of the queue. */
     OFFSET_TOO_SMALL(2101, "the offset is before the first message", "Continue at the minimum offset."),

@@ -1,0 +1,34 @@
+package io.perigee.client;
+
+import org.agrona.DirectBuffer;
+
+/**
+ * The effects of a {@link Service}, valid during its calls only. No method shows the role of the instance or
+ * back-pressure, so all instances behave alike.
+ */
+public interface Outputs
+{
+    /** The highest store time of the inputs so far, in milliseconds since the epoch. It never goes back. */
+    long timeMs();
+
+    /** The topic of the current message; null in {@link Service#onTime}. */
+    String inputTopic();
+
+    /** Send a body to a queue at the broker of the inputs. It is copied. */
+    void send(String topic, int queueId, DirectBuffer buffer, int offset, int length);
+
+    /**
+     * Send a message with keys, properties or a flag. It is copied; its own topic and queue are ignored.
+     *
+     * @throws IllegalArgumentException if it is delayed.
+     */
+    void send(String topic, int queueId, OutgoingMessage message);
+
+    /**
+     * Have {@link Service#onTime} called once {@link #timeMs()} reaches a time, also if no input arrives. Snapshots
+     * include these timers.
+     *
+     * @param timeMs in milliseconds since the epoch. A time that is reached already counts as the next millisecond.
+     */
+    void wakeAt(long timeMs);
+}

@@ -1,0 +1,73 @@
+package io.perigee.client;
+
+import io.perigee.protocol.ErrorCode;
+
+import java.time.Duration;
+
+/**
+ * Runs a {@link Service} in the caller's thread, without allocation for a message. Of the instances with one name, one
+ * publishes the outputs. The others check them, and take over when it is silent. Belongs to one thread.
+ */
+public interface ServiceInstance extends AutoCloseable
+{
+    /** The part that an instance plays. */
+    enum Role
+    {
+        /** Connects, loads a snapshot, or replays the inputs after it. */
+        STARTING,
+        /** Checks the stored outputs, and can take over. All instances are standbys until an input arrives. */
+        STANDBY,
+        /** Has stored the last outputs, according to its last poll. This is no lock: two can report it at once. */
+        ACTIVE,
+        /** Has failed, or is closed. */
+        STOPPED
+    }
+
+    /**
+     * Apply inputs, publish or check outputs, take snapshots, and reconnect. Never waits. An active instance that is
+     * not polled for {@link ClientContext#SERVICE_GRACE} is replaced.
+     *
+     * @return how much was done; 0 if nothing.
+     * @throws PerigeeException      with the cause, once the instance has failed. Later polls throw the same.
+     * @throws IllegalStateException if the service calls it.
+     */
+    int poll();
+
+    /** The role as of the last poll. */
+    Role role();
+
+    /** Position in the log of the last input that the state includes; 0 before the first one. */
+    long position();
+
+    /** Whether the instance is ready, and the outputs of all inputs that it has applied are stored. */
+    boolean isConfirmed();
+
+    /**
+     * Position from which a restart would read the log. Retention must not pass it.
+     *
+     * @return -1 while no snapshot is loaded.
+     */
+    long snapshotPosition();
+
+    /** Number of damaged snapshots that were passed over for older ones. */
+    int damagedSnapshots();
+
+    /** Why the instance has failed or is waiting; OK while no error is known. */
+    ErrorCode fault();
+
+    /**
+     * Poll until the instance is no longer {@link Role#STARTING}.
+     *
+     * @throws PerigeeException      with the reason, after the timeout or earlier if more time cannot help.
+     * @throws IllegalStateException if the instance is closed.
+     */
+    void awaitReady(Duration timeout);
+
+    /**
+     * End all sessions, without waiting. The next active instance stores the remaining outputs. Idempotent.
+     *
+     * @throws IllegalStateException if the service calls it.
+     */
+    @Override
+    void close();
+}

@@ -1,0 +1,252 @@
+package io.perigee.client.internal.service;
+
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Publisher;
+import io.perigee.client.ServiceInstance;
+import io.perigee.client.internal.session.Deadline;
+import io.perigee.protocol.ErrorCode;
+import org.agrona.CloseHelper;
+
+import java.time.Duration;
+import java.util.function.Function;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/**
+ * An instance of a service at the broker of its inputs. When its replica cannot continue, as after a lost tail, it
+ * loads the newest snapshot. It stops if the next replica ends in the same way.
+ */
+public final class BrokerService implements ServiceInstance
+{
+    /** After the service has thrown: the time to store the outputs of earlier inputs. */
+    private static final long DRAIN_NS = SECONDS.toNanos(1);
+
+    private final ServiceSetup setup;
+    private final Function<String, Publisher> publishers;
+    private ServicePublisher publisher;
+    /** Either this or the replica is null. */
+    private Startup startup;
+    private Replica replica;
+    private Replica interrupted;
+    /** This and the next three are null until the replica has caught up. */
+    private OutputSender sender;
+    private Ticks ticks;
+    private Snapshots snapshots;
+    private Presence presence;
+    private PerigeeException failure;
+    private long healthyNs;
+    private int damagedSnapshots;
+    private boolean isPolling;
+    private boolean isClosed;
+
+    /** @param publishers opens one that does not repeat sends, at the broker of a name. */
+    public BrokerService(final ServiceSetup setup, final Function<String, Publisher> publishers)
+    {
+        this.setup = setup;
+        this.publishers = publishers;
+        startup = Startup.first(setup, this::publisherAt);
+    }
+
+    @Override
+    public int poll()
+    {
+        checkNotPolling();
+        if (null != failure)
+        {
+            throw failure;
+        }
+        if (isClosed)
+        {
+            return 0;
+        }
+
+        isPolling = true;
+        try
+        {
+            final long nowNs = setup.context().nanoClock().nanoTime();
+            return null == replica ? start(nowNs) : run(nowNs);
+        }
+        catch (final PerigeeException ex)
+        {
+            failure = ex;
+            release();
+            throw ex;
+        }
+        finally
+        {
+            isPolling = false;
+        }
+    }
+
+    @Override
+    public Role role()
+    {
+        return isClosed ? Role.STOPPED :
+            null == sender ? Role.STARTING : sender.isActive() ? Role.ACTIVE : Role.STANDBY;
+    }
+
+    @Override
+    public long position()
+    {
+        return null == replica ? 0 : replica.state().position();
+    }
+
+    @Override
+    public boolean isConfirmed()
+    {
+        return !isClosed && null != sender && replica.isConfirmed();
+    }
+
+    @Override
+    public long snapshotPosition()
+    {
+        return null == replica ? -1 : replica.newestSnapshot().bookmark().position();
+    }
+
+    @Override
+    public int damagedSnapshots()
+    {
+        return damagedSnapshots;
+    }
+
+    @Override
+    public ErrorCode fault()
+    {
+        final ErrorCode fault = null != failure ? failure.code() : null == replica ? startup.fault() : replica.fault();
+        return ErrorCode.OK == fault && null != publisher ? publisher.fault() : fault;
+    }
+
+    @Override
+    public void awaitReady(final Duration timeout)
+    {
+        final Deadline deadline = new Deadline(setup.context(), timeout);
+        for (int workCount = poll(); Role.STARTING == role(); workCount = poll())
+        {
+            if (null == replica)
+            {
+                deadline.check(fault(), startup.faultDetail());
+            }
+            else
+            {
+                // The NameServers may not have the service's new topics yet.
+                deadline.check(deadline.isOver() ? fault() : ErrorCode.OK, "the service is still replaying its inputs");
+            }
+            deadline.idle(workCount);
+        }
+        if (isClosed)
+        {
+            throw new IllegalStateException("the instance is closed");
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        checkNotPolling();
+        release();
+    }
+
+    private int start(final long nowNs)
+    {
+        final int workCount = (null == publisher ? 0 : publisher.poll()) + startup.poll(nowNs);
+        replica = startup.replica();
+        if (null != replica)
+        {
+            damagedSnapshots += startup.damagedCount();
+            startup.close();
+            startup = null;
+            healthyNs = nowNs;
+            publisherAt(replica.broker);
+        }
+        return workCount;
+    }
+
+    private int run(final long nowNs)
+    {
+        // Outputs leave before anything else is polled.
+        int workCount = replica.pollInputs();
+        workCount += null == sender ? 0 : sender.send(nowNs);
+        workCount += publisher.poll() + replica.pollProgress();
+
+        final PerigeeException thrown = replica.state().failure();
+        if (null == thrown)
+        {
+            healthyNs = nowNs;
+        }
+        else if (replica.isConfirmed() || null != replica.interruption() || nowNs - healthyNs > DRAIN_NS)
+        {
+            throw thrown;
+        }
+
+        if (null != replica.interruption())
+        {
+            reload();
+            return 1;
+        }
+        if (null == sender)
+        {
+            return replica.isCaughtUp() && publisher.isReady() ? standBy(nowNs) : workCount;
+        }
+
+        sender.review(nowNs);
+        presence.poll(nowNs);
+        return workCount + sender.send(nowNs) +
+            (null == thrown ? ticks.poll(nowNs, sender.isActive()) + snapshots.poll(nowNs, sender.isActive()) : 0);
+    }
+
+    private int standBy(final long nowNs)
+    {
+        sender = new OutputSender(setup.context(), publisher, replica);
+        ticks = new Ticks(setup.context(), publisher, replica.state(), nowNs);
+        snapshots = new Snapshots(setup, publisher, replica, nowNs);
+        presence = new Presence(setup, replica.broker, nowNs);
+        replica.tickHandler(ticks);
+        return 1;
+    }
+
+    private void reload()
+    {
+        final boolean mayHelp = switch (replica.interruption().code())
+        {
+            case BOOKMARK_LOST, BOOKMARK_EXPIRED, LOG_DAMAGED, PROGRESS_INVALID -> true;
+            case SERVICE_DIVERGED -> !replica.divergence().isCertain();
+            default -> false;
+        };
+        if (!mayHelp || null != interrupted && replica.hasEndedLike(interrupted))
+        {
+            throw replica.interruption();
+        }
+
+        CloseHelper.closeAll(replica, presence);
+        startup = Startup.again(setup, replica.broker);
+        interrupted = replica;
+        replica = null;
+        sender = null;
+        ticks = null;
+        snapshots = null;
+        presence = null;
+    }
+
+    private ServicePublisher publisherAt(final String broker)
+    {
+        publisher = null == publisher ? new ServicePublisher(setup, publishers.apply(broker)) : publisher;
+        return publisher;
+    }
+
+    private void release()
+    {
+        if (!isClosed)
+        {
+            isClosed = true;
+            CloseHelper.closeAll(startup, replica, presence, publisher);
+        }
+    }
+
+    private void checkNotPolling()
+    {
+        if (isPolling)
+        {
+            throw new IllegalStateException("a service must not poll or close its instance");
+        }
+    }
+}

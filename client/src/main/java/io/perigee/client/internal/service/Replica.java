@@ -1,0 +1,364 @@
+package io.perigee.client.internal.service;
+
+import io.perigee.client.Bookmark;
+import io.perigee.client.MessageHandler;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ServiceNames;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+/**
+ * One life of a service's state, from a snapshot on. It applies the inputs, and compares its outputs with the progress
+ * messages. These have a subscriber of their own, so that a full buffer cannot block them. It writes nothing.
+ */
+final class Replica implements AutoCloseable
+{
+    private static final int POLL_LIMIT = 64;
+
+    final String broker;
+
+    private final MessageHandler inputHandler = this::onInput;
+    private final MessageHandler recordHandler = this::onRecord;
+    private final Progress progress = new Progress();
+    private final ServiceSetup setup;
+    private final StateMachine state;
+    private final OutputBuffer outputs;
+    private final Subscriber inputs;
+    private final Subscriber records;
+    private final Manifest loaded;
+    private final long loadedPosition;
+    private final long startEnd;
+    private final String ticksTopic;
+    private MessageHandler tickHandler = (tick) -> {};
+    private Manifest newest;
+    private long newestNs;
+    private long inputCount;
+    /** Queue offset after the last progress message that was checked. */
+    private long progressEnd;
+    private long lastTenure;
+    private long confirmedPosition;
+    private long markedPosition = -1;
+    private long markedProgressEnd;
+    /** Whether {@link #progress} waits for inputs. */
+    private boolean isHolding;
+    private long heldPosition;
+    /** Whether the log that is read has the loaded snapshot, and so the progress before it. */
+    private boolean isAnchored;
+    private Divergence divergence;
+    private PerigeeException interruption;
+
+    /**
+     * The first output that differs.
+     *
+     * @param logId     of the broker.
+     * @param position  of its input.
+     * @param number    of outputs before it.
+     * @param step      position of the progress message that shows it.
+     * @param distance  in messages from the stored output to that message; 0 if none is stored.
+     * @param isCertain false if the two subscribers may have read different histories of the log.
+     */
+    record Divergence(long logId, long position, long number, long step, int distance, boolean isCertain)
+    {
+    }
+
+    /** @param startEnd of the progress queue, up to which the replica is starting. */
+    Replica(final ServiceSetup setup, final String broker, final SnapshotReader snapshot, final long startEnd)
+    {
+        this.setup = setup;
+        this.broker = broker;
+        this.startEnd = startEnd;
+        state = new StateMachine(setup).load(snapshot.bytes());
+        outputs = state.outputs();
+        loaded = snapshot.manifest();
+        loadedPosition = snapshot.manifestPosition();
+        newest = loaded;
+        progressEnd = loaded.progressEnd();
+        confirmedPosition = state.position();
+        ticksTopic = setup.names().ticks();
+
+        final Bookmark anyTopics = loaded.bookmark().forAnyTopics();
+        inputs = setup.subscribe(setup.selection(broker).topic(ticksTopic)
+            .from(setup.topicsHash() == loaded.topicsHash() ? loaded.bookmark() : anyTopics));
+        records = setup.subscribe(
+            new Subscription().broker(broker).topic(setup.names().progress()).inLogOrder().from(anyTopics));
+    }
+
+    void tickHandler(final MessageHandler handler)
+    {
+        tickHandler = handler;
+    }
+
+    int pollInputs()
+    {
+        return poll(inputs, inputHandler, outputs.isFull() || null != state.failure() ? 0 : POLL_LIMIT);
+    }
+
+    int pollProgress()
+    {
+        int count = 0;
+        while (count < POLL_LIMIT && poll(records, recordHandler, !isHolding || check() ? 1 : 0) > 0)
+        {
+            count++;
+        }
+        if (!isAnchored && null == interruption && (records.bookmarkPosition() >= loadedPosition || hasReadAll()))
+        {
+            interruption = setup.failure(ErrorCode.BOOKMARK_LOST, "has loaded a snapshot that was taken back", null);
+        }
+        return count;
+    }
+
+    StateMachine state()
+    {
+        return state;
+    }
+
+    /** Why this state cannot continue; null while it can. */
+    PerigeeException interruption()
+    {
+        return interruption;
+    }
+
+    /** Null unless that is the {@link #interruption()}. */
+    Divergence divergence()
+    {
+        return divergence;
+    }
+
+    /** Whether another life has ended at the same place for the same reason, so that a further one would too. */
+    boolean hasEndedLike(final Replica other)
+    {
+        return loaded.equals(other.loaded) && interruption.getMessage().equals(other.interruption.getMessage());
+    }
+
+    /** Whether it has checked the outputs that were stored at its start. */
+    boolean isCaughtUp()
+    {
+        return isAnchored && inputs.isConnected() && (progressEnd >= startEnd || hasReadAll());
+    }
+
+    /** Whether a stored step is read, but not checked yet. */
+    boolean isHolding()
+    {
+        return isHolding;
+    }
+
+    boolean isConfirmed()
+    {
+        return confirmedPosition >= state.position();
+    }
+
+    /** All outputs of the inputs up to here are stored. */
+    long confirmedPosition()
+    {
+        return confirmedPosition;
+    }
+
+    /** All inputs up to here are applied. */
+    long readPosition()
+    {
+        return null == state.failure() ? inputs.bookmarkPosition() : state.position();
+    }
+
+    long progressEnd()
+    {
+        return progressEnd;
+    }
+
+    /** Of the last progress message that was checked. */
+    long lastTenure()
+    {
+        return lastTenure;
+    }
+
+    /** Since the snapshot, without ticks. */
+    long inputCount()
+    {
+        return inputCount;
+    }
+
+    Manifest newestSnapshot()
+    {
+        return newest;
+    }
+
+    long newestSnapshotNs()
+    {
+        return newestNs;
+    }
+
+    ErrorCode fault()
+    {
+        return ErrorCode.OK != inputs.fault() ? inputs.fault() : records.fault();
+    }
+
+    /** In which the log holds all that both subscribers have read; null while they do not agree on one. */
+    Term term()
+    {
+        final Term term = Term.of(inputs);
+        return null != term && term.equals(Term.of(records)) ? term : null;
+    }
+
+    /** Return the bookmark of the state, and start to track {@link #markedProgressEnd()}. */
+    Bookmark mark()
+    {
+        markedPosition = readPosition();
+        markedProgressEnd = progressEnd;
+        return inputs.bookmark();
+    }
+
+    boolean hasPassedMark()
+    {
+        return records.bookmarkPosition() >= markedPosition;
+    }
+
+    /** Queue offset of the first progress message that concerns inputs after the mark. */
+    long markedProgressEnd()
+    {
+        return markedProgressEnd;
+    }
+
+    @Override
+    public void close()
+    {
+        inputs.closeNow();
+        records.closeNow();
+    }
+
+    private boolean hasReadAll()
+    {
+        return !isHolding && 0 != records.confirmedTerm() && 0 == records.lagBytes();
+    }
+
+    private int poll(final Subscriber subscriber, final MessageHandler handler, final int limit)
+    {
+        try
+        {
+            return null == interruption ? subscriber.poll(handler, limit) : 0;
+        }
+        catch (final PerigeeException ex)
+        {
+            interruption = ex;
+            return 0;
+        }
+    }
+
+    private void onInput(final RecordView input)
+    {
+        final String topic = inputs.topic(input.topicId());
+        if (ticksTopic.equals(topic))
+        {
+            state.apply(input, null);
+            tickHandler.onMessage(input);
+        }
+        else
+        {
+            state.apply(input, topic);
+            inputCount++;
+        }
+    }
+
+    private void onRecord(final RecordView message)
+    {
+        if (ServiceNames.MANIFEST_QUEUE == message.queueId())
+        {
+            onManifest(message);
+        }
+        else if (ServiceNames.PROGRESS_QUEUE == message.queueId() && message.queueOffset() >= progressEnd)
+        {
+            onProgress(message);
+        }
+    }
+
+    private void onProgress(final RecordView message)
+    {
+        final boolean isNext = message.queueOffset() == progressEnd;
+        if (isNext && !Progress.isProgress(message.userFlag()))
+        {
+            // A stray message only moves the end of the queue.
+            advance(0, 0);
+        }
+        else if (isNext && Progress.FORMAT == message.userFlag() &&
+            progress.read(message.buffer(), message.bodyOffset(), message.bodyLength()) &&
+            progress.firstNumber() <= outputs.removedCount())
+        {
+            isHolding = true;
+            heldPosition = message.position();
+        }
+        else
+        {
+            interruption = setup.failure(ErrorCode.PROGRESS_INVALID, "at position " + message.position(), null);
+        }
+    }
+
+    private void onManifest(final RecordView message)
+    {
+        final Manifest manifest = Manifest.decode(message.buffer(), message.bodyOffset(), message.bodyLength());
+        if (loaded.equals(manifest) || isAnchored && null != manifest)
+        {
+            // Only the first age depends on the clocks of two hosts, so a wrong clock causes at most one snapshot.
+            final long ageMs = isAnchored ? 0 : setup.context().epochClock().time() - message.storeTimestampMs();
+            newestNs = setup.context().nanoClock().nanoTime() - MILLISECONDS.toNanos(Math.max(0, ageMs));
+            newest = manifest;
+            isAnchored = true;
+        }
+    }
+
+    /** Drop the outputs of the held step as far as they are computed. Returns whether the whole step agrees. */
+    private boolean check()
+    {
+        // Earlier rows were dropped by an earlier call, or precede the snapshot.
+        for (long i = outputs.removedCount() - progress.firstNumber(); i < progress.count(); i++)
+        {
+            final long stored = progress.position((int)i);
+            final long own = outputs.position(outputs.head());
+            if (outputs.isEmpty() && readPosition() < stored)
+            {
+                return false;
+            }
+            if (own != stored || outputs.hash(outputs.head()) != progress.hash((int)i))
+            {
+                return diverge(Math.min(own, stored), own < stored ? 0 : progress.count() - (int)i);
+            }
+            outputs.removeFirst();
+        }
+
+        if (outputs.position(outputs.head()) <= progress.throughPosition())
+        {
+            return diverge(outputs.position(outputs.head()), 0);
+        }
+        if (readPosition() < progress.throughPosition())
+        {
+            return false;
+        }
+        confirmedPosition = Math.max(confirmedPosition, progress.throughPosition());
+        advance(progress.tenure(), progress.lastPosition());
+        return true;
+    }
+
+    private void advance(final long tenure, final long lastPosition)
+    {
+        if (markedProgressEnd == progressEnd && lastPosition <= markedPosition)
+        {
+            markedProgressEnd++;
+        }
+        progressEnd++;
+        lastTenure = tenure;
+        isHolding = false;
+    }
+
+    private boolean diverge(final long position, final int distance)
+    {
+        final String difference = 0 == distance ? "is not in the log" :
+            outputs.position(outputs.head()) == position ? "differs from that in the log" : "is in the log only";
+
+        divergence = new Divergence(
+            inputs.bookmark().logId(), position, outputs.removedCount(), heldPosition, distance, null != term());
+        interruption = setup.failure(ErrorCode.SERVICE_DIVERGED,
+            "at position " + position + ": output " + outputs.removedCount() + " " + difference, null);
+        return false;
+    }
+}

@@ -1,0 +1,86 @@
+package io.perigee.client.internal.service;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Service;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.client.internal.TopicFilter;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ServiceNames;
+
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.Function;
+
+/**
+ * The unchanging parts of an instance.
+ *
+ * @param context     of its client.
+ * @param names       of its own topics.
+ * @param inputs      as the application has selected them, with their first start.
+ * @param service     of the application.
+ * @param subscribers opens one.
+ */
+public record ServiceSetup(
+    ClientContext context,
+    ServiceNames names,
+    Subscription inputs,
+    Service service,
+    Function<Subscription, Subscriber> subscribers)
+{
+    private static final int MAX_NAME_LENGTH = 64;
+
+    public ServiceSetup
+    {
+        Objects.requireNonNull(service, "the service is null");
+        if (null == names.service() || !names.service().matches("[\\w-]{1," + MAX_NAME_LENGTH + "}"))
+        {
+            throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "the name of a service has 1 to " +
+                MAX_NAME_LENGTH + " letters, digits, '-' and '_', and cannot be '" + names.service() + "'");
+        }
+        // Refuses the options that log order cannot have. Nothing is sent before a poll.
+        subscribers.apply(inputs.inLogOrder()).closeNow();
+    }
+
+    Subscriber subscribe(final Subscription subscription)
+    {
+        return subscribers.apply(subscription);
+    }
+
+    /** The inputs without their start. */
+    Subscription selection(final String broker)
+    {
+        final Subscription copy = new Subscription().broker(broker).creditBytes(inputs.creditBytes());
+        for (final TopicFilter topic : inputs.topics())
+        {
+            copy.topic(topic.name());
+            Arrays.stream(topic.queueIds()).forEach(copy::queue);
+            topic.tags().forEach(copy.topics().get(copy.topics().size() - 1)::tag);
+        }
+        return copy.inLogOrder();
+    }
+
+    /** The inputs and ticks of a new service. The topic of the ticks may be newer than a bookmark. */
+    Subscription firstInputs(final String broker)
+    {
+        final Subscription all = selection(broker).topic(names.ticks());
+        if (null != inputs.bookmark())
+        {
+            return all.from(inputs.bookmark().forAnyTopics());
+        }
+        return inputs.topics().stream().anyMatch((topic) -> TopicFilter.LATEST == topic.startOffset()) ?
+            all.fromLatest() : all;
+    }
+
+    /** Equal for the same input topics in any order. */
+    int topicsHash()
+    {
+        return inputs.topics().stream().map(TopicFilter::name).sorted().toList().hashCode();
+    }
+
+    PerigeeException failure(final ErrorCode code, final String detail, final Throwable cause)
+    {
+        return new PerigeeException(code, "service '" + names.service() + "' " + detail, cause);
+    }
+}
