@@ -3,6 +3,9 @@ package io.perigee.testkit;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.journal.JournalContext;
+import io.perigee.journal.inspect.JournalBackup;
+import io.perigee.journal.log.LogIdentity;
+import io.perigee.journal.storage.FileStorageIo;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
@@ -17,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 import static io.perigee.protocol.ErrorCode.ADDRESS_IN_USE;
@@ -30,6 +34,7 @@ public final class EmbeddedBroker implements AutoCloseable
 {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final int PORT_ATTEMPTS = 5;
+    private static final int MAX_RESTORED_LENGTH = 4 * 1024 * 1024;
     private static final int TERM_LENGTH = 128 * 1024;
     private static final int COUNTERS_LENGTH = 1024 * 1024;
 
@@ -40,9 +45,15 @@ public final class EmbeddedBroker implements AutoCloseable
 
     EmbeddedBroker(final Setup setup)
     {
+        this(setup, (data) -> {});
+    }
+
+    private EmbeddedBroker(final Setup setup, final Consumer<Path> fillData)
+    {
         directory = newDirectory();
         try
         {
+            fillData.accept(directory.resolve("data"));
             server = launch(setup);
         }
         catch (final RuntimeException | Error ex)
@@ -107,6 +118,27 @@ public final class EmbeddedBroker implements AutoCloseable
         {
             throw null == server.fault() ? leak : failed(server.fault());
         }
+    }
+
+    /** Start with a copy of a backup or data directory, whatever its age. */
+    static EmbeddedBroker restore(final Path backup)
+    {
+        final Setup setup = new Setup(List.of(), List.of());
+        final FileStorageIo files = new FileStorageIo();
+        final LogIdentity identity = LogIdentity.read(files, backup);
+        if (null == identity)
+        {
+            throw new TestkitError(TestkitError.Code.SETUP_INVALID, backup + " is not a backup",
+                "name a directory that 'perigee journal backup' has written");
+        }
+        setup.set(JournalContext.SEGMENT_LENGTH, identity.segmentLength()).set(JournalContext.RETENTION_TIME, 0L)
+            .set(BrokerContext.MAX_MESSAGE_LENGTH, Math.min(MAX_RESTORED_LENGTH, identity.segmentLength() / 2));
+        if (!identity.brokerName().isEmpty())
+        {
+            setup.set(BrokerContext.NAME, identity.brokerName());
+        }
+
+        return new EmbeddedBroker(setup, (data) -> new JournalBackup(files, backup, data, (done, all) -> true).run());
     }
 
     static Path newDirectory()

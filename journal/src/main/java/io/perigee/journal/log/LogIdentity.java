@@ -228,7 +228,7 @@ public final class LogIdentity
     }
 
     /** Name of the broker, empty if none is known. */
-    String brokerName()
+    public String brokerName()
     {
         return brokerName;
     }

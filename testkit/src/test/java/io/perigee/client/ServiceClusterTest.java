@@ -1,0 +1,126 @@
+package io.perigee.client;
+
+import io.perigee.client.ServiceInstance.Role;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.Quotas;
+import io.perigee.protocol.access.UserRules;
+import io.perigee.testkit.PerigeeSimulation;
+import io.perigee.testkit.SimulatedCluster;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.function.Executable;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Services at Raft groups, at several brokers, and under a policy. */
+class ServiceClusterTest
+{
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final List<PerigeeClient> clients = new ArrayList<>();
+
+    @AfterEach
+    void close()
+    {
+        clients.forEach(PerigeeClient::close);
+    }
+
+    @PerigeeSimulation(topics = { "orders:1", "fills:1" }, seeds = 2)
+    void shouldSurviveTheLeaderAndTheActiveInstance(final SimulatedCluster cluster)
+    {
+        final List<ServiceInstance> instances = List.of(start(null, ""), start(null, ""));
+        cluster.poll(clients.get(0), instances.get(0)::poll);
+        cluster.poll(clients.get(1), instances.get(1)::poll);
+        final PerigeeClient user = connect(null);
+        final Publisher orders = user.addIdempotentPublisher("orders", "", 0);
+        final Subscriber subscriber = user.addSubscriber(new Subscription().topic("fills"));
+        final List<String> fills = new ArrayList<>();
+        cluster.poll(user, () -> orders.poll() + subscriber.poll((fill) -> fills.add(ClientFixture.body(fill)), 10));
+
+        for (int i = 0; i < 300; i++)
+        {
+            cluster.await(TIMEOUT, () -> orders.offer(ClientFixture.bytes("x"), 0, 1) > 0);
+            cluster.advance(Duration.ofMillis(2));
+            if (100 == i)
+            {
+                cluster.kill(cluster.leader());
+            }
+            else if (250 == i)
+            {
+                cluster.kill(cluster.node(clients.get(Role.ACTIVE == instances.get(0).role() ? 0 : 1)));
+            }
+        }
+        cluster.await(TIMEOUT, () -> fills.size() >= 300);
+        assertEquals(IntStream.rangeClosed(1, 300).mapToObj((i) -> i + "x").toList(), fills);
+    }
+
+    @PerigeeSimulation(topics = { "orders:1", "fills:1" }, brokers = 3, replicas = 1)
+    void shouldNeedTheNameOfOneOfSeveralBrokers()
+    {
+        ClientFixture.assertCode(ErrorCode.BROKER_NOT_NAMED, () -> start(null, ""));
+        assertEquals(Role.STANDBY, start(null, "b2").role());
+    }
+
+    @PerigeeSimulation(topics = { "orders:1", "fills:1" }, replicas = 1)
+    void shouldNameMissingRights(final SimulatedCluster cluster)
+    {
+        final Path user = Path.of("risk.pem");
+        grant(cluster, List.of("orders"), List.of());
+        assertDenied("'read' for counter%", () -> start(user, ""));
+        grant(cluster, List.of("orders", "counter%*"), List.of("counter%*"));
+        assertDenied("perigee topics create counter%", () -> start(user, ""));
+
+        start(null, "").close();
+        final Publisher orders = connect(null).addPublisher("orders", 0);
+        orders.awaitConnected(TIMEOUT);
+        orders.offer(ClientFixture.bytes("x"), 0, 1);
+        assertDenied("fills", () -> takeOver(cluster, start(user, "")));
+        grant(cluster, List.of("orders", "counter%*"), List.of("counter%*", "fills"));
+        takeOver(cluster, start(user, ""));
+    }
+
+    private static void takeOver(final SimulatedCluster cluster, final ServiceInstance instance)
+    {
+        for (int i = 0; i < 1_000 && Role.ACTIVE != instance.role(); i++)
+        {
+            cluster.advance(Duration.ofMillis(1));
+            instance.poll();
+        }
+        assertEquals(Role.ACTIVE, instance.role());
+    }
+
+    private static void grant(final SimulatedCluster cluster, final List<String> read, final List<String> write)
+    {
+        final UserRules rules = new UserRules(read, write, List.of(), List.of(), false, Quotas.NONE);
+        cluster.applyPolicy(new Policy(Map.of("risk", rules), Quotas.NONE, Set.of()));
+    }
+
+    private static void assertDenied(final String part, final Executable call)
+    {
+        final String text = ClientFixture.assertCode(ErrorCode.ACCESS_DENIED, call).getMessage();
+        assertTrue(text.contains(part), text);
+    }
+
+    private PerigeeClient connect(final Path credentials)
+    {
+        clients.add(PerigeeClient.connect(new ClientContext().credentials(credentials)));
+        return clients.get(clients.size() - 1);
+    }
+
+    private ServiceInstance start(final Path credentials, final String broker)
+    {
+        final ServiceInstance instance = connect(credentials)
+            .addService("counter", new Subscription().broker(broker).topic("orders"), new CountingService());
+        instance.awaitReady(TIMEOUT);
+        return instance;
+    }
+}

@@ -1,0 +1,361 @@
+package io.perigee.client;
+
+import com.sun.management.ThreadMXBean;
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.ServiceInstance.Role;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.record.RecordView;
+import io.perigee.journal.storage.SimulatedStorageIo;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.SendDecoder;
+import io.perigee.protocol.ServiceNames;
+import io.perigee.sim.SimulatedLink;
+import io.perigee.testkit.ServiceReplay;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Services at a lone broker. An instance is frozen while it is not in {@link #running}. */
+class ServiceTest extends ClientFixture
+{
+    private static final ServiceNames NAMES = new ServiceNames("counter");
+
+    private final PerigeeClient client = client();
+    private final List<ServiceInstance> running = new ArrayList<>();
+
+    ServiceTest()
+    {
+        broker.admin().createTopic("fills", 1);
+    }
+
+    @Test
+    void shouldTakeOverFromAFrozenInstanceThatWakes()
+    {
+        final ServiceInstance first = start(new CountingService());
+        apply("a");
+        final ServiceInstance second = start(new CountingService());
+        apply("quiet", "b");
+        assertEquals(List.of(Role.ACTIVE, Role.STANDBY), List.of(first.role(), second.role()));
+
+        running.remove(first);
+        apply("c", "d");
+        broker.store(0, "e");
+        running.add(first);
+        apply("f");
+
+        assertEquals(List.of("1a", "3b", "4c", "5d", "6e", "7f"), fills());
+        assertEquals(List.of(Role.STANDBY, Role.ACTIVE), List.of(first.role(), second.role()));
+        assertEquals(2, broker.broker().monitor().services().get(0).instances());
+    }
+
+    @Test
+    void shouldRestartALoneInstanceFromItsSnapshotWithItsTimer()
+    {
+        context.set(ClientContext.SERVICE_SNAPSHOT_INTERVAL, SECONDS.toNanos(1));
+        final CountingService before = new CountingService();
+        final CountingService after = new CountingService();
+        before.paddingLength = 200_000;
+        after.paddingLength = 200_000;
+        final ServiceInstance first = start(before);
+        apply("a", "wake");
+        awaitSnapshot(first);
+        apply("b");
+        first.close();
+
+        start(after);
+        assertEquals(1, after.callCount);
+        passMs(1_500, this::poll);
+
+        assertEquals(List.of("1a", "3b", "3time"), fills());
+        final long waitedMs = broker.stored("fills").get(2).record().storeTimestampMs() -
+            broker.stored("orders").get(1).record().storeTimestampMs();
+        assertTrue(waitedMs >= 3_000 && waitedMs < 3_100, waitedMs + " ms");
+    }
+
+    @Test
+    void shouldPassOverDamagedSnapshotsAndStrayMessages()
+    {
+        context.set(ClientContext.SERVICE_SNAPSHOT_INTERVAL, SECONDS.toNanos(1));
+        final ServiceInstance first = start(new CountingService());
+        apply("a");
+        damageNextSend();
+        awaitSnapshot(first);
+        first.close();
+        broker.store(NAMES.progress(), message(0, "stray"), message(1, "stray"));
+
+        assertEquals(2, start(new CountingService()).damagedSnapshots());
+        apply("b");
+        assertEquals(List.of("1a", "2b"), fills());
+    }
+
+    @Test
+    void shouldStopWithoutAnIntactSnapshot()
+    {
+        damageNextSend();
+        assertStops(ErrorCode.SNAPSHOT_MISSING, "1 damaged", () -> start(new CountingService()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"b,x,1,differs,2b,2x", "b,,1,in the log only,2b,", "quiet,x,2,not in the log,,3x"})
+    void shouldNameTheFirstDifference(
+        final String input, final String output, final int index, final String kind, final String old, final String now)
+    {
+        final Supplier<CountingService> build = () -> CountingService.with(
+            input, (service, out) -> Stream.ofNullable(output).forEach((x) -> service.send(out, x)));
+        final ServiceInstance good = start(new CountingService());
+        apply("a");
+        final ServiceInstance bad = start(build.get());
+
+        final String text = assertStops(ErrorCode.SERVICE_DIVERGED, kind, () -> apply("b", "quiet", "c"));
+        final long position = broker.stored("orders").get(index).record().position();
+        assertTrue(text.contains("position " + position), text);
+        assertEquals(List.of(Role.ACTIVE, Role.STOPPED), List.of(good.role(), bad.role()));
+
+        assertEquals(new ServiceReplay(4, 3, null), replay(new CountingService()));
+        final ServiceReplay.Difference found = replay(build.get()).difference();
+        assertEquals(position, found.position());
+        assertEquals(input, found.input().body());
+        assertEquals(old, null == found.recorded() ? null : found.recorded().body());
+        assertEquals(now, null == found.replayed() ? null : found.replayed().body());
+    }
+
+    @Test
+    void shouldStoreNothingOfAnInputThatThrows()
+    {
+        final CountingService faulty = CountingService.with("b", (service, out) ->
+        {
+            service.send(out, "half");
+            throw new AssertionError("broken");
+        });
+        start(faulty);
+        assertStops(ErrorCode.SERVICE_FAILED, "broken", () -> apply("a", "b", "c"));
+        assertEquals(List.of("1a"), fills());
+
+        running.clear();
+        start(new CountingService());
+        apply("d");
+        assertEquals(List.of("1a", "2b", "3c", "4d"), fills());
+        assertStops(ErrorCode.SERVICE_FAILED, "broken", () -> replay(faulty));
+    }
+
+    @Test
+    void shouldReloadAfterALostTail()
+    {
+        final CountingService service = new CountingService();
+        start(service);
+        apply("a");
+        final SimulatedStorageIo earlier = broker.disk.copy();
+        broker.store(0, "lost");
+        await(() -> 2 == service.count);
+
+        // Only the publisher, which has the first open session, notices the restart before the timeout.
+        final List<SimulatedLink> open = links.stream().filter((link) -> !link.isClosed()).toList();
+        links.removeAll(open.subList(1, open.size()));
+        broker.restartFrom(earlier);
+        broker.store(0, "b");
+        await(() -> 2 == service.loadCount);
+        apply("c");
+        assertEquals(List.of("1a", "2b", "3c"), fills());
+    }
+
+    @Test
+    void shouldOutliveRetentionOnlyWhileItRuns()
+    {
+        broker.restart((ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, 50_000_000L)
+            .journal().set(JournalContext.RETENTION_LENGTH, 8L * MAX_MESSAGE_LENGTH));
+        broker.admin().createTopic("other", 1);
+        context.set(ClientContext.SERVICE_SNAPSHOT_DISTANCE, 4_096L);
+        final ServiceInstance first = start(new CountingService());
+        apply("a");
+        flood();
+        first.close();
+        final ServiceInstance second = start(new CountingService());
+        apply("b");
+        assertEquals(List.of("2b"), fills());
+        assertEquals(new ServiceReplay(1, 1, null), replay(new CountingService()));
+
+        second.close();
+        flood();
+        assertStops(ErrorCode.SNAPSHOT_MISSING, "removed by retention", () -> start(new CountingService()));
+    }
+
+    @Test
+    void shouldDivideOutputsThatFillTheBuffer()
+    {
+        final String text = "x".repeat(4_000);
+        for (int i = 0; i < 2; i++)
+        {
+            start(CountingService.with(
+                "all", (service, out) -> IntStream.range(0, 1_100).forEach((n) -> service.send(out, text))));
+        }
+        apply("all");
+        apply("a");
+        assertEquals(1_101, broker.admin().queueOffsets("fills", 0).maxOffset());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"nowhere,0,1,TOPIC_NOT_FOUND,nowhere", "fills,7,1,QUEUE_NOT_FOUND,queue 7 of fills",
+        "fills,0,300000,MESSAGE_TOO_LARGE,262144", "fills,0,17000000,SERVICE_FAILED,16777216"})
+    void shouldNameABadOutput(
+        final String topic, final int queueId, final int length, final ErrorCode code, final String cause)
+    {
+        start(CountingService.with(
+            "a", (service, out) -> out.send(topic, queueId, new UnsafeBuffer(new byte[length]), 0, length)));
+        assertStops(code, cause, () -> apply("a"));
+        assertEquals(List.of(), fills());
+    }
+
+    @Test
+    void shouldRefuseBadArguments()
+    {
+        final Service service = new CountingService();
+        assertCode(ErrorCode.CONFIGURATION_INVALID, () -> client.addService("a b", inputs(), service));
+        assertCode(ErrorCode.CONFIGURATION_INVALID, () -> client.addService("a", inputs().group("g"), service));
+        assertStops(ErrorCode.TOPIC_NOT_FOUND, "none",
+            () -> client.addService("a", inputs().topic("none"), service).awaitReady(TIMEOUT));
+        assertStops(ErrorCode.TOPIC_NOT_FOUND, "counter%", () -> replay(service));
+    }
+
+    @Test
+    void shouldKeepTheStartOfTheFirstInstance()
+    {
+        broker.store(0, "old");
+        client.addService(NAMES.service(), inputs().fromLatest(), new CountingService()).awaitReady(TIMEOUT);
+        start(new CountingService());
+        apply("a");
+        assertEquals(List.of("1a"), fills());
+    }
+
+    @Test
+    void shouldNotAllocateForAMessage()
+    {
+        final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
+        final Publisher publisher = other.addPublisher("orders", 0);
+        final Supplier<Service> echo = () -> new CountingService()
+        {
+            @Override
+            public void onMessage(final RecordView message, final Outputs out)
+            {
+                out.send("fills", 0, message.buffer(), message.bodyOffset(), message.bodyLength());
+                out.wakeAt(out.timeMs());
+            }
+
+            @Override
+            public void onTime(final long timeMs, final Outputs out)
+            {
+            }
+        };
+        final ServiceInstance first = start(echo.get());
+        final ServiceInstance second = start(echo.get());
+        publisher.awaitConnected(TIMEOUT);
+        apply("a");
+        network.tap((from, to, buffer, offset, length) -> {});
+
+        final long[] allocated = new long[10];
+        for (int i = 0; i < 20 * allocated.length; i++)
+        {
+            IntStream.range(0, 10).forEach((n) -> publisher.offer(bytes("order"), 0, 5));
+            passMs(1);
+            broker.actor().pause(1);
+            final long before = threads.getCurrentThreadAllocatedBytes();
+            first.poll();
+            second.poll();
+            allocated[i / 20] += threads.getCurrentThreadAllocatedBytes() - before;
+        }
+        assertEquals(0, Arrays.stream(allocated).min().orElseThrow(), Arrays.toString(allocated));
+        assertTrue(broker.admin().queueOffsets("fills", 0).maxOffset() > 1_900);
+    }
+
+    private static Subscription inputs()
+    {
+        return new Subscription().topic("orders");
+    }
+
+    private static OutgoingMessage message(final int queueId, final String text)
+    {
+        return new OutgoingMessage().queueId(queueId).body(bytes(text), 0, text.length());
+    }
+
+    private static String assertStops(final ErrorCode code, final String part, final Executable call)
+    {
+        final String text = assertCode(code, call).getMessage();
+        assertTrue(text.contains(part), text);
+        return text;
+    }
+
+    private ServiceInstance start(final Service service)
+    {
+        final ServiceInstance instance = client.addService(NAMES.service(), inputs(), service);
+        running.add(instance);
+        await(() -> Role.STARTING != instance.role());
+        return instance;
+    }
+
+    private ServiceReplay replay(final Service build)
+    {
+        return ServiceReplay.of(other, NAMES.service(), inputs(), build);
+    }
+
+    private void damageNextSend()
+    {
+        edit(SendDecoder.TEMPLATE_ID, 1, (frame) -> frame.putByte(frame.capacity() - 1, (byte)99));
+    }
+
+    private void flood()
+    {
+        for (int i = 0; i < 16; i++)
+        {
+            broker.store("other", message(0, "x".repeat(200_000)));
+            passMs(300, this::poll);
+        }
+    }
+
+    private void apply(final String... texts)
+    {
+        broker.store(0, texts);
+        final long last = broker.stored("orders").stream().mapToLong((it) -> it.record().position()).max().orElse(0);
+        running.removeIf((instance) -> Role.STOPPED == instance.role());
+        await(() -> running.stream().allMatch((instance) -> instance.isConfirmed() && instance.position() >= last));
+    }
+
+    private void awaitSnapshot(final ServiceInstance instance)
+    {
+        final long position = instance.position();
+        await(() -> instance.snapshotPosition() >= position);
+    }
+
+    private void await(final BooleanSupplier isDone)
+    {
+        for (int i = 0; !isDone.getAsBoolean(); i++)
+        {
+            assertTrue(i < 10_000, () -> "" + running.stream().map((it) -> it.role() + " " + it.fault()).toList());
+            passMs(1);
+            poll();
+        }
+    }
+
+    private void poll()
+    {
+        running.forEach(ServiceInstance::poll);
+    }
+
+    private List<String> fills()
+    {
+        return broker.stored("fills").stream().map((fill) -> body(fill.record())).toList();
+    }
+}
