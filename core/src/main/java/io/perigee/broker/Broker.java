@@ -454,7 +454,7 @@ public final class Broker implements AutoCloseable
             new StepAppender(ctx.counters(), writer, messages, features.stepInputs, commitLog.logId()),
             uncommitted, new GroupCommit(flushGate), features.all);
         role = BrokerRole.of(ctx, commitLog, sequencer, flushGate, tables.members);
-        monitor = new BrokerMonitor(ctx, role, tables, features.timers, commitLog, space);
+        monitor = new BrokerMonitor(ctx, role, tables, features, commitLog, space);
         final Duty ingress = new Ingress(ctx, requestAcceptor, ring,
             new SendAdapter(ctx, slab, largePayloads, features.sendKinds()), features.newRequests(role, sequencer));
         lastValues = new LastValueFeed(tables.lastValues.restoredValues());

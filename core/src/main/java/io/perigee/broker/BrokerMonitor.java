@@ -19,6 +19,7 @@ import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.access.SystemTopics;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
@@ -42,6 +43,7 @@ public final class BrokerMonitor
     private final BrokerRole role;
     private final Tables tables;
     private final TimerCoordinator timers;
+    private final ServiceMonitor services;
     private final CommitLog log;
     private final AppendBudget space;
     private final LogReader reader;
@@ -71,14 +73,15 @@ public final class BrokerMonitor
         final BrokerContext ctx,
         final BrokerRole role,
         final Tables tables,
-        final TimerCoordinator timers,
+        final Features features,
         final CommitLog log,
         final AppendBudget space)
     {
         this.ctx = ctx;
         this.role = role;
         this.tables = tables;
-        this.timers = timers;
+        this.timers = features.timers;
+        this.services = features.services;
         this.log = log;
         this.space = space;
         this.reader = log.newReader();
@@ -192,6 +195,12 @@ public final class BrokerMonitor
     public long nextTimerMs()
     {
         return Math.min(tables.delayed.nextDueMs(), timers.nextWorkMs());
+    }
+
+    /** None at a slave or follower, which has no instances. */
+    public List<ServiceMonitor.State> services()
+    {
+        return isLeading() ? services.read() : List.of();
     }
 
     public int openTransactions()

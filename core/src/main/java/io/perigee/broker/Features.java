@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 final class Features
 {
     final SearchRequestPool searches;
+    final ServiceMonitor services;
     final RecordLoader loader;
     final TimerLoader timerLoader;
     final TimerCoordinator timers;
@@ -70,6 +71,7 @@ final class Features
         stepInputs = new StepOffsets(groups);
         final TopicCoordinator topics = new TopicCoordinator(
             ctx, writer, tables.topics, uncommitted, groups, (topicId) -> null != tables.lastValues.topic(topicId));
+        services = new ServiceMonitor(ctx, tables, groups::memberCount, log);
         final RetryCoordinator retries =
             new RetryCoordinator(ctx, writer, groups, tables.delayed, timers, topics, loader);
         transactions = new TransactionCoordinator(ctx, log, writer, tables.transactions, tables.topics, topics, loader);

@@ -111,6 +111,12 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
         appendChanged();
     }
 
+    /** Any thread. */
+    public int memberCount(final int groupId)
+    {
+        return members.count(groupId);
+    }
+
     @Override
     public void endTerm()
     {

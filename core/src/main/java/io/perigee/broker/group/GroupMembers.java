@@ -6,6 +6,8 @@ import org.agrona.collections.Int2ObjectHashMap;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Which sessions are members of each group, and what has made them divide the queues again. Owned by the sequencer; the
@@ -23,6 +25,8 @@ final class GroupMembers
 
     private final Int2ObjectHashMap<Member[]> members = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<List<Rebalance>> rebalances = new Int2ObjectHashMap<>();
+    /** For other threads. */
+    private final Map<Integer, Integer> counts = new ConcurrentHashMap<>();
     private long generation;
 
     /**
@@ -33,6 +37,7 @@ final class GroupMembers
     void begin(final long term)
     {
         members.clear();
+        counts.clear();
         generation = term << 32;
     }
 
@@ -47,6 +52,12 @@ final class GroupMembers
     {
         final Member[] ofGroup = members.get(groupId);
         return null == ofGroup ? NO_MEMBERS : ofGroup;
+    }
+
+    /** Any thread. */
+    int count(final int groupId)
+    {
+        return counts.getOrDefault(groupId, 0);
     }
 
     /** The membership of a session in a group; null if it has none. */
@@ -95,6 +106,7 @@ final class GroupMembers
         final Member[] after = Arrays.copyOf(before, Math.max(before.length, index + 1));
         after[index] = new Member(session, memberId, ownedId, subscriptionHash, tagsHash, nextGeneration());
         members.put(groupId, after);
+        counts.put(groupId, after.length);
         session.groupIds.add(groupId);
 
         return generation;
@@ -105,18 +117,20 @@ final class GroupMembers
     {
         members.put(groupId,
             Arrays.stream(of(groupId)).filter((member) -> session != member.session).toArray(Member[]::new));
+        counts.put(groupId, of(groupId).length);
     }
 
     /** End all memberships of a group. */
     void leaveAll(final int groupId)
     {
         members.remove(groupId);
+        counts.remove(groupId);
     }
 
     /** Forget a group, which is deleted. */
     void remove(final int groupId)
     {
-        members.remove(groupId);
+        leaveAll(groupId);
         rebalances.remove(groupId);
     }
 

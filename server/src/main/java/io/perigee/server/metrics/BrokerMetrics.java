@@ -2,13 +2,16 @@ package io.perigee.server.metrics;
 
 import io.perigee.broker.Broker;
 import io.perigee.broker.BrokerMonitor;
+import io.perigee.broker.ServiceMonitor;
 import io.perigee.broker.latency.Stage;
 import io.perigee.broker.latency.StageHistogram;
 import io.perigee.transport.aeron.AeronCounters;
 
 import java.io.File;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 
 /**
@@ -64,6 +67,7 @@ public record BrokerMetrics(
             writeStage(out, stage.label(), monitor.histogram(stage));
         }
         writeTopicsAndGroups(out, monitor);
+        writeServices(out, monitor.services());
         out.broker(null);
     }
 
@@ -99,6 +103,27 @@ public record BrokerMetrics(
         }
         out.series("_sum").label("stage", stage).value(sumNs);
         out.series("_count").label("stage", stage).count(count);
+    }
+
+    private static void writeServices(final MetricsWriter out, final List<ServiceMonitor.State> services)
+    {
+        out.metric("perigee_service_instances", "Instances of a service that are active or can take over.");
+        writeKnown(out, services, ServiceMonitor.State::instances);
+        out.metric("perigee_service_progress_age_seconds", "Age of the last step of a service.");
+        writeKnown(out, services, (service) -> TimeUnit.MILLISECONDS.toNanos(service.progressAgeMs()));
+        out.metric("perigee_service_snapshot_age_seconds", "Age of the newest snapshot of a service.");
+        writeKnown(out, services, (service) -> TimeUnit.MILLISECONDS.toNanos(service.snapshotAgeMs()));
+        out.metric("perigee_service_replay_bytes", "Log after that snapshot, which retention must keep.");
+        writeKnown(out, services, ServiceMonitor.State::replayBytes);
+    }
+
+    private static void writeKnown(
+        final MetricsWriter out,
+        final List<ServiceMonitor.State> services,
+        final ToLongFunction<ServiceMonitor.State> value)
+    {
+        services.stream().filter((service) -> value.applyAsLong(service) >= 0)
+            .forEach((service) -> out.series().label("service", service.name()).value(value.applyAsLong(service)));
     }
 
     private static void writeTopicsAndGroups(final MetricsWriter out, final BrokerMonitor monitor)

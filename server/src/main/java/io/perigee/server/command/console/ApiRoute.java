@@ -12,6 +12,7 @@ enum ApiRoute
     GROUPS("GET", "groups", Need.READ),
     BROKERS("GET", "brokers", Need.READ),
     TRANSACTIONS("GET", "transactions", Need.READ),
+    SERVICES("GET", "services", Need.READ),
     HISTORY("GET", "history", Need.READ),
     LATENCY("GET", "latency", Need.READ),
     TOPIC("GET", "topic", Need.READ),

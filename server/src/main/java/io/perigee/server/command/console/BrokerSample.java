@@ -49,6 +49,7 @@ record BrokerSample(
      * @param topicNames by id.
      * @param groups     with their queues.
      * @param open       the first open transactions.
+     * @param services   by name.
      * @param totals     of all topics and groups.
      */
     record Content(
@@ -57,9 +58,10 @@ record BrokerSample(
         Map<Integer, String> topicNames,
         List<Admin.Group> groups,
         List<TransactionInfo> open,
+        Map<String, ServiceSample> services,
         ClusterTable.Content totals)
     {
-        static final Content NONE = new Content(0, Map.of(), Map.of(), List.of(), List.of(), null);
+        static final Content NONE = new Content(0, Map.of(), Map.of(), List.of(), List.of(), Map.of(), null);
         private static final int SHOWN_TRANSACTIONS = 5;
 
         static Content read(final Admin admin, final Content previous)
@@ -80,8 +82,10 @@ record BrokerSample(
             }
 
             final List<Admin.Group> groups = admin.listGroups();
+            final List<TransactionInfo> open = transactions(admin);
+            final Map<String, ServiceSample> services = ServiceSample.readAll(admin, listed, groups, previous.services);
 
-            return new Content(nowMs, topics, topicNames, groups, transactions(admin), new ClusterTable.Content(
+            return new Content(nowMs, topics, topicNames, groups, open, services, new ClusterTable.Content(
                 admin.protocolVersion(), topics.size(),
                 topics.values().stream().mapToLong((topic) -> topic.sum.messages()).sum(),
                 Math.round(topics.values().stream().mapToDouble(Topic::perSecond).sum()),

@@ -68,6 +68,7 @@ final class ConsoleApi implements AutoCloseable
             case GROUPS -> snapshot.groups(query.text("topic", null)).page(query);
             case BROKERS -> snapshot.brokers();
             case TRANSACTIONS -> snapshot.transactions();
+            case SERVICES -> snapshot.services();
             case HISTORY -> sampler.history(query.text("group", null), rangeS(query));
             case LATENCY -> sampler.latency(query.text("broker", null))
                 .json((int)query.number("window", 10, 0, LatencyHistory.MAX_WINDOW_S), rangeS(query));

@@ -127,6 +127,16 @@ final class Snapshot
         return json.endArray().toString();
     }
 
+    String services()
+    {
+        final Table table = new Table("=broker", "=name", "=instances", "=clients", "=progressAgeMs", "=snapshotAgeMs",
+            "=replayBytes", "=retentionPercent");
+        brokers.forEach((broker) -> broker.content().services().values().forEach((service) -> table.row(
+            broker.name(), service.name(), service.instances().size(), String.join(", ", service.instances()),
+            service.progressAgeMs(), service.snapshotAgeMs(), service.replayBytes(), service.retentionPercent())));
+        return table.text(true);
+    }
+
     /** The first open transactions of each broker. */
     String transactions()
     {

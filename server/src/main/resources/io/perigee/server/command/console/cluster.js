@@ -31,13 +31,24 @@ const GROUP_COLUMNS = [
   wide(numbers('Queues', 'queues')), wide(numbers('Consumed/s', 'perSecond')), numbers('Lag', 'lag'),
   ...FAILED_COLUMNS,
 ];
+const RETENTION_WARNING_PERCENT = 50;
+const SERVICE_COLUMNS = [
+  column('Service', 'name'),
+  column('Instances', 'instances', (count) =>
+    count > 1 ? badge('good', `${count} ready`) : count > 0 ? badge('warn', 'no standby') : badge('bad', 'none')),
+  wide(column('Clients', 'clients')), numbers('Last step', 'progressAgeMs', format.millis),
+  wide(numbers('Snapshot age', 'snapshotAgeMs', format.millis)),
+  wide(numbers('To replay', 'replayBytes', format.bytes)),
+  numbers('Retention used', 'retentionPercent', (percent) => percent === undefined ? format.count(percent) :
+    percent >= RETENTION_WARNING_PERCENT ? badge('warn', `${percent} %`) : `${percent} %`),
+];
 const only = (columns, ...keys) => columns.filter(({key}) => keys.includes(key));
 const firstOf = (view, {rows, total}) => link(href(view), `${rows.length} of ${format.count(total)}`);
 
 export async function overview({seconds = 300}, status) {
-  const [history, busiest, latest, failing, open, latency] = await Promise.all([
+  const [history, busiest, latest, failing, open, services, latency] = await Promise.all([
     api('history', {seconds}), api('topics', {sort: '-perSecond', limit: 5}), api('groups', {sort: '-lag', limit: 5}),
-    api('groups', {sort: '-deadLetters', limit: 5}), api('transactions'),
+    api('groups', {sort: '-deadLetters', limit: 5}), api('transactions'), api('services'),
     status.brokers.length > 0 ? api('latency', {seconds: 1}) : {stages: []},
   ]);
   const total = (label, value, index, colour) =>
@@ -58,6 +69,7 @@ export async function overview({seconds = 300}, status) {
         table(only(GROUP_COLUMNS, 'name', 'state', 'lag'), latest.rows, 'There is no consumer group.'))),
     failing.rows[0]?.deadLetters > 0 && card('Most dead letters', null, table(
       only(GROUP_COLUMNS, 'name', 'waitingRetries', 'deadLetters'), failing.rows.filter((row) => row.deadLetters > 0))),
+    services.length > 0 && card('Services', null, table([brokerColumn(services), ...SERVICE_COLUMNS], services)),
     open.length > 0 && card('Oldest open transactions', null, table([
       brokerColumn(open), wide(column('Id', 'id')), column('Producer group', 'group'),
       column('Topic', 'topic', topicLink), numbers('Age', 'ageMs', format.millis), wide(numbers('Checks', 'checks')),

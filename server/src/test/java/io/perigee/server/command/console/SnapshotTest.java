@@ -118,6 +118,6 @@ class SnapshotTest
         }
 
         return new BrokerSample(name, new ClusterTable(), Map.of(), List.of(),
-            new BrokerSample.Content(NOW_MS, topics, names, groups, List.of(), null), isStale);
+            new BrokerSample.Content(NOW_MS, topics, names, groups, List.of(), Map.of(), null), isStale);
     }
 }
