@@ -1,5 +1,7 @@
 package io.perigee.broker.everything.check;
 
+import io.perigee.journal.record.RecordView;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +16,7 @@ public final class BrokerLog
 
     public final String broker;
     public final List<Stored> records = new ArrayList<>();
+    public final List<Tap> taps = new ArrayList<>();
     public long endPosition;
     public int takeBackCount;
     /** Whether the log was taken back, or a term has begun after the deletion of a topic. */
@@ -27,6 +30,15 @@ public final class BrokerLog
     private final TreeMap<Long, Long> termErrorsMs = new TreeMap<>();
     private int removedCount;
     private long clockErrorMs;
+
+    /** Checks messages that a workload computes from others, and that are no {@link Sent} therefore. */
+    public interface Tap
+    {
+        /** A message enters its queue. Returns whether only this tap can check it. */
+        boolean onMessage(String topic, RecordView message, long position);
+
+        void onTakenBack(long position);
+    }
 
     BrokerLog(final Checker checker, final String broker)
     {
@@ -48,6 +60,17 @@ public final class BrokerLog
     public void onTopic(final int topicId, final String name, final long position)
     {
         topics.put(topicId, new StoredTopic(this, name, position));
+    }
+
+    /** Also of a deleted topic. */
+    public String topicName(final int topicId)
+    {
+        return topics.get(topicId).name;
+    }
+
+    public boolean isTapped(final RecordView message, final long position)
+    {
+        return taps.stream().anyMatch((tap) -> tap.onMessage(topicName(message.topicId()), message, position));
     }
 
     public void onTopicDeleted(final int topicId, final long position)
@@ -120,6 +143,7 @@ public final class BrokerLog
         topics.values().forEach((topic) -> topic.takeBack(position));
         endPosition = position;
         takeBackCount++;
+        taps.forEach((tap) -> tap.onTakenBack(position));
         mayLackLeases = true;
     }
 

@@ -22,6 +22,7 @@ public enum Feature
     TRANSACTION((world) -> TransactionPublishing.group(world)),
     REQUEST((world) -> List.of(new Requesting(world))),
     RIGHTS((world) -> List.of(new Restricted(world))),
+    SERVICE(Serving::group),
     SYNC((world) -> List.of(new SyncProducing(world, false))),
     ASYNC((world) -> List.of(new AsyncProducing(world, World.ORDERS))),
     KEYED((world) -> members(world, () -> new KeyedProducing(world))),

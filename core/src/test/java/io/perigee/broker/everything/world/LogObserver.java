@@ -159,7 +159,7 @@ public final class LogObserver
         {
             intactRecalls.add(position);
         }
-        else
+        else if (Stored.WAITING == offset || !log.isTapped(record, position))
         {
             log.onRecord(checker.sends.identify(record), record.topicId(), record.queueId(), offset, position);
         }

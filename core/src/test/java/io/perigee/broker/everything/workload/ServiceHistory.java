@@ -1,0 +1,222 @@
+package io.perigee.broker.everything.workload;
+
+import io.perigee.broker.everything.check.BrokerLog;
+import io.perigee.broker.everything.check.Checker;
+import io.perigee.broker.everything.check.Verdict;
+import io.perigee.broker.everything.world.World;
+import io.perigee.client.Bookmark;
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.Outputs;
+import io.perigee.client.Service;
+import io.perigee.client.StoredMessage;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ServiceNames;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/** Runs the service over the committed log, without faults. Each stored output must be the next one of that run. */
+final class ServiceHistory implements BrokerLog.Tap, Outputs
+{
+    static final ServiceNames NAMES = new ServiceNames("digest");
+    static final String OUTPUTS = "digests";
+
+    private final List<Entry> entries = new ArrayList<>();
+    private final List<String> expected = new ArrayList<>();
+    private final TreeSet<Long> timers = new TreeSet<>();
+    private final Checker checker;
+    private final BrokerLog log;
+    /** Of the first snapshot; null without one. */
+    private Bookmark start;
+    private Digest model;
+    private int storedCount;
+    private int inputTopicId;
+    private long timeMs;
+
+    private record Entry(String topic, RecordView message, long position)
+    {
+    }
+
+    /** Each output depends on all inputs and timers before it. */
+    static final class Digest implements Service
+    {
+        private final UnsafeBuffer body = new UnsafeBuffer(new byte[Long.BYTES]);
+        private long hash;
+
+        @Override
+        public void onMessage(final RecordView message, final Outputs out)
+        {
+            add(message.userFlag() + 31 * message.queueOffset() + out.timeMs());
+            // A few inputs have more outputs than a step can take.
+            for (long i = 0 == hash % 97 ? 150 : hash % 3; i > 0; i--)
+            {
+                send(out);
+            }
+            if (0 == hash % 5)
+            {
+                out.wakeAt(out.timeMs() + hash % 701);
+            }
+        }
+
+        @Override
+        public void onTime(final long nowMs, final Outputs out)
+        {
+            add(nowMs);
+            send(out);
+        }
+
+        @Override
+        public void save(final OutputStream state) throws IOException
+        {
+            new DataOutputStream(state).writeLong(hash);
+        }
+
+        @Override
+        public void load(final InputStream state) throws IOException
+        {
+            hash = new DataInputStream(state).readLong();
+        }
+
+        private void add(final long value)
+        {
+            hash = (hash + value) * 0x9E3779B97F4A7C15L >>> 7;
+        }
+
+        private void send(final Outputs out)
+        {
+            add(1);
+            body.putLong(0, hash);
+            out.send(OUTPUTS, (int)(hash % World.QUEUES), body, 0, Long.BYTES);
+        }
+    }
+
+    ServiceHistory(final Checker checker, final BrokerLog log)
+    {
+        this.checker = checker;
+        this.log = log;
+        log.taps.add(this);
+    }
+
+    @Override
+    public boolean onMessage(final String topic, final RecordView message, final long position)
+    {
+        final boolean isOwn = topic.startsWith(NAMES.service());
+        if (isOwn || World.ORDERS.equals(topic))
+        {
+            final Entry entry = new Entry(topic, new StoredMessage(topic, null, message).record(), position);
+            checker.note(() -> topic + "/" + message.queueId() + "#" + message.queueOffset() + " @" + position);
+            entries.add(entry);
+            if (null == start)
+            {
+                restart();
+            }
+            else
+            {
+                apply(entry);
+            }
+        }
+        return isOwn;
+    }
+
+    @Override
+    public void onTakenBack(final long position)
+    {
+        entries.removeIf((entry) -> entry.position >= position);
+        restart();
+    }
+
+    @Override
+    public long timeMs()
+    {
+        return timeMs;
+    }
+
+    @Override
+    public String inputTopic()
+    {
+        return World.ORDERS;
+    }
+
+    @Override
+    public void send(final String topic, final int queueId, final DirectBuffer body, final int offset, final int length)
+    {
+        expected.add(queueId + ":" + body.getLong(offset));
+    }
+
+    @Override
+    public void send(final String topic, final int queueId, final OutgoingMessage message)
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void wakeAt(final long dueMs)
+    {
+        timers.add(Math.max(dueMs, timeMs + 1));
+    }
+
+    @Override
+    public String toString()
+    {
+        return storedCount + " of " + expected.size() + " outputs are stored, and " + timers.size() + " timers wait";
+    }
+
+    /** After a step back of the broker's clock, timers wait until it has caught up. */
+    boolean isComplete()
+    {
+        return null != start && storedCount == expected.size() &&
+            (timers.isEmpty() || entries.get(entries.size() - 1).message.storeTimestampMs() < timeMs);
+    }
+
+    private void restart()
+    {
+        model = new Digest();
+        expected.clear();
+        timers.clear();
+        storedCount = 0;
+        timeMs = 0;
+        start = entries.stream().filter((entry) -> NAMES.progress().equals(entry.topic)).findFirst()
+            .map((entry) -> Bookmark.decode(entry.message.buffer(), entry.message.bodyOffset())).orElse(null);
+        if (null != start)
+        {
+            inputTopicId = IntStream.rangeClosed(1, start.lastTopicId())
+                .filter((id) -> World.ORDERS.equals(log.topicName(id))).max().orElseThrow();
+            entries.stream().filter((entry) -> entry.position >= start.position()).forEach(this::apply);
+        }
+    }
+
+    private void apply(final Entry entry)
+    {
+        final RecordView message = entry.message;
+        if (OUTPUTS.equals(entry.topic))
+        {
+            final String output = message.queueId() + ":" + message.buffer().getLong(message.bodyOffset());
+            final int index = expected.lastIndexOf(output);
+            checker.require(index == storedCount,
+                index < 0 ? Verdict.INVENTED : index < storedCount ? Verdict.DOUBLED : Verdict.SKIPPED,
+                () -> "output " + index + " is at " + entry.position + "; " + this);
+            storedCount++;
+        }
+        else if (inputTopicId == message.topicId() || NAMES.ticks().equals(entry.topic))
+        {
+            timeMs = Math.max(timeMs, message.storeTimestampMs());
+            if (timers.removeIf((dueMs) -> dueMs <= timeMs))
+            {
+                model.onTime(timeMs, this);
+            }
+            if (inputTopicId == message.topicId())
+            {
+                model.onMessage(message, this);
+            }
+        }
+    }
+}
