@@ -14,6 +14,7 @@ import io.perigee.faultlab.group.GatewayKillsCommand;
 import io.perigee.faultlab.group.PartitionCommand;
 import io.perigee.faultlab.group.PauseCommand;
 import io.perigee.faultlab.group.SteadyCommand;
+import io.perigee.faultlab.group.TakeoverCommand;
 import io.perigee.faultlab.group.TransactionsCommand;
 import io.perigee.faultlab.group.UdpCommand;
 import io.perigee.faultlab.limits.LimitsCommand;
@@ -56,6 +57,7 @@ import picocli.CommandLine.Spec;
         EioCommand.class,
         EnospcCommand.class,
         FailoverCommand.class,
+        TakeoverCommand.class,
         GatewayCommand.class,
         GatewayKillsCommand.class,
         HostileCommand.class,
