@@ -14,6 +14,7 @@ import io.perigee.client.ClientConfig;
 import io.perigee.example.batch.BatchProducer;
 import io.perigee.example.lowlatency.LowLatencyPublisher;
 import io.perigee.example.lowlatency.LowLatencySubscriber;
+import io.perigee.example.matching.Takeover;
 import io.perigee.example.ordermessage.OrderedConsumer;
 import io.perigee.example.ordermessage.OrderedProducer;
 import io.perigee.example.quickstart.Consumer;
@@ -97,6 +98,19 @@ class ExamplesSystemTest
                 assertEquals(1, count(text, "B is cancelled"), text);
                 assertEquals(1, count(text, "has expired"), text);
             }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void shouldKillTheActiveMatcher() throws Exception
+    {
+        try (ServerFixture server = new ServerFixture(directory, 0))
+        {
+            System.setProperty(ClientConfig.NAMESRV_ADDR_PROPERTY, server.nameServer());
+            final String text = run(Takeover::main, "");
+            assertEquals(2, count(text, "has 2000 orders"), text);
+            assertEquals(1, count(text, "The books agree"), text);
         }
     }
 

@@ -1,0 +1,2 @@
+/** A matching engine as a service with a hot standby. */
+package io.perigee.example.matching;
