@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -190,7 +191,7 @@ class StepTest
     void shouldLeaveTheReserveOfAFullDiskToCommits()
     {
         assertEquals(OK, answer(steps.input(ORDERS, 0, -1, 0)).status());
-        fixture.storage.capacityBytes(0);
+        fixture.storage.capacityBytes(Long.MAX_VALUE - fixture.storage.usableSpaceBytes(Path.of("/data")));
         int count = 0;
         ErrorCode status = OK;
         while (OK == status)
@@ -296,7 +297,7 @@ class StepTest
             fixture.pass(MILLISECONDS.toNanos(20));
             answers = steps.answers();
         }
-        assertEquals(1, answers.size());
+        assertEquals(1, answers.size(), fixture.errors::toString);
         return answers.get(0);
     }
 

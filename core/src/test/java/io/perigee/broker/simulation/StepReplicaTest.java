@@ -60,6 +60,9 @@ class StepReplicaTest extends RaftFixture
         assertTrue(steps.awaitAnswers(TIMEOUT));
         set.awaitEqualLogs();
 
+        // One event of the simulation can have several duty cycles.
+        final Runnable rules = leader.afterAgent;
+        leader.afterAgent = () -> leader.heldAgents.set(RaftSet.SEQUENCER, isAppending && hasPart(leader));
         offer(COUNT / 2);
         for (int i = 0; !(isAppending ? hasPart(leader) : hasPart(first) || hasPart(second)); i++)
         {
@@ -68,6 +71,8 @@ class StepReplicaTest extends RaftFixture
             set.simulation.queue().runNext();
         }
         leader.die(false, SECOND_NS);
+        leader.afterAgent = rules;
+        leader.heldAgents.clear();
         assertTrue(steps.awaitAnswers(TIMEOUT));
         settle();
 
