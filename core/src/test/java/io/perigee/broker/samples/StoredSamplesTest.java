@@ -201,6 +201,26 @@ class StoredSamplesTest
             sample, new SampleCluster(sample.endTimeMs() + AFTER_RETRY_MS).startAlone(sample.storage(1)));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldServeOffsetsAndMessagesOfSteps(final boolean areQueuesLost)
+    {
+        final Sample sample = new Sample("format-3-steps");
+        final SimulatedStorageIo storage = sample.storage(1);
+        if (areQueuesLost)
+        {
+            filesIn(storage, "consumequeue").forEach(storage::lose);
+        }
+        final SampleCluster cluster = new SampleCluster(sample.endTimeMs()).startAlone(storage);
+
+        assertEquals(sample.listing(), cluster.listing());
+        assertTrue(sample.listing().containsAll(
+            List.of("group risk in requests/0 at 6", "queue fills/0 from 0 to 6", "queue fills/1 from 0 to 8")));
+        cluster.stop();
+        assertEquals(
+            List.of(), new JournalInspector(storage, Sample.DIRECTORY).verify(true, InspectionListener.NONE).defects());
+    }
+
     @Test
     void shouldServeLastValuesOfSnapshotAndLog()
     {
