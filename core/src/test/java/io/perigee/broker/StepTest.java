@@ -174,17 +174,18 @@ class StepTest
         assertState(-1, 0, 0);
     }
 
-    @Test
-    void shouldEndACycleBetweenTwoLongSteps()
+    @ParameterizedTest
+    @ValueSource(ints = {400, 410})
+    void shouldEndACycleBetweenTwoLongSteps(final int count)
     {
-        steps.messages(410, FILLS, 0, 8).send();
-        steps.messages(410, FILLS, 1, 8).send();
+        steps.messages(count, FILLS, 0, 8).send();
+        steps.messages(count, FILLS, 1, 8).send();
         fixture.stepFor(INGRESS, MILLISECONDS.toNanos(100));
         fixture.step(SEQUENCER);
 
         assertEquals(2, fixture.counter(BrokerCounters.TYPE_STEPS_STORED));
         assertEquals(fixture.positions().append().get(), LogAccess.of(fixture.broker()).appendPosition());
-        assertState(-1, 410, 410);
+        assertState(-1, count, count);
     }
 
     @Test

@@ -167,6 +167,12 @@ public final class MessageAppender
             Math.min(RECORDS_PER_CYCLE, step.messageCount + step.payloadLength / LENGTH_PER_RECORD);
     }
 
+    /** The messages of a batch record count too: steps would otherwise outrun the dispatcher. */
+    void spendBudget(final int messageCount)
+    {
+        batchRecordsLeft -= messageCount;
+    }
+
     /** The first record of a step is appended. The event is unfinished until {@link #endChain} or {@link #takeBack}. */
     void beginChain(final long position, final Runnable revertQueues)
     {

@@ -210,6 +210,7 @@ public final class StepAppender
             length += putEntry(record, BatchLayout.FIRST_ENTRY_OFFSET + length, i, payload, firstEntry + length);
         }
         step.endPosition = writer.publish();
+        messages.spendBudget(step.messageCount);
         messages.lastValues().onAppended(log.buffer(), record, position);
 
         return DONE;
