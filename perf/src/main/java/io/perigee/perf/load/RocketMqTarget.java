@@ -6,7 +6,6 @@ import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.protocol.ClusterName;
 import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.RunException;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyContext;
@@ -39,10 +38,6 @@ final class RocketMqTarget implements LoadTarget
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** The threads of the rig must leave the cores to those of the client. */
     private static final long SUBSCRIBER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
-    /** For each message of a full window; far less than the client takes to send it. */
-    private static final long WINDOW_PAUSE_NS = 250;
-    /** Linux ends a sleep about this late. */
-    private static final long TIMER_SLACK_NS = TimeUnit.MICROSECONDS.toNanos(60);
 
     private final DefaultMQProducer producer = new DefaultMQProducer(NAME);
     private final String nameServer;
@@ -124,23 +119,16 @@ final class RocketMqTarget implements LoadTarget
         }
     }
 
-    private final class AsyncPublisher implements LoadPublisher, SendCallback
+    private final class AsyncPublisher extends SleepingPublisher implements SendCallback
     {
-        private final AtomicInteger stored = new AtomicInteger();
-        private final AckListener ackListener;
-        private boolean hasSent;
-        private volatile Throwable failure;
-
         AsyncPublisher(final AckListener ackListener)
         {
-            this.ackListener = ackListener;
+            super(ackListener, window);
         }
 
         @Override
-        public boolean offer(final DirectBuffer buffer, final int offset, final int length)
+        void send(final long sequence, final byte[] body)
         {
-            final byte[] body = new byte[length];
-            buffer.getBytes(offset, body);
             try
             {
                 producer.send(new Message(NAME, body), this);
@@ -149,55 +137,19 @@ final class RocketMqTarget implements LoadTarget
             {
                 onException(ex);
             }
-            hasSent = true;
-            return true;
         }
 
         @Override
         public void onSuccess(final SendResult result)
         {
-            if (SendStatus.SEND_OK != result.getSendStatus())
-            {
-                onException(new RunException(result.getSendStatus().name()));
-            }
-            stored.incrementAndGet();
+            onAnswer(SendStatus.SEND_OK == result.getSendStatus() ?
+                null : new RunException(result.getSendStatus().name()));
         }
 
         @Override
         public void onException(final Throwable ex)
         {
-            failure = ex;
-        }
-
-        @Override
-        public int poll()
-        {
-            return settleAfter(hasSent ? 0 : window * WINDOW_PAUSE_NS);
-        }
-
-        @Override
-        public int pollBefore(final long dueNs)
-        {
-            return settleAfter(dueNs - TIMER_SLACK_NS - System.nanoTime());
-        }
-
-        private int settleAfter(final long pauseNs)
-        {
-            LockSupport.parkNanos(pauseNs);
-            if (null != failure)
-            {
-                throw new RunException("a send failed: " + failure.getMessage(), failure);
-            }
-            ackListener.onSettled(stored.getAndSet(0), true);
-            hasSent = false;
-
-            // A yield of the caller after the pause would delay the next message.
-            return 1;
-        }
-
-        @Override
-        public void close()
-        {
+            onAnswer(ex);
         }
     }
 
