@@ -3,7 +3,6 @@ package io.perigee.perf;
 import io.perigee.perf.compare.Comparison;
 import io.perigee.perf.compare.Row;
 import io.perigee.perf.compare.Rows;
-import io.perigee.testkit.process.RunException;
 import io.perigee.testkit.process.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -115,28 +114,6 @@ final class CompareCommand implements Callable<Integer>
     {
         runs.check();
         runs.checkTime("--silence", silenceNs, TimeUnit.SECONDS.toMillis(1));
-        try
-        {
-            // The older jars come first and hide today's, so that today's load generator runs on them.
-            baselineFlags = null == baseline ? null : new JvmFlags("")
-                .after(libraries(baseline).resolve("*").toString()).compilingAs(RigLoad.home(baseline));
-        }
-        catch (final RunException exception)
-        {
-            throw runs.invalid("--baseline " + exception.getMessage());
-        }
-    }
-
-    /** The jars of versions 0.1 and 0.2 have the same number, but those of the settings came with 0.2. */
-    private static Path libraries(final Path build)
-    {
-        final Path libraries = RigLoad.home(build).resolve("lib");
-        final String[] jars = libraries.toFile().list((directory, name) -> name.startsWith("perigee-settings"));
-        if (null == jars || 0 == jars.length)
-        {
-            throw new RunException(build + " is older than version 0.2, whose API the load needs");
-        }
-
-        return libraries;
+        baselineFlags = runs.baselineFlags(baseline);
     }
 }

@@ -8,6 +8,7 @@ import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.RateSearch;
+import io.perigee.testkit.process.RunException;
 import io.perigee.testkit.process.Shell;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.thread.CoreLayout;
@@ -23,11 +24,12 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The options and the runs that {@code perf compare} and {@code perf sweep} share.
+ * The options and the runs of the commands that measure rows in pairs.
  */
 final class PairedRuns
 {
@@ -73,6 +75,58 @@ final class PairedRuns
             (side, settings) -> run(side, settings, baselineFlags), spec.commandLine().getErr());
         comparison.measure(rows, new Method(warmupNs, durationNs, build()), pairs);
         return comparison;
+    }
+
+    /**
+     * Measure rows, and print their table.
+     *
+     * @param names   of the rows; null for all that lack nothing.
+     * @param lacking what rows need and do not have, by their name.
+     * @return the exit code.
+     */
+    int print(
+        final List<Row> table, final List<String> names, final Map<String, String> lacking, final JvmFlags baseline)
+    {
+        final List<String> notes = lacking.keySet().stream().filter((name) -> null == names || names.contains(name))
+            .sorted().map((name) -> "the row " + name + " needs " + lacking.get(name)).toList();
+        if (null != names && !notes.isEmpty())
+        {
+            throw invalid(notes.get(0));
+        }
+
+        final List<Row> rows = null != names ? named(table, names) :
+            table.stream().filter((row) -> !lacking.containsKey(row.name())).toList();
+        final Comparison comparison = measure(table, rows, spec.name() + ".md", baseline);
+        final PrintWriter out = spec.commandLine().getOut();
+        out.println(comparison.markdown());
+        out.println(machine());
+        notes.forEach((note) -> out.println("Not measured: " + note + "."));
+        out.flush();
+        return comparison.isFailed() ? 1 : 0;
+    }
+
+    /** Null without a baseline. */
+    JvmFlags baselineFlags(final Path baseline)
+    {
+        try
+        {
+            // The older jars come first and hide today's, so that today's load generator runs on them.
+            return null == baseline ? null : new JvmFlags("")
+                .after(libraries(baseline).resolve("*").toString()).compilingAs(RigLoad.home(baseline));
+        }
+        catch (final RunException exception)
+        {
+            throw invalid("--baseline " + exception.getMessage());
+        }
+    }
+
+    /** @param directory empty if the option is absent. */
+    void checkJar(final String option, final String directory, final String prefix)
+    {
+        if (!directory.isEmpty() && !hasJar(new File(directory), prefix))
+        {
+            throw invalid(option + " " + directory + " has no " + prefix + "*.jar; see docs/reference/perf.md");
+        }
     }
 
     /** Has no effect if the user has chosen one. */
@@ -126,6 +180,24 @@ final class PairedRuns
                 String.join(", ", table.stream().map(Row::name).distinct().toList()) + ", not '" + name + "'");
         }
         return rows;
+    }
+
+    /** The jars of versions 0.1 and 0.2 have the same number, but those of the settings came with 0.2. */
+    private static Path libraries(final Path build)
+    {
+        final Path libraries = RigLoad.home(build).resolve("lib");
+        if (!hasJar(libraries.toFile(), "perigee-settings"))
+        {
+            throw new RunException(build + " is older than version 0.2, whose API the load needs");
+        }
+
+        return libraries;
+    }
+
+    private static boolean hasJar(final File directory, final String prefix)
+    {
+        final String[] jars = directory.list((parent, name) -> name.startsWith(prefix));
+        return null != jars && jars.length > 0;
     }
 
     private void checkCores(final Row row)

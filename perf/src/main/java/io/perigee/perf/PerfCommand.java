@@ -27,7 +27,7 @@ import java.nio.file.Path;
     exitCodeOnInvalidInput = GateOptions.USAGE,
     subcommands = {
         RunCommand.class, ThroughputCommand.class, LimitsCommand.class, SoakCommand.class, AppendCommand.class,
-        RequestCommand.class, FilterCommand.class, LastValueCommand.class,
+        RequestCommand.class, FilterCommand.class, LastValueCommand.class, StepsCommand.class, WatchCommand.class,
         CompareCommand.class, SweepCommand.class, GateCommand.class, CalibrateCommand.class},
     description = "Measure latency and throughput, and compare them with the limits of the machine.",
     footer = {

@@ -14,6 +14,7 @@ import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
+import io.perigee.perf.scenario.UseCase;
 import io.perigee.protocol.access.Principal.Kind;
 import io.perigee.server.FreePorts;
 import io.perigee.testkit.process.ChildProcess;
@@ -176,6 +177,10 @@ final class Rig
             {
                 return rig.run();
             }
+        }
+        if (Peer.KAFKA == settings.peer() || Peer.NATS == settings.peer())
+        {
+            return new PeerRig(jvmFlags, settings).run();
         }
         if (settings.isImpaired())
         {
@@ -382,6 +387,11 @@ final class Rig
         if (settings.retentionBytes() > 0)
         {
             flags.add("-D" + JournalContext.RETENTION_LENGTH + "=" + settings.retentionBytes());
+        }
+        if (UseCase.LIST_CHANGES == settings.useCase())
+        {
+            // Otherwise a full collection may leave garbage, which would count as live.
+            flags.add("-XX:MarkSweepDeadRatio=0");
         }
         return flags;
     }

@@ -132,7 +132,7 @@ public final class Comparison
         for (final Side side : order)
         {
             final LoadSettings settings = side.settings().copy();
-            if (!settings.has(LoadFlag.COLD))
+            if (!settings.has(LoadFlag.COLD) && 0 == settings.warmupNs())
             {
                 settings.warmupNs(method.warmupNs());
             }

@@ -2,6 +2,8 @@ package io.perigee.perf.compare;
 
 import io.perigee.perf.scenario.LoadResult;
 
+import java.util.stream.Stream;
+
 /**
  * The number that a row takes from a run.
  */
@@ -19,6 +21,14 @@ enum Figure
     /** At 1,000 messages a second. */
     CORES("cores of the servers", "/serverCpuUs", 1e3),
     IDLE_CPU("% of a core", "/idleCpuPercent", 1),
+    SERVER_CPU("CPU time of the broker per message, us", "/serverCpuUs", 1),
+    FORCES("fsyncs per input", "/forcesPerMessage", 1),
+    UNWANTED("unwanted messages", "/unwanted", 1),
+    ROUND_TRIPS("p50, in round trips of a request", "/roundTrips", 1),
+    PATTERN_BYTES("heap per pattern, bytes", "/heapBytesPerPattern", 1),
+    HEAP_GROWTH("heap, times that of a tenth", "/heapGrowth", 1),
+    /** By the threads that carry messages, in both processes. */
+    ALLOCATED("allocated bytes per message", "/allocatedBytesPerMessage/", 1),
     /** The only message of a run. */
     FIRST_MESSAGE("us", "/latencyUs/max", 1);
 
@@ -43,8 +53,10 @@ enum Figure
         return HIGHEST_RATE == this || THROUGHPUT.pointer.equals(pointer);
     }
 
+    /** NaN, which meets no bound, if the run has not measured it. */
     double of(final LoadResult result)
     {
-        return result.json().at(pointer).asDouble() / unit;
+        return (ALLOCATED == this ? Stream.of("broker", "publisher", "subscriber") : Stream.of(""))
+            .mapToDouble((part) -> result.json().at(pointer + part).asDouble(Double.NaN)).sum() / unit;
     }
 }

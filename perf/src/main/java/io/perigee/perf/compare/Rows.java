@@ -33,9 +33,9 @@ import static io.perigee.perf.compare.Figure.THROUGHPUT;
 public final class Rows
 {
     static final LoadStep FULL_LOAD = new LoadStep(LoadSettings.MAX_RATE, 4096);
+    static final LoadStep RATE_1K = new LoadStep(1_000, 4096);
     static final LoadStep RATE_10K = new LoadStep(10_000, 4096);
 
-    private static final LoadStep RATE_1K = new LoadStep(1_000, 4096);
     private static final LoadStep RATE_20K = new LoadStep(20_000, 4096);
     private static final LoadStep RATE_100K = new LoadStep(100_000, 4096);
     private static final LoadStep WINDOW_256 = new LoadStep(LoadSettings.MAX_RATE, 256);
@@ -324,7 +324,7 @@ public final class Rows
         return String.format(Locale.ROOT, "%,d/s", step.rate());
     }
 
-    private static LoadSettings async()
+    static LoadSettings async()
     {
         return new LoadSettings().workload(Workload.E2E).carrier(Carrier.IPC).sizeBytes(100).flush("async")
             .threading("shared").idle(null).with(LoadFlag.WITHOUT_ALLOCATION, true);
@@ -335,7 +335,7 @@ public final class Rows
         return async().flush("sync");
     }
 
-    private static Side perigee(final LoadSettings settings)
+    static Side perigee(final LoadSettings settings)
     {
         return new Side(settings.copy(), false);
     }
@@ -350,7 +350,7 @@ public final class Rows
         return async().workload(Workload.ACK).carrier(Carrier.UDP);
     }
 
-    private static LoadSettings replicated()
+    static LoadSettings replicated()
     {
         return overUdp().replicas(3, AckLevel.REPLICATED);
     }
@@ -360,12 +360,12 @@ public final class Rows
         return overUdp().replicas(3, AckLevel.DURABLE).flush("sync");
     }
 
-    private static Side cluster(final LoadSettings settings)
+    static Side cluster(final LoadSettings settings)
     {
         return new Side(settings.copy().peer(Peer.CLUSTER), false);
     }
 
-    private static Side baseline(final LoadSettings settings)
+    static Side baseline(final LoadSettings settings)
     {
         return new Side(settings.copy(), true);
     }

@@ -8,6 +8,7 @@ import io.perigee.perf.process.ParentWatch;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
+import io.perigee.perf.scenario.UseCase;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -56,6 +57,10 @@ public final class LoadProcess
 
     private static LoadResult run(final LoadSettings settings)
     {
+        if (UseCase.LIST_CHANGES == settings.useCase())
+        {
+            return ListChanges.measure(settings);
+        }
         return switch (settings.workload())
         {
             case FORCE -> new ForceMeasurement(settings).run();
@@ -75,11 +80,22 @@ public final class LoadProcess
                 try (LoadTarget target = Peer.ARCHIVE == settings.peer() ? new ArchiveTarget(settings) :
                     Peer.CLUSTER == settings.peer() ? new ClusterTarget(settings) :
                     settings.isRocketMq() ? new RocketMqTarget(settings) :
-                    settings.isClassic() ? new ClassicTarget(settings) : new PerigeeTarget(settings))
+                    settings.isClassic() ? new ClassicTarget(settings) : targetOfUseCase(settings))
                 {
                     yield new LoadRun(settings, target, new LoadControl()).run();
                 }
             }
+        };
+    }
+
+    static LoadTarget targetOfUseCase(final LoadSettings settings)
+    {
+        return switch (settings.useCase())
+        {
+            case PUB_SUB -> new PerigeeTarget(settings);
+            case STEPS -> Peer.KAFKA == settings.peer() ? new KafkaTarget(settings) : new StepTarget(settings);
+            case LOG_ORDER -> new LogOrderTarget(settings);
+            default -> Peer.NATS == settings.peer() ? new NatsTarget(settings) : new WatchTarget(settings);
         };
     }
 }

@@ -35,7 +35,8 @@ import java.util.regex.Pattern;
  */
 final class LoadRun
 {
-    private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
+    /** Enough for hundreds of subscribers. */
+    private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(90);
     private static final long ARRIVAL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long MIN_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     /** Each interval takes a quarter of a megabyte until the run is over. */
@@ -184,6 +185,7 @@ final class LoadRun
         recorder.restart();
         hostPause.restart();
         slaveLags.reset();
+        target.beginMeasurement();
 
         final long elapsedNs;
         final long cpuNs;
@@ -217,6 +219,7 @@ final class LoadRun
         final long received = settings.workload().isReceiving() ?
             control.received().get() - receivedBefore : control.settled().get() - settledBefore;
         report(step, result, sent, received, elapsedNs);
+        target.endMeasurement(result, sent);
         if (!settings.has(LoadFlag.WITHOUT_ALLOCATION))
         {
             result.allocation(sent, allocation(broker, slave, load, others));

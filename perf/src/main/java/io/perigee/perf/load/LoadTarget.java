@@ -1,6 +1,7 @@
 package io.perigee.perf.load;
 
 import io.perigee.perf.scenario.AllocationSnapshot;
+import io.perigee.perf.scenario.LoadResult;
 
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -40,6 +41,16 @@ interface LoadTarget extends AutoCloseable
     default LongSupplier slaveLagNs()
     {
         return () -> 0;
+    }
+
+    /** Called by the conductor after the warm-up. */
+    default void beginMeasurement()
+    {
+    }
+
+    /** Add the figures that only this target has. Called by the conductor when the measured messages have arrived. */
+    default void endMeasurement(final LoadResult result, final long messages)
+    {
     }
 
     @Override

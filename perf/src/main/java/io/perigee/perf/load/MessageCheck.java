@@ -3,9 +3,11 @@ package io.perigee.perf.load;
 import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.Peer;
 import org.agrona.DirectBuffer;
 
 import java.util.BitSet;
+import java.util.function.LongToIntFunction;
 
 /**
  * Checks that the messages of one subscriber are complete and in the order of their queue, and records latencies.
@@ -18,7 +20,8 @@ final class MessageCheck implements LoadHandler
     private final LatencyRecorder recorder;
     private final int sizeBytes;
     private final boolean isMixed;
-    private final long[] minSequenceByQueue = new long[MixedLoad.QUEUES];
+    private final LongToIntFunction streamOfSequence;
+    private final long[] minSequenceByStream = new long[Math.max(MixedLoad.QUEUES, Market.VENUES)];
     /** Null if order is checked. Asynchronous sends of Apache's client overtake each other. */
     private final BitSet seen;
     private Sampling sampling;
@@ -32,6 +35,7 @@ final class MessageCheck implements LoadHandler
         this.sampling = new Sampling(settings);
         this.sizeBytes = settings.sizeBytes();
         this.isMixed = settings.has(LoadFlag.MIXED);
+        this.streamOfSequence = streams(settings);
         this.seen = settings.isRocketMq() ? new BitSet() : null;
     }
 
@@ -45,15 +49,15 @@ final class MessageCheck implements LoadHandler
         }
 
         final long sequence = buffer.getLong(offset + SEQUENCE_OFFSET);
-        final int queueId = isMixed ? MixedLoad.queueId(sequence) : 0;
-        if (null == seen ? sequence < minSequenceByQueue[queueId] : !markSeen(Math.toIntExact(sequence)))
+        final int stream = streamOfSequence.applyAsInt(sequence);
+        if (null == seen ? sequence < minSequenceByStream[stream] : !markSeen(Math.toIntExact(sequence)))
         {
             duplicates++;
             return;
         }
 
         // Missing messages are counted as lost.
-        minSequenceByQueue[queueId] = sequence + 1;
+        minSequenceByStream[stream] = sequence + 1;
         received++;
         if (sampling.isTimed(sequence))
         {
@@ -81,6 +85,17 @@ final class MessageCheck implements LoadHandler
     long malformed()
     {
         return malformed;
+    }
+
+    /** The messages of one stream must keep their order. */
+    private static LongToIntFunction streams(final LoadSettings settings)
+    {
+        return switch (settings.useCase())
+        {
+            case KEYS, TAGS, PREFIXES -> Market::venue;
+            case LOG_ORDER -> Peer.PLAIN == settings.peer() ? LogOrderTarget::topicIndex : (sequence) -> 0;
+            default -> settings.has(LoadFlag.MIXED) ? MixedLoad::queueId : (sequence) -> 0;
+        };
     }
 
     private boolean markSeen(final int sequence)

@@ -9,7 +9,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Gives a body of the {@link MixedLoad} its queue, key and tag, and checks them. Belongs to one thread.
  */
-final class MixedAttributes
+final class MixedAttributes implements Attributes
 {
     private final UnsafeBuffer key = new UnsafeBuffer(new byte[Long.BYTES]);
     private final OutgoingMessage[] messageByTag = new OutgoingMessage[MixedLoad.TAGS];
@@ -24,8 +24,8 @@ final class MixedAttributes
         }
     }
 
-    /** The message of a body, valid until the next call. */
-    OutgoingMessage toMessage(final DirectBuffer buffer, final int offset, final int length)
+    @Override
+    public OutgoingMessage toMessage(final DirectBuffer buffer, final int offset, final int length)
     {
         final long sequence = buffer.getLong(offset + MessageCheck.SEQUENCE_OFFSET);
         key.putLong(0, MixedLoad.key(sequence));

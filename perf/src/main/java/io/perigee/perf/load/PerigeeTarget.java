@@ -7,6 +7,7 @@ import io.perigee.client.DirectReadState;
 import io.perigee.client.MessageClaim;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
@@ -31,6 +32,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
@@ -38,13 +40,14 @@ import static io.perigee.transport.aeron.driver.MediaDriverContext.IDLE_STRATEGY
 
 /**
  * Perigee through its low-latency client, with one new topic. The client has its default settings, unless the run
- * names an idle strategy or needs a wider window.
+ * names an idle strategy or needs a wider window. Subclasses have the use cases beyond publishing and subscribing.
  */
-final class PerigeeTarget implements LoadTarget
+class PerigeeTarget implements LoadTarget
 {
+    static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
+    static final int QUEUE_ID = 0;
+
     private static final String ALLOCATION_LABEL = "allocated bytes: ";
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
-    private static final int QUEUE_ID = 0;
     private static final int MORE_TOPICS = 10_000;
 
     private final LoadSettings settings;
@@ -99,7 +102,7 @@ final class PerigeeTarget implements LoadTarget
             throw new RunException("the broker grants a window of " + publisher.maxInFlight() + ", not of " +
                 settings.window());
         }
-        return new PerigeePublisher(publisher, newAttributes(), ackListener);
+        return new PerigeePublisher(publisher, attributesOf(publisher), ackListener);
     }
 
     @Override
@@ -120,6 +123,61 @@ final class PerigeeTarget implements LoadTarget
     String topic()
     {
         return topic;
+    }
+
+    PerigeeClient client()
+    {
+        return client;
+    }
+
+    /** Null if the publisher sends only bodies. */
+    Attributes attributesOf(final Publisher publisher)
+    {
+        return newAttributes();
+    }
+
+    /** Create a further topic with one queue, and return its name. */
+    String createTopic(final String suffix)
+    {
+        try (Admin admin = client.admin())
+        {
+            admin.timeout(CONNECT_TIMEOUT).createTopic(topic + suffix, 1);
+        }
+        return topic + suffix;
+    }
+
+    /** Connect a subscriber of bodies. */
+    LoadSubscriber subscribe(final Subscription subscription)
+    {
+        final Subscriber subscriber = client.addSubscriber(subscription);
+        subscriber.awaitConnected(CONNECT_TIMEOUT);
+        return new PerigeeSubscriber(subscriber, null, false);
+    }
+
+    /** Add a topic to a publisher, and wait until it takes messages. */
+    static PublishedTopic addTopic(final Publisher publisher, final String name)
+    {
+        final PublishedTopic added = publisher.addTopic(name);
+        await(() -> publisher.poll() >= 0 && added.isResolved(), "the publisher did not find " + name);
+        return added;
+    }
+
+    static void await(final BooleanSupplier condition, final String failure)
+    {
+        if (!Deadline.after(CONNECT_TIMEOUT).await(condition))
+        {
+            throw new RunException(failure);
+        }
+    }
+
+    /** Whether an offer has succeeded; false if it must be repeated. */
+    static boolean isSent(final long result, final Publisher publisher)
+    {
+        if (result < 0 && Publisher.BACK_PRESSURED != result)
+        {
+            throw new RunException("the publisher failed: result " + result + ", " + publisher.fault());
+        }
+        return result > 0;
     }
 
     @Override
@@ -201,10 +259,10 @@ final class PerigeeTarget implements LoadTarget
     private static final class PerigeePublisher implements LoadPublisher
     {
         private final Publisher publisher;
-        private final MixedAttributes attributes;
+        private final Attributes attributes;
         private final MessageClaim claim = new MessageClaim();
 
-        PerigeePublisher(final Publisher publisher, final MixedAttributes attributes, final AckListener ackListener)
+        PerigeePublisher(final Publisher publisher, final Attributes attributes, final AckListener ackListener)
         {
             this.attributes = attributes;
             this.publisher = publisher;
@@ -234,11 +292,7 @@ final class PerigeeTarget implements LoadTarget
                 result = publisher.offer(buffer, offset, length);
             }
 
-            if (result < 0 && Publisher.BACK_PRESSURED != result)
-            {
-                throw new RunException("the publisher failed: result " + result + ", " + publisher.fault());
-            }
-            return result > 0;
+            return isSent(result, publisher);
         }
 
         @Override

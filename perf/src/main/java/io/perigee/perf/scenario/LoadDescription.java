@@ -69,7 +69,7 @@ final class LoadDescription
         {
             node.put("nameserver", settings.nameserver());
         }
-        else if (Workload.ECHO != settings.workload() && Workload.ECHO_THROUGHPUT != settings.workload())
+        else if (hasBrokerSettings(settings))
         {
             node.put("flush", settings.flush());
             if (null != settings.during())
@@ -80,6 +80,12 @@ final class LoadDescription
             node.put("brokerGc", Peer.ROCKETMQ == settings.peer() ? "g1" : settings.isEpsilon() ? "epsilon" : "serial");
         }
         return node;
+    }
+
+    private static boolean hasBrokerSettings(final LoadSettings settings)
+    {
+        return Workload.ECHO != settings.workload() && Workload.ECHO_THROUGHPUT != settings.workload() &&
+            settings.peerLib().isEmpty();
     }
 
     private static void addApi(final LoadSettings settings, final ObjectNode node)

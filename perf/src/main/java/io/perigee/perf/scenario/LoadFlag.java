@@ -25,6 +25,8 @@ public enum LoadFlag
     POLLING,
     /** Apache's client keeps its default headers, timeouts, retries, threads and batch sizes. */
     CLIENT_DEFAULTS,
+    /** The idle subscribers share their links, as the classic consumers of a process do. */
+    SHARED_LINKS,
     /** The servers require TLS, and the load is a user under a policy. */
     SECURE,
     /** The run does not wait for the broker to publish its allocations, and reports none. */

@@ -127,6 +127,35 @@ public final class LoadResult
         return this;
     }
 
+    public LoadResult forces(final long forces, final long messages)
+    {
+        json.put("forcesPerMessage", round((double)forces / messages, 100.0));
+        return this;
+    }
+
+    /** Set the number of messages of the whole run that the broker has sent, and no handler has received. */
+    public LoadResult unwanted(final long messages)
+    {
+        json.put("unwanted", messages);
+        return this;
+    }
+
+    /** Set the times from {@code watch} to the value, and those of a request. */
+    public LoadResult watchTimes(final LatencySummary watch, final LatencySummary request)
+    {
+        json.set("requestUs", request.toJson());
+        json.put("roundTrips", watch.micros("p50") / request.micros("p50"));
+        return latency(watch);
+    }
+
+    /** Set the heap that the broker needs for some patterns, and for a tenth of them. */
+    public LoadResult patternHeap(final int patterns, final long bytes, final long tenthBytes)
+    {
+        json.put("heapBytesPerPattern", (double)bytes / patterns);
+        json.put("heapGrowth", (double)bytes / tenthBytes);
+        return this;
+    }
+
     /** Add the result of a further {@link LoadStep}. */
     public void addStep(final LoadResult step)
     {

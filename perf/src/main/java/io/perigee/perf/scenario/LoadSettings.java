@@ -84,7 +84,7 @@ public final class LoadSettings
     /** The transport of the load's clients, as reports name it. */
     public String transportLabel()
     {
-        return isRocketMq() ? "tcp" : carrier().name().toLowerCase(Locale.ROOT);
+        return isRocketMq() || !peerLib().isEmpty() ? "tcp" : carrier().name().toLowerCase(Locale.ROOT);
     }
 
     public long rate()
@@ -478,6 +478,27 @@ public final class LoadSettings
     public LoadSettings peer(final Peer peer)
     {
         return set("peer", peer.name());
+    }
+
+    /** Directory with the jars of Kafka or of the client of NATS. */
+    public String peerLib()
+    {
+        return text("peer-lib");
+    }
+
+    public LoadSettings peerLib(final String directory)
+    {
+        return set("peer-lib", directory);
+    }
+
+    public UseCase useCase()
+    {
+        return text("use-case").isEmpty() ? UseCase.PUB_SUB : UseCase.valueOf(text("use-case"));
+    }
+
+    public LoadSettings useCase(final UseCase useCase)
+    {
+        return set("use-case", useCase.name());
     }
 
     /** Work of the broker during the measurement. */

@@ -15,8 +15,12 @@ public enum Peer
     PUBLISHER("Publisher"),
     /** Perigee without slaves, beside a master with some. */
     ALONE("Standalone"),
-    /** Perigee without credentials, beside a secured one. */
+    /** Perigee without credentials, or without the feature of a {@link UseCase}. */
     PLAIN("Plain"),
+    /** A transaction for each poll, beside steps. */
+    KAFKA("Kafka"),
+    /** Filtered consumers of one stream, beside watch lists. */
+    NATS("NATS JetStream"),
 
     /** Apache's NameServer and broker, beside a broker with a gateway. */
     ROCKETMQ("RocketMQ");

@@ -5,7 +5,9 @@ import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
+import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.RateSearch;
+import io.perigee.perf.scenario.UseCase;
 import io.perigee.perf.scenario.Workload;
 import io.perigee.server.FreePorts;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +90,23 @@ class LoadTargetSystemTest
         assertEquals("", result.failure() + result.step(1).failure());
         assertEquals(500, result.json().path("received").asLong());
         assertEquals(500, result.json().at("/furtherSteps/0/received").asLong());
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"STEPS,", "STEPS, PLAIN", "LOG_ORDER,", "LOG_ORDER, PLAIN"})
+    void shouldCarryEveryMessageOfAUseCase(final UseCase useCase, final Peer peer)
+    {
+        final LoadSettings settings = newSettings().sizeBytes(100).workload(Workload.E2E).carrier(Carrier.IPC)
+            .flush("async").with(LoadFlag.WITHOUT_ALLOCATION, true).useCase(useCase);
+
+        final LoadResult result;
+        try (LoadTarget target = LoadProcess.targetOfUseCase(null == peer ? settings : settings.peer(peer)))
+        {
+            result = new LoadRun(settings, target, new LoadControl()).run();
+        }
+        assertEquals("", result.failure());
+        assertEquals(500, result.json().path("received").asLong());
     }
 
     @Test

@@ -1,0 +1,106 @@
+package io.perigee.perf;
+
+import io.perigee.perf.gate.TextFiles;
+import io.perigee.perf.scenario.LoadResult;
+import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.Peer;
+import io.perigee.server.FreePorts;
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.Shell;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.List;
+
+import static io.perigee.perf.load.BrokerCommand.HOST;
+
+/**
+ * One run against a new server of Kafka or NATS, which listens on loopback only.
+ */
+final class PeerRig
+{
+    static final String NATS_SERVER = "nats-server";
+
+    private static final List<String> HEAP = List.of("-Xms1g", "-Xmx1g", "-XX:+UseTransparentHugePages");
+    /** Any 16 bytes in Base64. */
+    private static final String KAFKA_CLUSTER_ID = "cGVyaWdlZS1wZXJmLXJpZw";
+    /** By default a transaction waits 5 ms for its offsets, and 20 ms if the one before is not yet complete. */
+    private static final String KAFKA_SETTINGS = """
+        process.roles=broker,controller
+        node.id=1
+        listeners=PLAINTEXT://%1$s,CONTROLLER://%2$s
+        controller.listener.names=CONTROLLER
+        controller.quorum.voters=1@%2$s
+        log.dirs=%3$s
+        offsets.topic.num.partitions=1
+        offsets.topic.replication.factor=1
+        transaction.state.log.num.partitions=1
+        transaction.state.log.replication.factor=1
+        transaction.state.log.min.isr=1
+        group.coordinator.append.linger.ms=0
+        add.partitions.to.txn.retry.backoff.ms=1
+        """;
+
+    private final int port = FreePorts.find(HOST, 2);
+    private final JvmFlags jvmFlags;
+    private final LoadSettings settings;
+    private final String jars;
+
+    PeerRig(final JvmFlags jvmFlags, final LoadSettings settings)
+    {
+        this.jvmFlags = jvmFlags;
+        this.settings = settings.nameserver(HOST + ":" + port);
+        jars = settings.peerLib() + File.separator + "*";
+    }
+
+    LoadResult run()
+    {
+        final boolean isKafka = Peer.KAFKA == settings.peer();
+        final ChildProcess server = new ChildProcess(settings.peer().title(),
+            isKafka ? prepareKafka() : natsCommand(), settings.resultDirectory().resolve("server.log"));
+        try
+        {
+            server.await(() -> !server.isAlive() || isListening(), Rig.READY_TIMEOUT);
+            server.checkAlive();
+            // The libraries of the peer's server must not hide those of the load.
+            final JvmFlags load = jvmFlags.after(System.getProperty("java.class.path") + File.pathSeparator + jars);
+            return new LoadLauncher(load.within(List.of(), HEAP)).runLoad(settings, List.of(server));
+        }
+        finally
+        {
+            server.kill();
+        }
+    }
+
+    private boolean isListening()
+    {
+        try (Socket socket = new Socket(HOST, port))
+        {
+            return socket.isConnected();
+        }
+        catch (final IOException ignored)
+        {
+            return false;
+        }
+    }
+
+    private List<String> natsCommand()
+    {
+        return List.of(Shell.path(NATS_SERVER), "--addr", HOST, "--port", Integer.toString(port),
+            "--jetstream", "--store_dir", settings.dataDirectory().toString());
+    }
+
+    /** Format the data directory, and return the command of the server. */
+    private List<String> prepareKafka()
+    {
+        final Path file = settings.resultDirectory().resolve("kafka.properties");
+        TextFiles.replace(file,
+            KAFKA_SETTINGS.formatted(settings.nameserver(), HOST + ":" + (port + 1), settings.dataDirectory()));
+        final JvmFlags kafka = jvmFlags.after(jars);
+        Shell.run(kafka.command(false, List.of("-XX:TieredStopAtLevel=1"), "kafka.tools.StorageTool",
+            List.of("format", "--cluster-id", KAFKA_CLUSTER_ID, "--config", file.toString())));
+        return kafka.command(false, HEAP, "kafka.Kafka", List.of(file.toString()));
+    }
+}

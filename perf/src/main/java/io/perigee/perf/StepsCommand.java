@@ -1,0 +1,47 @@
+package io.perigee.perf;
+
+import io.perigee.perf.compare.UseCaseRows;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+/**
+ * The command {@code perf steps}: the cost of processing each message exactly once.
+ */
+@Command(
+    name = "steps",
+    mixinStandardHelpOptions = true,
+    description = "Compare steps, log order and services with plain clients, Kafka and Aeron Cluster.",
+    footer = {"", "All rows take over an hour with the defaults. A missed bound is no failure."})
+final class StepsCommand implements Callable<Integer>
+{
+    @Option(names = "--rows", paramLabel = "NAME", split = ",",
+        description = "rows to measure: steps, steps-throughput, steps-sync, kafka, log-order, service, " +
+        "service-local (default: all)")
+    private List<String> names;
+
+    @Option(names = "--kafka-lib", paramLabel = "DIR",
+        description = "the jars of Kafka 4, such as libs of its distribution; for the row kafka")
+    private String kafkaLib = "";
+
+    @Option(names = "--kafka-warmup", paramLabel = "TIME", defaultValue = "120s", converter = Converters.Duration.class,
+        description = "replaces --warmup for Kafka, whose code is compiled late (default: ${DEFAULT-VALUE})")
+    private long kafkaWarmupNs;
+
+    @Mixin
+    private PairedRuns runs;
+
+    @Override
+    public Integer call()
+    {
+        runs.check();
+        runs.checkTime("--kafka-warmup", kafkaWarmupNs, 1);
+        runs.checkJar("--kafka-lib", kafkaLib, "kafka_2.13-4");
+        return runs.print(UseCaseRows.steps(kafkaLib, kafkaWarmupNs), names,
+            kafkaLib.isEmpty() ? Map.of("kafka", "--kafka-lib DIR, the jars of Kafka 4") : Map.of(), null);
+    }
+}

@@ -1,0 +1,58 @@
+package io.perigee.perf;
+
+import io.perigee.perf.compare.UseCaseRows;
+import io.perigee.testkit.process.Shell;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+/**
+ * The command {@code perf watch}: the speed and the cost of watch lists.
+ */
+@Command(
+    name = "watch",
+    mixinStandardHelpOptions = true,
+    description = "Compare watch lists with unfiltered reading, the tags of a release and NATS JetStream.",
+    footer = {"", "All rows take about 45 minutes with the defaults. A missed bound is no failure."})
+final class WatchCommand implements Callable<Integer>
+{
+    @Option(names = "--rows", paramLabel = "NAME", split = ",",
+        description = "rows to measure: watch, watch-tags, watch-nats, watch-prefixes, match-nothing, " +
+        "match-nothing-shared, match-all, changes (default: all)")
+    private List<String> names;
+
+    @Option(names = "--baseline", paramLabel = "DIR",
+        description = "distribution or built checkout of version 0.3; for the row watch-tags")
+    private Path baseline;
+
+    @Option(names = "--nats-lib", paramLabel = "DIR",
+        description = "the jars of the Java client of NATS; for the row watch-nats, which also needs nats-server")
+    private String natsLib = "";
+
+    @Mixin
+    private PairedRuns runs;
+
+    @Override
+    public Integer call()
+    {
+        runs.check();
+        runs.checkJar("--nats-lib", natsLib, "jnats-2");
+        final Map<String, String> lacking = new HashMap<>();
+        if (null == baseline)
+        {
+            lacking.put("watch-tags", "--baseline DIR, an earlier release");
+        }
+        if (natsLib.isEmpty() || !Shell.has(PeerRig.NATS_SERVER))
+        {
+            lacking.put("watch-nats",
+                natsLib.isEmpty() ? "--nats-lib DIR, the jars of its client" : PeerRig.NATS_SERVER + " on the PATH");
+        }
+        return runs.print(UseCaseRows.watch(natsLib), names, lacking, runs.baselineFlags(baseline));
+    }
+}

@@ -1,0 +1,240 @@
+package io.perigee.perf.load;
+
+import io.perigee.client.Admin;
+import io.perigee.client.AdminRequest;
+import io.perigee.client.MessageHandler;
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.Publisher;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.client.SubscriptionListener;
+import io.perigee.journal.record.RecordView;
+import io.perigee.perf.scenario.LatencyRecorder;
+import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadResult;
+import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.testkit.process.Deadline;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shell;
+import org.HdrHistogram.Histogram;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+import static io.perigee.perf.load.PerigeeTarget.CONNECT_TIMEOUT;
+import static io.perigee.perf.load.PerigeeTarget.QUEUE_ID;
+
+/**
+ * Measures changes of a watch list: the time from {@code watch} to the value, in turn with the round trip of a request
+ * to the broker, and then the heap that patterns take there.
+ */
+final class ListChanges implements MessageHandler, SubscriptionListener
+{
+    private static final int LIST_KEYS = 300;
+    private static final int NONE = -1;
+    private static final int POLL_LIMIT = 64;
+    private static final Pattern HEAP_TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
+
+    private final Histogram watchTimes = LatencyRecorder.newHistogram();
+    private final Histogram requestTimes = LatencyRecorder.newHistogram();
+    private final LoadSettings settings;
+    private final PerigeeTarget target;
+    private Subscriber subscriber;
+    private int awaitedInstrument = NONE;
+    private int unconfirmedCount;
+    private long valueNs;
+
+    private ListChanges(final LoadSettings settings, final PerigeeTarget target)
+    {
+        this.settings = settings;
+        this.target = target;
+    }
+
+    static LoadResult measure(final LoadSettings settings)
+    {
+        try (PerigeeTarget target = new PerigeeTarget(settings))
+        {
+            final ListChanges changes = new ListChanges(settings, target);
+            final LoadResult result = new LoadResult(settings.workload().label());
+            changes.storeValues();
+            changes.measureTimes(result);
+            changes.measureHeap(result);
+            return result.judge();
+        }
+    }
+
+    @Override
+    public void onMessage(final RecordView message)
+    {
+        valueNs = System.nanoTime();
+        if (awaitedInstrument != message.buffer().getInt(message.bodyOffset()))
+        {
+            throw new RunException("a value has arrived that was not awaited: " + message);
+        }
+        awaitedInstrument = NONE;
+    }
+
+    @Override
+    public void onWatching(final String topic, final String pattern)
+    {
+        unconfirmedCount--;
+    }
+
+    private void storeValues()
+    {
+        final UnsafeBuffer key = Market.newKeyBuffer();
+        final UnsafeBuffer body = new UnsafeBuffer(new byte[settings.sizeBytes()]);
+        final OutgoingMessage message =
+            new OutgoingMessage().keys(key, 0, key.capacity()).body(body, 0, body.capacity());
+        try (Admin admin = target.client().admin().timeout(CONNECT_TIMEOUT);
+            Publisher publisher = target.client().addPublisher(target.topic(), QUEUE_ID))
+        {
+            admin.keepLastValues(target.topic(), Market.KEYS, key.capacity() + body.capacity());
+            publisher.awaitConnected(CONNECT_TIMEOUT);
+            for (int instrument = 0; instrument < Market.KEYS; instrument++)
+            {
+                Market.putKey(instrument, key);
+                body.putInt(0, instrument);
+                spin(() -> publisher.poll() >= 0 && PerigeeTarget.isSent(publisher.offer(message), publisher));
+            }
+            spin(() -> publisher.poll() >= 0 && 0 == publisher.inFlight());
+        }
+    }
+
+    private void measureTimes(final LoadResult result)
+    {
+        try (Admin admin = target.client().admin().timeout(CONNECT_TIMEOUT);
+            Subscriber opened = subscribe(new Subscription().topic(target.topic()).fromLastValues()))
+        {
+            IntStream.range(0, LIST_KEYS).forEach(this::timeWatch);
+            admin.describeTopic(target.topic());
+            final int topicId = opened.topicId(target.topic());
+            final long pauseNs = TimeUnit.SECONDS.toNanos(1) / settings.rate();
+            timeRounds(admin, topicId, settings.warmupNs() / 2, 0);
+            timeRounds(admin, topicId, settings.warmupNs() / 2, pauseNs);
+            timeRounds(admin, topicId, settings.durationNs(), pauseNs);
+        }
+        result.watchTimes(LatencySummary.of(watchTimes), LatencySummary.of(requestTimes));
+    }
+
+    /** Each call is timed from its own start: on a schedule, a slow watch would lengthen the request after it. */
+    private void timeRounds(final Admin admin, final int topicId, final long durationNs, final long pauseNs)
+    {
+        watchTimes.reset();
+        requestTimes.reset();
+        final Deadline end = Deadline.after(Duration.ofNanos(durationNs));
+        for (long round = 0; 0 == round || !end.isOver(); round++)
+        {
+            final int instrument = LIST_KEYS + Market.instrument(round) % (Market.KEYS - LIST_KEYS);
+            pause(pauseNs);
+            timeWatch(instrument);
+            pause(pauseNs);
+            timeRequest(admin, topicId);
+            subscriber.unwatch(target.topic(), Market.key(instrument));
+        }
+    }
+
+    private void timeWatch(final int instrument)
+    {
+        final String key = Market.key(instrument);
+        awaitedInstrument = instrument;
+        final long startNs = System.nanoTime();
+        watch(target.topic(), key);
+        if (NONE != awaitedInstrument)
+        {
+            throw new RunException(key + " was confirmed without its value");
+        }
+        watchTimes.recordValue(valueNs - startNs);
+    }
+
+    private void timeRequest(final Admin admin, final int topicId)
+    {
+        final long startNs = System.nanoTime();
+        final AdminRequest request = admin.requestMaxOffset(topicId, QUEUE_ID);
+        spin(() -> admin.poll() >= 0 && request.isDone());
+        requestTimes.recordValue(System.nanoTime() - startNs);
+        if (Market.KEYS != request.queueOffset())
+        {
+            throw new RunException("the queue ends at " + request.queueOffset() + ", not at " + Market.KEYS);
+        }
+    }
+
+    private void measureHeap(final LoadResult result)
+    {
+        // A new subscriber and topic, whose tables have not grown yet.
+        final String topic = target.createTopic("-patterns");
+        try (Subscriber opened = subscribe(new Subscription().topic(topic)))
+        {
+            final long emptyBytes = liveHeapBytes(opened);
+            watchVenues(topic, 0, Market.VENUES / 10);
+            final long tenthBytes = liveHeapBytes(opened) - emptyBytes;
+            watchVenues(topic, Market.VENUES / 10, Market.VENUES);
+            if (tenthBytes <= 0)
+            {
+                throw new RunException("the heap of the broker has not grown with the patterns");
+            }
+            result.patternHeap(Market.KEYS, liveHeapBytes(opened) - emptyBytes, tenthBytes);
+        }
+    }
+
+    private void watchVenues(final String topic, final int from, final int to)
+    {
+        IntStream.range(from, to).forEach((venue) -> watch(topic, Market.keysOf(venue)));
+    }
+
+    /** After a full collection. The subscriber is polled meanwhile, because its patterns end with its session. */
+    private long liveHeapBytes(final Subscriber polled)
+    {
+        final CompletableFuture<String> histogram = CompletableFuture.supplyAsync(() -> Shell.run(List.of(
+            Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+            settings.serverPids().get(0).toString(), "GC.class_histogram")));
+        PerigeeTarget.await(() -> polled.poll(this, POLL_LIMIT) >= 0 && histogram.isDone(), "jcmd did not end");
+        return HEAP_TOTAL.matcher(histogram.join()).results().mapToLong((total) -> Long.parseLong(total.group(1)))
+            .findFirst().orElseThrow(() -> new RunException("jcmd has printed no histogram of the broker's heap"));
+    }
+
+    private Subscriber subscribe(final Subscription subscription)
+    {
+        subscriber = target.client().addSubscriber(subscription.keys().listener(this));
+        subscriber.awaitConnected(CONNECT_TIMEOUT);
+        pollUntil(subscriber::isSnapshotComplete);
+        return subscriber;
+    }
+
+    private void watch(final String topic, final String... keys)
+    {
+        unconfirmedCount = keys.length;
+        subscriber.watch(topic, keys);
+        pollUntil(() -> 0 == unconfirmedCount);
+    }
+
+    private void pause(final long pauseNs)
+    {
+        pollUntil(Deadline.after(Duration.ofNanos(pauseNs))::isOver);
+    }
+
+    private void pollUntil(final BooleanSupplier condition)
+    {
+        spin(() -> subscriber.poll(this, POLL_LIMIT) >= 0 && condition.getAsBoolean());
+    }
+
+    private static void spin(final BooleanSupplier condition)
+    {
+        final Deadline deadline = Deadline.after(CONNECT_TIMEOUT);
+        while (!condition.getAsBoolean())
+        {
+            if (deadline.isOver())
+            {
+                throw new RunException("the broker has not answered for " + CONNECT_TIMEOUT.toSeconds() + " s");
+            }
+            Thread.yield();
+        }
+    }
+}

@@ -1,0 +1,240 @@
+package io.perigee.perf.load;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.MessageHandler;
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.Publisher;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.common.message.MessageConst;
+import io.perigee.journal.record.RecordView;
+import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadResult;
+import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.UseCase;
+import io.perigee.testkit.process.RunException;
+import io.perigee.transport.mux.MuxClientTransport;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Publishes the {@link Market} to one queue. Each message is wanted by exactly one subscriber.
+ */
+final class WatchTarget extends PerigeeTarget
+{
+    private static final int IDLE_SUBSCRIBERS = 500;
+    private static final int MAX_CONNECTING = 16;
+    private static final MessageHandler UNEXPECTED = (message) ->
+    {
+        throw new RunException("a subscriber has received a message that it did not select: " + message);
+    };
+
+    private final LoadSettings settings;
+    /** Of the many subscribers. */
+    private final PerigeeClient crowd;
+
+    WatchTarget(final LoadSettings settings)
+    {
+        super(settings);
+        this.settings = settings;
+        final ClientContext own = client().context();
+        crowd = !settings.has(LoadFlag.SHARED_LINKS) ? client() : PerigeeClient.connect(new ClientContext()
+            .nameServers(settings.nameserver()).transport(new MuxClientTransport(own.transport(), own.nanoClock())));
+    }
+
+    @Override
+    public LoadSubscriber newSubscriber()
+    {
+        final IntStream venues = IntStream.range(0, Market.VENUES);
+        return switch (settings.useCase())
+        {
+            case KEYS -> new Venues(connect(venues.mapToObj((venue) -> market().keys(Market.keysOf(venue)))));
+            case TAGS -> new Venues(connect(venues.mapToObj((venue) -> market().tags(Market.keysOf(venue)))));
+            case PREFIXES -> new Venues(connect(venues.mapToObj((venue) -> market().keys(Market.prefixOf(venue)))));
+            case MATCH_ALL -> subscribe(market().keys(Market.ALL));
+            case MATCH_NOTHING -> new BesideIdle(
+                connect(IntStream.range(0, IDLE_SUBSCRIBERS).mapToObj(this::matchingNothing)), subscribe(market()));
+            default -> subscribe(market());
+        };
+    }
+
+    @Override
+    public void endMeasurement(final LoadResult result, final long messages)
+    {
+        final String metrics = readMetrics();
+        final long sent = ofTopic(metrics, "perigee_topic_sent_messages_total");
+        final long wanted = ofTopic(metrics, "perigee_topic_stored_messages_total");
+        if (sent < wanted)
+        {
+            throw new RunException("the broker reports only " + sent + " of " + wanted + " messages as sent");
+        }
+        result.unwanted(sent - wanted);
+    }
+
+    @Override
+    public void close()
+    {
+        crowd.close();
+        super.close();
+    }
+
+    @Override
+    Attributes attributesOf(final Publisher publisher)
+    {
+        final OutgoingMessage message = new OutgoingMessage();
+        if (UseCase.TAGS == settings.useCase())
+        {
+            final String[] tags = Market.keys(0, Market.KEYS);
+            return (buffer, offset, length) ->
+            {
+                final String tag = tags[instrument(buffer, offset)];
+                return message.clear().tagHash(tag.hashCode()).property(MessageConst.PROPERTY_TAGS, tag)
+                    .body(buffer, offset, length);
+            };
+        }
+
+        final UnsafeBuffer key = Market.newKeyBuffer();
+        return (buffer, offset, length) -> message.body(buffer, offset, length)
+            .keys(Market.putKey(instrument(buffer, offset), key), 0, key.capacity());
+    }
+
+    private static int instrument(final DirectBuffer buffer, final int offset)
+    {
+        return Market.instrument(buffer.getLong(offset + MessageCheck.SEQUENCE_OFFSET));
+    }
+
+    private Subscription market()
+    {
+        return new Subscription().topic(topic());
+    }
+
+    /** A key and a prefix in the shape of the market's, so that the broker must look both up for each message. */
+    private Subscription matchingNothing(final int index)
+    {
+        return market().keys(Market.key(index).replace('I', 'X'), String.format(Locale.ROOT, "eq.%03d.>", index));
+    }
+
+    private Subscriber[] connect(final Stream<Subscription> subscriptions)
+    {
+        final List<Subscriber> subscribers = new ArrayList<>();
+        subscriptions.forEach((subscription) ->
+        {
+            subscribers.add(crowd.addSubscriber(subscription));
+            await(() -> countConnecting(subscribers) < MAX_CONNECTING, "a subscriber did not connect");
+        });
+        await(() -> 0 == countConnecting(subscribers), "the last subscribers did not connect");
+        return subscribers.toArray(Subscriber[]::new);
+    }
+
+    private static long countConnecting(final List<Subscriber> subscribers)
+    {
+        subscribers.forEach((subscriber) -> subscriber.poll(UNEXPECTED, 1));
+        return subscribers.stream().filter((subscriber) -> !subscriber.isConnected()).count();
+    }
+
+    /** The broker of {@code dev} has the port after that of its NameServer. */
+    private String readMetrics()
+    {
+        final URI nameServer = URI.create("http://" + settings.nameserver());
+        final URI metrics =
+            URI.create("http://" + nameServer.getHost() + ":" + (nameServer.getPort() + 1) + "/metrics");
+        try (InputStream in = metrics.toURL().openConnection(Proxy.NO_PROXY).getInputStream())
+        {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+        catch (final IOException ex)
+        {
+            throw new RunException("cannot read " + metrics + ": " + ex.getMessage(), ex);
+        }
+    }
+
+    private long ofTopic(final String metrics, final String name)
+    {
+        return metrics.lines().filter((line) -> line.startsWith(name) && line.contains('"' + topic() + '"'))
+            .mapToLong((line) -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
+            .findFirst().orElseThrow(() -> new RunException("the broker does not report " + name));
+    }
+
+    /** A subscriber for each venue. */
+    private static final class Venues implements LoadSubscriber, MessageHandler
+    {
+        private final Subscriber[] subscribers;
+        private LoadHandler handler;
+        private int venue;
+
+        Venues(final Subscriber[] subscribers)
+        {
+            this.subscribers = subscribers;
+        }
+
+        @Override
+        public void onMessage(final RecordView message)
+        {
+            Market.deliver(venue, message.buffer(), message.bodyOffset(), message.bodyLength(), handler);
+        }
+
+        @Override
+        public int poll(final LoadHandler loadHandler, final int limit)
+        {
+            handler = loadHandler;
+            int count = 0;
+            for (venue = 0; venue < subscribers.length; venue++)
+            {
+                count += subscribers[venue].poll(this, limit);
+            }
+            return count;
+        }
+
+        @Override
+        public void close()
+        {
+            CloseHelper.closeAll(subscribers);
+        }
+    }
+
+    /** Each poll of the reader also polls one idle subscriber, which keeps their sessions alive. */
+    private static final class BesideIdle implements LoadSubscriber
+    {
+        private final Subscriber[] idle;
+        private final LoadSubscriber reader;
+        private int turn;
+
+        BesideIdle(final Subscriber[] idle, final LoadSubscriber reader)
+        {
+            this.idle = idle;
+            this.reader = reader;
+        }
+
+        @Override
+        public int poll(final LoadHandler handler, final int limit)
+        {
+            turn = (turn + 1) % idle.length;
+            idle[turn].poll(UNEXPECTED, 1);
+            if (!idle[turn].isConnected())
+            {
+                throw new RunException("an idle subscriber has lost its session: " + idle[turn].lastSessionEnd());
+            }
+            return reader.poll(handler, limit);
+        }
+
+        @Override
+        public void close()
+        {
+            reader.close();
+            CloseHelper.closeAll(idle);
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package io.perigee.perf.scenario;
+
+/**
+ * The way of a message from the publisher to the handler that checks it.
+ */
+public enum UseCase
+{
+    /** Each subscriber reads the whole topic. */
+    PUB_SUB,
+    /** A processor turns each message into two outputs. */
+    STEPS,
+    /** A subscriber reads two topics in the order of the log. */
+    LOG_ORDER,
+    /** The subscribers divide the instruments of a market by lists of keys. */
+    KEYS,
+    /** The same by lists of tags. */
+    TAGS,
+    /** The same by one prefix each. */
+    PREFIXES,
+    /** One subscriber reads that market without a filter. */
+    UNFILTERED,
+    /** The same beside many subscribers whose patterns match nothing. */
+    MATCH_NOTHING,
+    /** One subscriber reads the market with a prefix of all its keys. */
+    MATCH_ALL,
+    /** The market is silent, and a subscriber changes its watch list. */
+    LIST_CHANGES
+}

@@ -1,0 +1,56 @@
+package io.perigee.perf.compare;
+
+import io.perigee.perf.scenario.LoadResult;
+import org.junit.jupiter.api.Test;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+class UseCaseRowsTest
+{
+    private static final Method METHOD = new Method(5, 1, "a");
+
+    private final List<Row> rows =
+        Stream.concat(UseCaseRows.steps("lib", 60).stream(), UseCaseRows.watch("lib").stream()).toList();
+
+    @Test
+    void shouldShareADirectoryWithTheOtherRows()
+    {
+        final List<String> ids = Stream.concat(rows.stream(), Rows.all(1).stream()).map(Row::id).toList();
+
+        assertEquals(ids.stream().distinct().toList(), ids);
+    }
+
+    @Test
+    void shouldMeetNoBoundWithoutAFigure()
+    {
+        rows.stream().filter((row) -> null != row.bound()).forEach((row) ->
+        {
+            final RowResult result = new RowResult(row, METHOD);
+            result.add(row.sides().stream().map((side) -> new LoadResult("e2e").judge()).toList());
+            assertFalse(result.meets(row.bound().limit()), row.id());
+        });
+    }
+
+    @Test
+    void shouldGiveKafkaItsOwnWarmUp()
+    {
+        final Map<String, Long> warmUps = new HashMap<>();
+        final Comparison comparison = new Comparison(rows, null, "", (side, settings) ->
+        {
+            warmUps.put(side.title(), settings.warmupNs());
+            return new LoadResult("e2e").judge();
+        }, new PrintWriter(new StringWriter()));
+
+        comparison.measure(rows.stream().filter((row) -> "kafka".equals(row.name())).toList(), METHOD, 1);
+
+        assertEquals(Map.of("Perigee", 5L, "Kafka", 60L), warmUps);
+    }
+}
