@@ -30,6 +30,7 @@ import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.broker.replication.LogShipper;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.LargePayloadPool;
+import io.perigee.broker.search.LastValueSearcher;
 import io.perigee.broker.search.Searcher;
 import io.perigee.broker.sequencer.LogSequencer;
 import io.perigee.broker.sequencer.MessageAppender;
@@ -475,6 +476,7 @@ public final class Broker implements AutoCloseable
         checkpointer = newCheckpointer(recovery, checkpointed);
 
         final Duty evaluator = delivery.evaluator(threads::signalEvaluator);
+        delivery.searcher(new LastValueSearcher(ctx, features.searches, lastValues));
 
         // Delivery comes before ack: a consumer gets the message first, its producer the answer.
         threads.startHot(role, commitLog.appender()::touch, features.timers,

@@ -23,6 +23,7 @@ import io.perigee.broker.status.LatencyQueryRequest;
 import io.perigee.broker.status.ReplicaRequest;
 import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.broker.timer.TimerLoader;
+import io.perigee.broker.timer.WaitingTimers;
 import io.perigee.broker.topic.TopicCoordinator;
 import io.perigee.broker.transaction.TransactionCoordinator;
 import io.perigee.journal.log.CommitLog;
@@ -62,9 +63,10 @@ final class Features
         this.uncommitted = uncommitted;
         tables.lastValues.commitPosition(ctx.positions().commit()::get);
         writer.tableSpace().rowCounts(tables::rowCount);
-        searches = new SearchRequestPool(ctx.get(BrokerContext.MAX_SEARCHES));
         loader = new RecordLoader(ctx, log);
         timerLoader = new TimerLoader(ctx, log, tables.timers);
+        searches = new SearchRequestPool(ctx.get(BrokerContext.MAX_SEARCHES), tables.topics,
+            (topicId, fromMs) -> new WaitingTimers(tables.timers, timerLoader, topicId, fromMs));
         timers = new TimerCoordinator(ctx, log, writer, tables.topics, tables.timers, timerLoader, loader);
         final GroupCoordinator groups =
             new GroupCoordinator(ctx, writer, tables.groups, tables::waiting, uncommitted, log.logId());

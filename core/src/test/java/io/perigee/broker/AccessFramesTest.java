@@ -253,6 +253,7 @@ class AccessFramesTest extends AccessFixture
             new Case("MessageQuery by key", "read:orders", ONLY, (t, c) -> c.search(1, 0, "k", 0, 0)),
             new Case("MessageQuery by position", "read:orders", ONLY, (t, c) ->
                 c.send(c.begin(new MessageQueryEncoder()).kind(3).topicId(2).position(t.message))),
+            new Case("MessageQuery for records", "read:orders", ONLY, (t, c) -> c.search(8, 0, "", 0, 0)),
             new Case("MessageQuery by time", "monitor", ANY, (t, c) -> c.search(4, 0, "", 0, 0)));
     }
 

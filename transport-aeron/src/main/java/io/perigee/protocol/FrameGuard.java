@@ -98,6 +98,7 @@ public final class FrameGuard
         texts(OffsetResetDecoder.TEMPLATE_ID, OffsetResetDecoder.BLOCK_LENGTH, 0);
         texts(SendBackDecoder.TEMPLATE_ID, SendBackDecoder.BLOCK_LENGTH, 0);
         texts(MessageQueryDecoder.TEMPLATE_ID, MessageQueryDecoder.BLOCK_LENGTH, 1);
+        bytes(RecordsReplyDecoder.TEMPLATE_ID, RecordsReplyDecoder.BLOCK_LENGTH);
         texts(MessageQueryReplyDecoder.TEMPLATE_ID, MessageQueryReplyDecoder.BLOCK_LENGTH, 0);
         group(MessageQueryReplyDecoder.TEMPLATE_ID, MessageQueryReplyDecoder.MessagesDecoder.sbeBlockLength(), 0);
         texts(PullDecoder.TEMPLATE_ID, PullDecoder.BLOCK_LENGTH, 0);

@@ -153,6 +153,7 @@ final class FrameSamples
         final MessageQueryReplyEncoder found = begin(new MessageQueryReplyEncoder());
         found.messagesCount(2).next().position(1).next().position(2);
         add(found, new MessageQueryReplyDecoder());
+        add(begin(new RecordsReplyEncoder()).putPart(BODY, 0, BODY.length), new RecordsReplyDecoder());
     }
 
     private void addTransactionFrames()

@@ -70,6 +70,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private final BrokerPositions positions;
     private final int maxPulls;
     private Runnable evaluatorSignal;
+    private Duty searcher;
     private Term term;
     private long nextTickNs;
 
@@ -131,6 +132,12 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         return evaluator;
     }
 
+    /** Set the duty that searches the last values on this thread. To be called before delivery starts. */
+    public void searcher(final Duty lastValueSearcher)
+    {
+        searcher = lastValueSearcher;
+    }
+
     @Override
     public void onStart(final long nowNs)
     {
@@ -167,7 +174,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             }
         }
 
-        return workCount;
+        return workCount + searcher.perform(nowNs);
     }
 
     @Override

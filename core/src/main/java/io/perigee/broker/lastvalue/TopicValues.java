@@ -65,6 +65,12 @@ public final class TopicValues
         return slots.get(slot);
     }
 
+    /** With the free ones. It never falls. */
+    public int slotCount()
+    {
+        return slots.size();
+    }
+
     /** The queues that have had a value. */
     List<QueueValues> queues()
     {

@@ -4,33 +4,48 @@ import io.perigee.broker.request.Clients;
 import io.perigee.broker.request.Request;
 import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.Server;
+import io.perigee.broker.session.Rights;
+import io.perigee.broker.timer.WaitingTimers;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicTable;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.MessageQueryDecoder;
 import io.perigee.protocol.MessageQueryReplyEncoder;
+import io.perigee.protocol.RecordSearch;
+import io.perigee.protocol.RecordsReplyEncoder;
 import io.perigee.transport.Link;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** Searches for messages. Housekeeping does the search, so the answer may follow those of later requests. */
+/** Searches for messages. Another agent does the search, so the answer may follow those of later requests. */
 final class MessageQueryRequest extends Request
 {
     private static final int HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH +
         MessageQueryReplyEncoder.BLOCK_LENGTH + MessageQueryReplyEncoder.MessagesEncoder.HEADER_SIZE;
     private static final int ROW_LENGTH = MessageQueryReplyEncoder.MessagesEncoder.sbeBlockLength();
+    private static final int PART_HEADER_LENGTH =
+        MessageHeaderEncoder.ENCODED_LENGTH + RecordsReplyEncoder.BLOCK_LENGTH + RecordsReplyEncoder.partHeaderLength();
 
     private final MessageQueryDecoder frame = new MessageQueryDecoder();
     private final SearchRequestPool searches;
+    private final TopicTable topics;
+    private final WaitingTimers.Source timers;
     private final MessageQueryReplyEncoder reply = new MessageQueryReplyEncoder();
     /** Null if no further search may be open. */
     private SearchRequest search;
+    private boolean findsRecords;
+    private int topicId;
     private int sentRows;
+    private int sentLength;
 
-    MessageQueryRequest(final SearchRequestPool searches)
+    MessageQueryRequest(final SearchRequestPool searches, final TopicTable topics, final WaitingTimers.Source timers)
     {
         super(MessageQueryDecoder.TEMPLATE_ID);
         this.searches = searches;
+        this.topics = topics;
+        this.timers = timers;
     }
 
     @Override
@@ -52,20 +67,61 @@ final class MessageQueryRequest extends Request
             search.endTimestampMs = frame.endTimestampMs();
             search.position = frame.position();
             search.keyLength = frame.getKey(search.key, 0, search.key.capacity());
+            findsRecords = RecordSearch.isKind(search.kind);
+            topicId = search.topicId;
         }
 
         return RequestKind.MESSAGE_QUERY;
     }
 
     @Override
+    public String topicName()
+    {
+        return findsRecords ? topics.nameOf(topicId) : super.topicName();
+    }
+
+    @Override
+    public boolean isAllowed(final Rights rights)
+    {
+        return findsRecords && null != topicName() ? rights.mayReadAll(topicName()) : super.isAllowed(rights);
+    }
+
+    /** No pull follows a search that finds records, so the checks of a pull apply here. */
+    @Override
     public boolean serve(final Server server, final long nowNs)
     {
+        if (!findsRecords)
+        {
+            return true;
+        }
+
+        final Topic topic = topics.byId(topicId);
+        final ErrorCode readStatus = null == topic ? ErrorCode.TOPIC_NOT_FOUND : topic.queue(0).readStatus();
+        if (ErrorCode.OK != readStatus)
+        {
+            return finish(readStatus);
+        }
+        if (RecordSearch.LAST_VALUE != search.kind && search.keyLength > RecordSearch.MAX_TEXT_LENGTH)
+        {
+            return finish(ErrorCode.REQUEST_INVALID);
+        }
+
+        search.records = new FoundRecords();
+        if (RecordSearch.DELAYED == search.kind)
+        {
+            search.delayed = new DelayedScan(timers.open(topicId, search.beginTimestampMs), search);
+        }
         return true;
     }
 
     @Override
     public void complete(final Clients clients)
     {
+        if (findsRecords && ErrorCode.OK.status() != status)
+        {
+            search.release();
+            search = null;
+        }
         if (null == search)
         {
             clients.answer(this);
@@ -73,7 +129,7 @@ final class MessageQueryRequest extends Request
         }
 
         // Also without a session that waits for it, so that the search returns to its pool.
-        search.transition(SearchRequest.State.SUBMITTED);
+        searches.submit(search);
         clients.answerLater(this::send);
     }
 
@@ -93,7 +149,7 @@ final class MessageQueryRequest extends Request
             SearchRequest.State.ANSWERED == search.state() && (!session.isReplying || sendFrames(nowNs));
         if (isOver)
         {
-            search.transition(SearchRequest.State.FREE);
+            search.release();
         }
 
         return isOver;
@@ -101,21 +157,46 @@ final class MessageQueryRequest extends Request
 
     private boolean sendFrames(final long nowNs)
     {
+        final boolean hasRecords = findsRecords && ErrorCode.OK.status() == search.status;
         do
         {
-            if (!sendFrame())
+            if (!(hasRecords ? sendPart(search.records) : sendFrame()))
             {
                 session.blockedSinceNs = 0 == session.blockedSinceNs ? nowNs : session.blockedSinceNs;
                 return false;
             }
             session.lastSentNs = nowNs;
         }
-        while (sentRows < search.rowCount);
+        while (hasRecords ? sentLength < search.records.length : sentRows < search.rowCount);
         session.onAnswered(1);
         if (session.replies.isEmpty())
         {
             session.blockedSinceNs = 0;
         }
+
+        return true;
+    }
+
+    private boolean sendPart(final FoundRecords records)
+    {
+        final Link link = session.link();
+        final int length = Math.min(records.length - sentLength, link.maxFrameLengthBytes() - PART_HEADER_LENGTH);
+        if (!session.tryClaim(PART_HEADER_LENGTH + length))
+        {
+            return false;
+        }
+
+        new RecordsReplyEncoder()
+            .wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), new MessageHeaderEncoder())
+            .sessionId(session.id)
+            .sequence(session.nextSendSequence++)
+            .requestSequence(sequence)
+            .nextDueTimestampMs(records.nextDueTimestampMs)
+            .matchCount(records.matchCount)
+            .remaining(records.length - sentLength - length)
+            .putPart(records.rows, sentLength, length);
+        link.commit();
+        sentLength += length;
 
         return true;
     }

@@ -12,7 +12,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <pre>
  *     FREE ──ingress──► CLAIMED ──ack──► SUBMITTED ──housekeeping──► ANSWERED ──ack──► FREE
  * </pre>
- * Only the owner may write to it; the others read the state, which is published last.
+ * Delivery does the searches for last values, and ack answers a refused one itself. Only the owner may write to it; the
+ * others read the state, which is published last.
  */
 public final class SearchRequest
 {
@@ -36,7 +37,7 @@ public final class SearchRequest
 
     private static final Transitions<State> TRANSITIONS = new Transitions<State>()
         .from(State.FREE, State.CLAIMED)
-        .from(State.CLAIMED, State.SUBMITTED)
+        .from(State.CLAIMED, State.SUBMITTED, State.FREE)
         .from(State.SUBMITTED, State.ANSWERED)
         .from(State.ANSWERED, State.FREE);
 
@@ -60,6 +61,10 @@ public final class SearchRequest
     /** Time since the found message was stored. */
     public long ageMs;
     public int rowCount;
+    /** Null for the kinds that find locations. */
+    FoundRecords records;
+    /** Null unless it lists delayed messages. */
+    DelayedScan delayed;
     private final long[] positions = new long[KeyLookup.MAX_COUNT];
     private final long[] queueOffsets = new long[KeyLookup.MAX_COUNT];
     private final long[] storeTimestampsMs = new long[KeyLookup.MAX_COUNT];
@@ -79,7 +84,16 @@ public final class SearchRequest
         state = TRANSITIONS.check(state, newState);
     }
 
-    void clearAnswer()
+    /** Return it to its pool. */
+    void release()
+    {
+        records = null;
+        delayed = null;
+        clearAnswer();
+        transition(State.FREE);
+    }
+
+    private void clearAnswer()
     {
         status = 0;
         isCut = false;

@@ -3,20 +3,33 @@ package io.perigee.broker.search;
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.RequestTable;
 import io.perigee.broker.session.Session;
+import io.perigee.broker.timer.WaitingTimers;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.protocol.RecordSearch;
+import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 
+import java.util.Queue;
 import java.util.stream.Stream;
 
 /**
- * Searches that wait for housekeeping, which alone reads the files that they need. Their number is bounded, and further
- * ones are refused. A long search delays other searches only.
+ * Searches that wait for housekeeping, which alone reads the files that they need, or for delivery, which has the last
+ * values. Their number is bounded, and further ones are refused. A long search delays other searches only.
  */
 public final class SearchRequestPool implements Feature
 {
-    private final SearchRequest[] searches;
-    private int nextSubmitted;
+    final Queue<SearchRequest> forHousekeeping;
+    final Queue<SearchRequest> forDelivery;
 
-    public SearchRequestPool(final int capacity)
+    private final SearchRequest[] searches;
+    private final TopicTable topics;
+    private final WaitingTimers.Source timers;
+
+    public SearchRequestPool(final int capacity, final TopicTable topics, final WaitingTimers.Source timers)
     {
+        this.topics = topics;
+        this.timers = timers;
+        forHousekeeping = new OneToOneConcurrentArrayQueue<>(capacity);
+        forDelivery = new OneToOneConcurrentArrayQueue<>(capacity);
         searches = new SearchRequest[capacity];
         for (int i = 0; i < capacity; i++)
         {
@@ -27,7 +40,7 @@ public final class SearchRequestPool implements Feature
     @Override
     public void addRequests(final RequestTable requests)
     {
-        requests.add(() -> new MessageQueryRequest(this));
+        requests.add(() -> new MessageQueryRequest(this, topics, timers));
     }
 
     /**
@@ -56,22 +69,11 @@ public final class SearchRequestPool implements Feature
         return null;
     }
 
-    /**
-     * The next search to do, each in its turn. Housekeeping only.
-     *
-     * @return null if there is none.
-     */
-    SearchRequest next()
+    /** Pass a search to the agent that does it. Ack only. */
+    void submit(final SearchRequest search)
     {
-        for (int i = 0; i < searches.length; i++)
-        {
-            final int index = (nextSubmitted + i) % searches.length;
-            if (SearchRequest.State.SUBMITTED == searches[index].state())
-            {
-                nextSubmitted = index + 1;
-                return searches[index];
-            }
-        }
-        return null;
+        final boolean isOfValues = RecordSearch.LAST_VALUE == search.kind || RecordSearch.LAST_VALUES == search.kind;
+        search.transition(SearchRequest.State.SUBMITTED);
+        (isOfValues ? forDelivery : forHousekeeping).add(search);
     }
 }

@@ -20,6 +20,7 @@ import io.perigee.journal.storage.JournalException;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.RecordSearch;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -39,7 +40,7 @@ public final class Searcher implements Duty
     /** How often it reads a slice of what was in the log at the start, so that this leaves the cores to messages. */
     private static final long CATCH_UP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
     /** How long a search waits for the index to catch up. */
-    private static final long MAX_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+    static final long MAX_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
     /**
      * Slices of new records that the index takes in one cycle. Other duties may wait for the disk in each cycle, and
      * records that have left the tail window meanwhile must be read from the disk.
@@ -59,6 +60,7 @@ public final class Searcher implements Duty
     private final RepairingReader repairing;
     private final TopicTable topics;
     private final long startPosition;
+    private final Position commit;
     private final Position dispatch;
     private final PlainMessages plainMessages;
     private final Position durable;
@@ -96,6 +98,7 @@ public final class Searcher implements Duty
         this.reader = new MessageReader(log);
         this.repairing = new RepairingReader(commitLog, log);
         this.topics = topics;
+        this.commit = ctx.positions().commit();
         this.dispatch = ctx.positions().dispatch();
         this.plainMessages = ctx.positions().plainMessages();
         this.durable = ctx.positions().durable();
@@ -116,7 +119,7 @@ public final class Searcher implements Duty
         int workCount = follow(nowNs);
         if (null == search)
         {
-            search = requests.next();
+            search = requests.forHousekeeping.poll();
             if (null != search)
             {
                 begin(nowNs);
@@ -151,7 +154,7 @@ public final class Searcher implements Duty
      */
     private int follow(final long nowNs)
     {
-        final boolean isWaiting = null != search && !isLookingUp;
+        final boolean isWaiting = null != search && !isLookingUp && null == search.delayed;
         final boolean isPressed = log.isPressed(index.indexedPosition(), offeredPosition.getAsLong());
         if (nowNs - nextFollowNs < 0 && !isWaiting && !isPressed || nowNs - fullUntilNs < 0)
         {
@@ -204,7 +207,6 @@ public final class Searcher implements Duty
 
     private void begin(final long nowNs)
     {
-        search.clearAnswer();
         isLookingUp = false;
         targetPosition = dispatch.get();
         deadlineNs = nowNs + MAX_WAIT_NS;
@@ -227,7 +229,8 @@ public final class Searcher implements Duty
 
     private boolean isDone(final long nowNs)
     {
-        if (SearchRequest.KIND_POSITION != search.kind && isDenied(search.topicId))
+        // The sequencer has admitted a list of delayed messages, which must end its pass.
+        if (SearchRequest.KIND_POSITION != search.kind && null == search.delayed && isDenied(search.topicId))
         {
             return true;
         }
@@ -237,8 +240,15 @@ public final class Searcher implements Duty
             case SearchRequest.KIND_KEY, SearchRequest.KIND_UNIQUE_ID -> isFoundByKey(nowNs);
             case SearchRequest.KIND_POSITION -> isFoundByPosition(nowNs);
             case SearchRequest.KIND_TIME, SearchRequest.KIND_BACKLOG -> isFoundIn(queue(), nowNs);
+            case RecordSearch.DELAYED -> areDelayedListed(nowNs);
             default -> answer(ErrorCode.REQUEST_INVALID);
         };
+    }
+
+    private boolean areDelayedListed(final long nowNs)
+    {
+        final ErrorCode status = search.delayed.step(commit.get(), nowNs - deadlineNs < 0);
+        return null != status && answer(status);
     }
 
     /** Answers a user without the right to a topic. Searches by time or offset show only places in a queue. */

@@ -52,9 +52,11 @@ public final class TimerLoader implements Duty
     final TimerPrefetch prefetch = new TimerPrefetch();
     /** Of ingress: asks for the records of one message. */
     final TimerLoad lookup = new TimerLoad(MIN_QUEUE_SIZE);
+    /** Of {@link WaitingTimers}, which reads the records itself. It gives way to the other two. */
+    final TimerLoad listing = new TimerLoad(WaitingTimers.MAX_KEYS);
+    final TimerScanner scanner;
 
     private final TimerTable table;
-    private final TimerScanner scanner;
     private final TimerIndex index;
     private final BrokerPositions positions;
     private final TimerKey key = new TimerKey();
@@ -125,6 +127,7 @@ public final class TimerLoader implements Duty
         final long commitPosition = positions.commit().get();
         // The two requests take turns.
         served = lookup.isOpen() && (load == served || !load.isOpen()) ? lookup : load;
+        served = !served.isOpen() && listing.isOpen() ? listing : served;
         if (served.isOpen())
         {
             if (!served.isAwaited())
@@ -204,6 +207,11 @@ public final class TimerLoader implements Duty
         for (int i = 0; i < runCount; i++)
         {
             final TimerRun run = index.after(progress - 1);
+            if (null == run && listing == served)
+            {
+                served.answer();
+                return transition(State.FOLLOWING);
+            }
             if (null == run)
             {
                 return transition(State.PREFETCHING);

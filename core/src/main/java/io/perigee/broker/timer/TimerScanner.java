@@ -142,6 +142,12 @@ final class TimerScanner
         return repairing.read(position);
     }
 
+    /** The record that was read last. */
+    RecordView record()
+    {
+        return record.wrap(reader.buffer(), reader.offset());
+    }
+
     /** Whether the log has a record with this CRC, which then stands for all records before it. */
     boolean hasRecord(final long position, final int crc)
     {
