@@ -2,6 +2,7 @@ package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
 import io.perigee.client.internal.Guard;
+import io.perigee.client.internal.RecordList;
 import io.perigee.client.internal.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MemberState;
@@ -237,6 +238,32 @@ public interface Admin extends AutoCloseable
     default LastValueInfo describeLastValues(final String topic)
     {
         throw new UnsupportedOperationException("describeLastValues");
+    }
+
+    /**
+     * Get the last value of a key at this broker. {@link PerigeeClient#lastValue} queries all brokers of the topic.
+     *
+     * @param key the whole field of keys, of 1 to 1,024 bytes.
+     * @return null if the key has no value.
+     * @throws PerigeeException with {@link ErrorCode#LAST_VALUES_NOT_KEPT} if the topic keeps none.
+     */
+    default StoredMessage lastValue(final String topic, final String key)
+    {
+        throw new UnsupportedOperationException("lastValue");
+    }
+
+    /** The first last values whose keys contain a text. */
+    @Internal
+    default RecordList listLastValues(final String topic, final String keyPart)
+    {
+        throw new UnsupportedOperationException("listLastValues");
+    }
+
+    /** The first waiting delayed messages from a due time on, whose keys contain a text. */
+    @Internal
+    default RecordList listDelayed(final String topic, final String keyPart, final long fromTimestampMs)
+    {
+        throw new UnsupportedOperationException("listDelayed");
     }
 
     /**

@@ -100,6 +100,17 @@ public interface MQAdmin
         throws MQClientException, InterruptedException;
 
     /**
+     * Get the last value of a key, as {@link PerigeeClient#lastValue} does. RocketMQ has no such method.
+     *
+     * @return null if the key has no value.
+     * @throws MQClientException if the topic keeps no last values, or one of its brokers does not answer.
+     */
+    default MessageExt lastValue(final String topic, final String key) throws MQClientException
+    {
+        throw new UnsupportedOperationException("lastValue");
+    }
+
+    /**
      * Get the message of an id of either kind.
      *
      * @param topic name of the topic.

@@ -23,6 +23,7 @@ import io.perigee.client.internal.subscribe.BrokerProcessor;
 import io.perigee.client.internal.subscribe.BrokerSubscriber;
 import io.perigee.client.internal.subscribe.LogSubscriber;
 import io.perigee.client.internal.testing.ClientObserver;
+import io.perigee.client.internal.thread.AdminAgent;
 import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.transaction.BrokerTransactionPublisher;
 import io.perigee.client.internal.transaction.BrokerTransactionSession;
@@ -37,6 +38,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -316,6 +318,26 @@ public final class PerigeeClient implements AutoCloseable
         final String brokerName, final String group, final TransactionSession.Listener listener)
     {
         return new BrokerTransactionSession(context, brokerName, group, listener);
+    }
+
+    /**
+     * Get the last value of a key, and wait for it. It queries each broker of the topic, and keeps those sessions for
+     * a minute. Any thread may call it.
+     *
+     * @param key     the whole field of keys, of 1 to 1,024 bytes.
+     * @param timeout for each answer.
+     * @return null if the key has no value; the newest one if several brokers have one.
+     * @throws PerigeeException if the topic keeps no last values, or one of its brokers does not answer.
+     */
+    public StoredMessage lastValue(final String topic, final String key, final Duration timeout)
+    {
+        try (Admin routes = admin())
+        {
+            return routes.timeout(timeout).brokers(Names.checkTopic(topic)).stream()
+                .map((broker) -> AdminAgent.of(this).ask(broker.name(), timeout, (at) -> at.lastValue(topic, key)))
+                .filter(Objects::nonNull)
+                .max(Comparator.comparingLong((value) -> value.record().storeTimestampMs())).orElse(null);
+        }
     }
 
     /**

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -48,6 +49,21 @@ interface LastValueBehaviour extends Behaviour
         send(app, "a=3", "a=4", "b=");
         app.cluster.await("the changes have arrived", () -> events.size() >= 7);
         assertEquals(List.of("start", "b=1", "a=2", "end", "a=3", "a=4", "b="), events);
+    }
+
+    @Test
+    default void shouldGetTheLastValueOfAKeyFromAnyBroker() throws Exception
+    {
+        final Application app = app();
+        keepLastValues(app, 3);
+        final DefaultLitePullConsumer consumer = app.newLitePullConsumer();
+        consumer.start();
+        send(app, "a=1", "b=1", "a=2", "b=");
+        app.send(new Message(app.topic, "", "c", new byte[]{'3'}), app.lastQueue());
+
+        assertEquals("c=3", text(consumer.lastValue(app.topic, "c")));
+        assertEquals("a=2", text(consumer.lastValue(app.topic, "a")));
+        assertNull(consumer.lastValue(app.topic, "b"));
     }
 
     @Test

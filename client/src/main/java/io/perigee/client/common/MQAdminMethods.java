@@ -139,6 +139,20 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     }
 
     @Override
+    public MessageExt lastValue(final String topic, final String key) throws MQClientException
+    {
+        try
+        {
+            final StoredMessage value = client().lastValue(topic, key, Duration.ofMillis(getMqClientApiTimeout()));
+            return null == value ? null : messages(List.of(value)).get(0);
+        }
+        catch (final PerigeeException ex)
+        {
+            throw failure(ex);
+        }
+    }
+
+    @Override
     public MessageExt viewMessage(final String topic, final String msgId) throws MQClientException
     {
         final List<MessageExt> messages = search(topic, 1, (admin) -> messagesById(admin, topic, msgId));

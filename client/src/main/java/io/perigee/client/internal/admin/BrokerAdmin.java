@@ -17,6 +17,7 @@ import io.perigee.client.Subscription;
 import io.perigee.client.TopicInfo;
 import io.perigee.client.TransactionInfo;
 import io.perigee.client.internal.Guard;
+import io.perigee.client.internal.RecordList;
 import io.perigee.client.internal.session.BrokerQuery;
 import io.perigee.client.internal.session.Call;
 import io.perigee.client.internal.session.Connection;
@@ -28,6 +29,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.LastValueBounds;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Permission;
+import io.perigee.protocol.RecordSearch;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.protocol.access.Policy;
@@ -130,6 +132,25 @@ public final class BrokerAdmin implements Admin
     public LastValueInfo describeLastValues(final String topic)
     {
         return lastValues(topic, UNCHANGED, 0);
+    }
+
+    @Override
+    public StoredMessage lastValue(final String topic, final String key)
+    {
+        final List<RecordList.Row> rows = searches.records(calls, RecordSearch.LAST_VALUE, topic, key, 0).rows();
+        return rows.isEmpty() ? null : rows.get(0).message();
+    }
+
+    @Override
+    public RecordList listLastValues(final String topic, final String keyPart)
+    {
+        return searches.records(calls, RecordSearch.LAST_VALUES, topic, keyPart, 0);
+    }
+
+    @Override
+    public RecordList listDelayed(final String topic, final String keyPart, final long fromTimestampMs)
+    {
+        return searches.records(calls, RecordSearch.DELAYED, topic, keyPart, fromTimestampMs);
     }
 
     @Override

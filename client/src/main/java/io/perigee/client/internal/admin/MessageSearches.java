@@ -9,6 +9,7 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.Namespace;
+import io.perigee.client.internal.RecordList;
 import io.perigee.client.internal.admin.QueueCalls.Found;
 import io.perigee.client.internal.session.Call;
 import io.perigee.client.internal.session.Result;
@@ -73,6 +74,14 @@ final class MessageSearches
         final Found found = calls.get(search, topic, calls.connection.needs(Right.READ, topic));
         final FoundMessages read = fetch(calls, topic, found.locations());
         return new FoundMessages(read.messages().stream().filter(filter).toList(), found.isCut() || read.isCut());
+    }
+
+    RecordList records(
+        final BlockingCalls calls, final int kind, final String topic, final String key, final long fromTimestampMs)
+    {
+        final Call<RecordList> search = RecordCalls.search(
+            kind, topic, key, fromTimestampMs, (record) -> new StoredMessage(topic, calls.connection.broker(), record));
+        return admit(calls, () -> calls.get(search, topic, calls.connection.needs(Right.READ, topic)));
     }
 
     StoredMessage at(final BlockingCalls calls, final long position)

@@ -94,15 +94,19 @@ public final class QueueCalls
     static Call<Found> byKey(
         final int kind, final int topicId, final String key, final int maxCount, final long beginMs, final long endMs)
     {
+        checkKey(key);
+        final int count = Math.min(maxCount, Admin.MAX_FOUND);
+        return search((out) -> out.search(kind, topicId, 0, key, beginMs, endMs, 0, count));
+    }
+
+    static void checkKey(final String key)
+    {
         final int length = key.getBytes(StandardCharsets.UTF_8).length;
         if (0 == length || length > MAX_KEY_LENGTH)
         {
             throw new PerigeeException(ErrorCode.REQUEST_INVALID,
                 "a key to search for must have 1 to " + MAX_KEY_LENGTH + " bytes, and this one has " + length);
         }
-
-        final int count = Math.min(maxCount, Admin.MAX_FOUND);
-        return search((out) -> out.search(kind, topicId, 0, key, beginMs, endMs, 0, count));
     }
 
     static Call<Found> search(final ToLongFunction<RequestProxy> writer)

@@ -16,6 +16,7 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageQueryReplyDecoder;
 import io.perigee.protocol.OffsetReplyDecoder;
 import io.perigee.protocol.PolicyPartDecoder;
+import io.perigee.protocol.RecordsReplyDecoder;
 import io.perigee.protocol.ReplicaReplyDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.protocol.TransactionInfoDecoder;
@@ -178,7 +179,7 @@ public final class Answer
             case AccessReplyDecoder.TEMPLATE_ID -> AccessReplyDecoder.statusEncodingOffset();
             case PolicyPartDecoder.TEMPLATE_ID -> PolicyPartDecoder.statusEncodingOffset();
             case ErrorReplyDecoder.TEMPLATE_ID -> ErrorReplyDecoder.statusEncodingOffset();
-            case LatencyReplyDecoder.TEMPLATE_ID -> NO_STATUS;
+            case LatencyReplyDecoder.TEMPLATE_ID, RecordsReplyDecoder.TEMPLATE_ID -> NO_STATUS;
             default -> NO_ANSWER;
         };
         status = field <= NO_STATUS ? ErrorCode.OK :

@@ -153,6 +153,12 @@ public final class BrokerLog
         return topic(name).map((topic) -> topic.queue(queueId)).orElse(List.of());
     }
 
+    /** The messages of a queue since its topic keeps last values. */
+    public List<Stored> values(final String name, final int queueId)
+    {
+        return queue(name, queueId).stream().filter((each) -> each.position > each.topic.lastValuesPosition).toList();
+    }
+
     Optional<StoredTopic> topic(final String name)
     {
         return topics.values().stream().filter((topic) -> topic.exists() && name.equals(topic.name)).findAny();

@@ -59,6 +59,7 @@ public enum Feature
     MANUAL_COMMIT((world) -> members(world, () -> new LitePulling(world, true))),
     PULL((world) -> List.of(new Pulling(world))),
     SEARCH((world) -> List.of(new Searching(world))),
+    VALUE_SEARCH((world) -> List.of(new ValueSearching(world), new ValuePublishing(world))),
     PACKING((world) ->
     {
         world.checker.sends.areAlike = true;
