@@ -84,7 +84,7 @@ final class QueryCommand implements Callable<Integer>
         checkOptions();
 
         return client.request(terminal, null == topic ? "" : topic, (brokers) -> null != what.time ? offsets(brokers) :
-            messages(brokers, null == what.key ? byId(brokers) : byKey(brokers)));
+            messages(brokers, null != what.id ? byId(brokers) : null != what.key ? byKey(brokers) : value(brokers)));
     }
 
     /** Rejects options that the search would ignore. */
@@ -127,6 +127,12 @@ final class QueryCommand implements Callable<Integer>
         return checkFound(brokers, found.messages(),
             "no message of topic '" + topic + "' has the key '" + what.key + "'" +
             (null == begin && null == end ? "" : " and was stored in that time"));
+    }
+
+    private List<StoredMessage> value(final BrokerAdmins brokers)
+    {
+        return checkFound(brokers, MessageSearch.lastValue(brokers, topic, what.valueKey),
+            "the key '" + what.valueKey + "' has no value in topic '" + topic + "'");
     }
 
     private List<StoredMessage> byId(final BrokerAdmins brokers)
@@ -208,6 +214,11 @@ final class QueryCommand implements Callable<Integer>
             names = "--key", paramLabel = "K", required = true,
             description = "Messages with this key, the newest first.")
         private String key;
+
+        @Option(
+            names = "--last-value", paramLabel = "K", required = true,
+            description = "The last value of this key, in a topic that keeps them.")
+        private String valueKey;
 
         @Option(
             names = "--id", paramLabel = "ID", required = true,

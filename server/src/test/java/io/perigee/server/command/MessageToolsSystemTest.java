@@ -185,6 +185,10 @@ class MessageToolsSystemTest
         run("a:1\nb:1\na:2\nb:\nc:1\n", "pub prices --key-separator : --queue 0");
         final Commands.Result refused = Commands.runAt(nameServer, "pub", "prices", "1", "--key", "d");
         assertTrue(0 != refused.exitCode() && refused.err().contains("PG-1046"), refused.err());
+        assertTrue(Commands.runAt(nameServer, "query", "--topic", "prices", "--last-value", "a").expect(0).out()
+            .matches("(?s).* a +2\n"));
+        assertTrue(Commands.runAt(nameServer, "query", "--topic", "prices", "--last-value", "b").expect(1).err()
+            .contains("has no value"));
 
         for (final String mode : List.of("--last-values", "--conflate"))
         {

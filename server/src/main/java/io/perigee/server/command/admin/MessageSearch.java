@@ -13,6 +13,7 @@ import java.net.UnknownHostException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Searches for messages at all brokers. Results have the newest message first.
@@ -37,6 +38,13 @@ public final class MessageSearch
         final List<StoredMessage> messages = newestFirst(found.stream().map(FoundMessages::messages).toList());
         return new FoundMessages(messages.subList(0, Math.min(limit, messages.size())),
             messages.size() > limit || found.stream().anyMatch(FoundMessages::isCut));
+    }
+
+    /** Empty if the key has no value. */
+    public static List<StoredMessage> lastValue(final BrokerAdmins brokers, final String topic, final String key)
+    {
+        return newestFirst(brokers.request((admin) -> Stream.ofNullable(admin.lastValue(topic, key)).toList()).values())
+            .stream().limit(1).toList();
     }
 
     /** With a null topic, only an id that contains the place of the message is found. */
