@@ -19,6 +19,8 @@ enum ApiRoute
     LAST_VALUES("GET", "last-values", Need.READ),
     GROUP("GET", "group", Need.READ),
     MESSAGES("GET", "messages", Need.READ),
+    VALUES("GET", "values", Need.READ),
+    DELAYED("GET", "delayed", Need.READ),
     RESET_PREVIEW("GET", "reset", Need.READ),
     RESET("POST", "reset", Need.WRITE),
     RESEND("POST", "resend", Need.WRITE),

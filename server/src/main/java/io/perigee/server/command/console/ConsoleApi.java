@@ -81,6 +81,8 @@ final class ConsoleApi implements AutoCloseable
             // One at a time, because a body may take 64 MiB when it is decompressed.
             case MESSAGES -> request(MAX_REQUESTS - 1, query.text("topic"),
                 new MessagePage(client, schemas, query)::json);
+            case VALUES -> request(1, query.text("topic"), new RecordTables(schemas, query)::values);
+            case DELAYED -> request(1, query.text("topic"), new RecordTables(schemas, query)::delayed);
             case RESET -> reset(query);
             // One at a time: two would both copy the same dead letters.
             case RESEND -> request(MAX_REQUESTS - 1, "",

@@ -7,6 +7,7 @@ import * as format from './format.js';
 import {latency} from './latency.js';
 import {login} from './login.js';
 import {messages} from './messages.js';
+import {delayed, values} from './records.js';
 import {resend} from './retries.js';
 
 const TICK_MS = 1000;
@@ -18,7 +19,7 @@ const VIEWS = new Map([
   ['', [overview, '', 1]], ['latency', [latency, 'latency', 1]], ['brokers', [brokers, 'brokers', 1]],
   ['topics', [topics, 'topics', 1]], ['topic', [topic, 'topics', 3]], ['messages', [messages, 'topics', Infinity]],
   ['groups', [groups, 'groups', 1]], ['group', [group, 'groups', 3]], ['reset', [reset, 'groups', Infinity]],
-  ['resend', [resend, 'groups', Infinity]],
+  ['resend', [resend, 'groups', Infinity]], ['values', [values, 'topics', 2]], ['delayed', [delayed, 'topics', 2]],
 ]);
 
 const main = document.querySelector('main');

@@ -103,6 +103,8 @@ export async function topic({name}) {
   const {queues} = answer.result;
   return [
     heading([link(href('topics'), 'Topics'), ' / ', name],
+      lastValues.length > 0 && h('a.button', {href: href('values', {topic: name})}, 'Last values'),
+      h('a.button', {href: href('delayed', {topic: name})}, 'Delayed'),
       h('a.button.primary', {href: href('messages', {topic: name})}, 'Messages')),
     silence(answer),
     h('div.grid.figures', figure('Queues', format.count(queues.length)),

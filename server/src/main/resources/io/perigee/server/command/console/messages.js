@@ -59,17 +59,23 @@ function steps(found, {topic, queue, tag, sql, count}) {
     step('Newer', {offset: Math.max(...offsets) + 1}, true));
 }
 
-function entry(message, isOpen, hasBroker) {
+/** The body of a message as bytes and as text, and an element with its start. */
+export function bodyOf(message) {
   const body = Uint8Array.from(atob(message.bodyBase64), (character) => character.charCodeAt(0));
   const text = new TextDecoder().decode(body, {stream: body.length < message.length});
   const isText = !/[\ufffd\0-\x08]/.test(text);
-  const preview = message.sbe?.fields?.replace(/\s+/g, ' ') ?? (isText ? text : format.hexPairs(body.subarray(0, 64)));
+  const start = message.sbe?.fields?.replace(/\s+/g, ' ') ?? (isText ? text : format.hexPairs(body.subarray(0, 64)));
+  const preview = h('code', message.sbe && badge('info', message.sbe.template),
+    format.printable(start.slice(0, PREVIEW_LENGTH)));
+  return {body, text, isText, preview};
+}
+
+function entry(message, isOpen, hasBroker) {
+  const {body, text, isText, preview} = bodyOf(message);
   const details = h('details.message', {open: isOpen}, h('summary',
     h('time', format.instant(message.storeTimestampMs)),
     h('span.place', `${hasBroker ? message.broker + ' ' : ''}queue ${message.queue} #${message.offset}`),
-    h('span.key', format.printable(message.key)), h('span.tag', format.printable(message.tag)),
-    h('code', message.sbe && badge('info', message.sbe.template),
-      format.printable(preview.slice(0, PREVIEW_LENGTH)))));
+    h('span.key', format.printable(message.key)), h('span.tag', format.printable(message.tag)), preview));
   details.addEventListener('toggle', () => details.append(content(message, body, text, isText)), {once: true});
   return details;
 }

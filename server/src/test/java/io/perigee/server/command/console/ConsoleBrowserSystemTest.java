@@ -67,6 +67,8 @@ class ConsoleBrowserSystemTest
         shouldResetOnlyWithTheToken();
         shouldFollowATag();
         shouldResendDeadLetters();
+        shouldFollowAndSearchLastValues();
+        shouldFollowAndSearchDelayedMessages();
         shouldDrawLatencies();
         shouldFitNarrowScreens();
         assertEquals(List.of(), browser.errors());
@@ -158,6 +160,51 @@ class ConsoleBrowserSystemTest
         browser.show("group?name=risk", "Waiting retries\n1", "Dead letters\n0");
     }
 
+    private void shouldFollowAndSearchLastValues() throws Exception
+    {
+        try (Admin admin = fixture.client.admin())
+        {
+            admin.createTopic("prices", 1);
+            admin.keepLastValues("prices", 200, 1024);
+        }
+        fixture.send(0, new Message("prices", MARKUP, MARKUP, (MARKUP + '\u202e').getBytes(UTF_8)));
+        for (int i = 100; i < 210; i++)
+        {
+            fixture.send(0, new Message("prices", "", "fx." + i, "1.0841".getBytes(UTF_8)));
+        }
+        browser.show("topic?name=prices", "Limit of keys");
+        browser.click("Last values");
+        browser.awaitText("main", "The first 100 of 111 keys", MARKUP + "\\u202e");
+        assertEquals(0, browser.run("return document.querySelectorAll('main img, main script').length").asInt());
+
+        browser.type("search", "X.209");
+        browser.awaitText("tbody tr", "fx.209", "1.0841");
+        fixture.send(0, new Message("prices", "", "fx.209", "1.0843".getBytes(UTF_8)));
+        browser.awaitText("tbody tr", "fx.209", "1.0843");
+    }
+
+    private void shouldFollowAndSearchDelayedMessages() throws Exception
+    {
+        browser.show("topic?name=quotes", "Queue 0");
+        browser.click("Delayed");
+        browser.awaitText("main", "No message waits");
+        for (int i = 0; i <= 100; i++)
+        {
+            final Message message = new Message("quotes", MARKUP, "order-" + i, MARKUP.getBytes(UTF_8));
+            message.setDelayTimeSec(3600 + i);
+            fixture.send(0, message);
+        }
+        browser.awaitText("main", "100 waiting messages on this page", MARKUP);
+        assertEquals(0, browser.run("return document.querySelectorAll('main img, main script').length").asInt());
+
+        browser.click("Later");
+        browser.awaitText("tbody tr", "order-100");
+        browser.click("First");
+        browser.awaitText("tbody tr", "order-0");
+        browser.type("search", "-42");
+        browser.awaitText("main", "1 waiting message", "order-42");
+    }
+
     private void shouldDrawLatencies() throws Exception
     {
         final String samples = "return +document.querySelector('tbody tr:nth-child(2) .wide').innerText";
@@ -179,7 +226,8 @@ class ConsoleBrowserSystemTest
         browser.emulate(390, 800, "dark");
         for (final String view : List.of("", "latency", "topics", "topic?name=orders", "messages?topic=orders&count=1",
             "groups", "group?name=risk", "reset?group=risk&topic=orders&to=0", "resend?group=risk",
-            "messages?topic=orders&live=1", "brokers"))
+            "messages?topic=orders&live=1", "topic?name=prices", "values?topic=prices", "delayed?topic=quotes",
+            "brokers"))
         {
             browser.show(view);
             browser.awaitText("h1");
