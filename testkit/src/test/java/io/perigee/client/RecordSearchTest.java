@@ -8,6 +8,7 @@ import io.perigee.protocol.Permission;
 import io.perigee.protocol.RecordSearch;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -122,6 +123,7 @@ class RecordSearchTest extends ClientFixture
     }
 
     @Test
+    @Tag("long")
     void shouldStopAtItsLimitsAndContinueFromThere()
     {
         for (int i = 0; i < 17_000; i++)

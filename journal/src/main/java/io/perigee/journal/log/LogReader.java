@@ -9,6 +9,7 @@ import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.StoragePages;
+import org.agrona.BitUtil;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -533,7 +534,8 @@ public final class LogReader implements AutoCloseable
         final int start = window.offset(newPosition);
         final int recordLength = RecordLayout.lengthAcquire(source, start);
         final int copyLength = !copiesBody && RecordType.hasMessage(RecordLayout.type(source, start)) ?
-            RecordLayout.bodyOffset(source, start) - start : RecordLayout.contentLength(source, start);
+            RecordLayout.bodyOffset(source, start) - start :
+            BitUtil.align(RecordLayout.contentLength(source, start), RecordLayout.ALIGNMENT);
         final boolean isPlausible = recordLength >= RecordLayout.HEADER_LENGTH &&
             recordLength <= segmentLength - start && copyLength > 0 && copyLength <= recordLength;
         if (isPlausible)
