@@ -16,6 +16,7 @@ import io.perigee.faultlab.group.PauseCommand;
 import io.perigee.faultlab.group.SteadyCommand;
 import io.perigee.faultlab.group.TakeoverCommand;
 import io.perigee.faultlab.group.TransactionsCommand;
+import io.perigee.faultlab.group.TransfersCommand;
 import io.perigee.faultlab.group.UdpCommand;
 import io.perigee.faultlab.limits.LimitsCommand;
 import io.perigee.faultlab.live.DelaysWaitingCommand;
@@ -78,6 +79,7 @@ import picocli.CommandLine.Spec;
         SimulationCommand.class,
         SteadyCommand.class,
         TransactionsCommand.class,
+        TransfersCommand.class,
         UdpCommand.class,
         UpgradeCommand.class,
         UpgradeSpeedCommand.class},

@@ -246,6 +246,14 @@ final class GroupRig implements AutoCloseable
         await(load.progress(), "the clients make no progress " + situation);
     }
 
+    /** Returns the id of the leader, once all members follow it. The clients may not have recovered yet. */
+    int awaitLeader()
+    {
+        members.values().forEach((member) -> member.awaitReady(TIMEOUT));
+        await(this::isHealthy, "the group does not recover");
+        return leader().memberId();
+    }
+
     void awaitRecovery()
     {
         members.values().forEach((member) -> member.awaitReady(TIMEOUT));
