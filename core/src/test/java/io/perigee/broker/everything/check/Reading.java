@@ -25,6 +25,8 @@ public final class Reading
     /** The running orderly calls of all members, each with whether it still excludes the others. */
     final Map<Place, BooleanSupplier> calls = new HashMap<>();
 
+    /** Resets that may have taken effect. */
+    int resetCount;
     private final Set<Sent> seen = new HashSet<>();
     /** How often each message has failed. The only member has these in its memory, and needs no record of them. */
     private final Map<Sent, Integer> failures = new HashMap<>();
@@ -79,6 +81,7 @@ public final class Reading
      */
     public Runnable onReset(final BrokerLog log, final int queueCount, final long offset)
     {
+        resetCount++;
         final Repeat repeat = new Repeat(eventCount, log.takeBackCount);
         final List<Stored> records = IntStream.range(0, queueCount).boxed()
             .flatMap((queueId) -> log.queue(topic, queueId).stream()).toList();
@@ -105,7 +108,7 @@ public final class Reading
         return !seen.contains(record.sent) && wants(record);
     }
 
-    private boolean wants(final Stored record)
+    boolean wants(final Stored record)
     {
         return record.sent.id >= firstId && filter.test(record.sent) && !waived.contains(record);
     }

@@ -50,6 +50,8 @@ public enum Feature
     CLASSIC_TAGS((world) -> members(world, () -> new ConcurrentPushing(world, Selection.TAGS))),
     CLASSIC_SQL((world) -> members(world, () -> new ConcurrentPushing(world, Selection.SQL))),
     ORDERLY((world) -> members(world, () -> new OrderlyPushing(world))),
+    PROCESSOR(Processing::group),
+    STEP_LISTENER(StepPushing::group),
     RETRIES((world) -> members(world, () -> new Retrying(world, 16))),
     DEAD_LETTERS((world) -> members(world, () -> new Retrying(world, 1))),
     NEW_GROUP((world) -> List.of(new LateJoining(world, MessageModel.CLUSTERING))),
