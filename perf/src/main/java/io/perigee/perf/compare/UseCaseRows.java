@@ -7,6 +7,7 @@ import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.UseCase;
+import io.perigee.perf.scenario.Workload;
 
 import java.util.List;
 
@@ -36,6 +37,7 @@ public final class UseCaseRows
         final LoadSettings ordered = of(UseCase.LOG_ORDER);
         final Side full = perigee(counted);
         final Side kafka = peer(steps.copy().peerLib(kafkaLib).warmupNs(kafkaWarmupNs), Peer.KAFKA);
+        final Side service = perigee(Rows.replicated().workload(Workload.E2E).useCase(UseCase.SERVICE));
         final String load = "one input, two outputs";
         return List.of(
             new Row("steps", load + ", 10,000/s", RATE_10K, Figure.P50,
@@ -49,7 +51,11 @@ public final class UseCaseRows
                 load + ", 1,000/s, UDP; Kafka warms up for " + ComparisonTable.exactTime(kafkaWarmupNs / 1e3),
                 RATE_1K, Figure.P50, perigee(steps.copy().carrier(Carrier.UDP)), kafka, bound(0.1)),
             new Row("log-order", "two topics", FULL_LOAD, Figure.THROUGHPUT,
-                perigee(ordered), peer(ordered, Peer.PLAIN), bound(0.9)));
+                perigee(ordered), peer(ordered, Peer.PLAIN), bound(0.9)),
+            new Row("service", "round trip with a standby, replicated, 1,000/s", RATE_1K, Figure.P50,
+                service, Rows.cluster(Rows.replicated()), null),
+            new Row("service-local", "round trip with a standby, one broker, 10,000/s", RATE_10K, Figure.P50,
+                perigee(of(UseCase.SERVICE)), null, null));
     }
 
     /** @param natsLib directory with the jars of the client of NATS. */

@@ -95,6 +95,7 @@ public final class LoadProcess
             case PUB_SUB -> new PerigeeTarget(settings);
             case STEPS -> Peer.KAFKA == settings.peer() ? new KafkaTarget(settings) : new StepTarget(settings);
             case LOG_ORDER -> new LogOrderTarget(settings);
+            case SERVICE -> new ServiceTarget(settings);
             default -> Peer.NATS == settings.peer() ? new NatsTarget(settings) : new WatchTarget(settings);
         };
     }

@@ -11,6 +11,8 @@ public enum UseCase
     STEPS,
     /** A subscriber reads two topics in the order of the log. */
     LOG_ORDER,
+    /** A service with a standby answers each message. */
+    SERVICE,
     /** The subscribers divide the instruments of a market by lists of keys. */
     KEYS,
     /** The same by lists of tags. */

@@ -1,0 +1,75 @@
+package io.perigee.perf.load;
+
+import io.perigee.client.Outputs;
+import io.perigee.client.Service;
+import io.perigee.client.ServiceInstance;
+import io.perigee.client.Subscription;
+import io.perigee.journal.record.RecordView;
+import io.perigee.perf.scenario.LoadSettings;
+import org.agrona.CloseHelper;
+
+import java.io.InputStream;
+import java.io.OutputStream;
+
+/**
+ * Two instances of a service that has no state, and answers each message with a copy. The thread that reads the answers
+ * also polls both instances.
+ */
+final class ServiceTarget extends PerigeeTarget
+{
+    private final String answersName = createTopic("-answers");
+
+    ServiceTarget(final LoadSettings settings)
+    {
+        super(settings);
+    }
+
+    @Override
+    public LoadSubscriber newSubscriber()
+    {
+        final ServiceInstance first = newInstance();
+        final ServiceInstance second = newInstance();
+        final LoadSubscriber answers = subscribe(new Subscription().topic(answersName));
+        return new LoadSubscriber()
+        {
+            @Override
+            public int poll(final LoadHandler handler, final int limit)
+            {
+                return answers.poll(handler, limit) + first.poll() + second.poll();
+            }
+
+            @Override
+            public void close()
+            {
+                CloseHelper.closeAll(first, second, answers);
+            }
+        };
+    }
+
+    private ServiceInstance newInstance()
+    {
+        final ServiceInstance instance =
+            client().addService("perf", new Subscription().topic(topic()), new Echo(answersName));
+        instance.awaitReady(CONNECT_TIMEOUT);
+        return instance;
+    }
+
+    private record Echo(String topic) implements Service
+    {
+        @Override
+        public void onMessage(final RecordView message, final Outputs out)
+        {
+            out.send(topic, QUEUE_ID, message.buffer(), message.bodyOffset(), message.bodyLength());
+        }
+
+        @Override
+        public void save(final OutputStream state)
+        {
+        }
+
+        @Override
+        public void load(final InputStream state)
+        {
+        }
+    }
+}
