@@ -147,6 +147,7 @@ public final class Cluster
             .set(BrokerContext.MAX_ATTRIBUTES_LENGTH, 512)
             .set(BrokerContext.MAX_SESSIONS, 128)
             .set(BrokerContext.MAX_TOPICS, 32)
+            .set(BrokerContext.MAX_GROUPS, 32)
             .set(BrokerContext.DELAY_LEVELS, Stream.of(1, 1, 50, 20_000).map(MILLISECONDS::toNanos).toList())
             .set(BrokerContext.TRANSACTION_TIMEOUT, MILLISECONDS.toNanos(300))
             .set(BrokerContext.TRANSACTION_CHECK_INTERVAL, MILLISECONDS.toNanos(700))
