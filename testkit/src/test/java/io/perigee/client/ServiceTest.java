@@ -7,6 +7,7 @@ import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.SendDecoder;
 import io.perigee.protocol.ServiceNames;
 import io.perigee.sim.SimulatedLink;
@@ -192,6 +193,28 @@ class ServiceTest extends ClientFixture
         second.close();
         flood();
         assertStops(ErrorCode.SNAPSHOT_MISSING, "removed by retention", () -> start(new CountingService()));
+    }
+
+    @Test
+    void shouldAwaitAnInputThatIsTheFirstRecordOfTheLog()
+    {
+        broker.restart((ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, 50_000_000L)
+            .journal().set(JournalContext.RETENTION_LENGTH, 8L * MAX_MESSAGE_LENGTH));
+        final String text = "x".repeat(200_000);
+        for (int i = 0; i < 16; i++)
+        {
+            broker.store(0, text);
+            passMs(300);
+        }
+        start(CountingService.with(text, (service, out) -> service.send(out, "x")));
+        apply("a");
+
+        // The standby loses the session of its inputs, and so reads the progress first.
+        edit(RecordPartDecoder.TEMPLATE_ID, 3,
+            (frame) -> frame.putInt(RecordPartDecoder.recordOffsetEncodingOffset(), 1));
+        final CountingService standby = CountingService.with(text, (service, out) -> service.send(out, "x"));
+        assertEquals(Role.STANDBY, start(standby).role());
+        assertEquals(1, standby.loadCount);
     }
 
     @Test

@@ -160,7 +160,11 @@ final class Replica implements AutoCloseable
     /** All inputs up to here are applied. */
     long readPosition()
     {
-        return null == state.failure() ? inputs.bookmarkPosition() : state.position();
+        // A bookmark at the start of the log does not include the record at its position.
+        final boolean isAtStart =
+            0 == loaded.bookmark().term() && inputs.bookmarkPosition() == loaded.bookmark().position();
+
+        return isAtStart || null != state.failure() ? state.position() : inputs.bookmarkPosition();
     }
 
     long progressEnd()
