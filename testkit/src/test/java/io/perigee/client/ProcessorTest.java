@@ -82,6 +82,8 @@ class ProcessorTest extends ClientFixture implements ProcessorListener
         assertCode(ErrorCode.OUTPUTS_TOO_LARGE, () -> run(atSecond(
             (step) -> step.send(fills, 0, bytes("x".repeat(MAX_MESSAGE_LENGTH)), 0, MAX_MESSAGE_LENGTH))));
         assertStored(1, "a");
+        assertEquals(List.of("rewind 1 REQUEST_INVALID", "rewind 1 QUEUE_NOT_FOUND", "rewind 1 OUTPUTS_TOO_LARGE"),
+            events.stream().filter((event) -> event.startsWith("rewind")).toList());
 
         run(this::copy);
         assertStored(2, "a", "b");
@@ -174,7 +176,8 @@ class ProcessorTest extends ClientFixture implements ProcessorListener
         edit(ConnectReplyDecoder.TEMPLATE_ID, ALWAYS, (block) -> block.byteArray()[block.wrapAdjustment() - 2] = 12);
 
         assertCode(ErrorCode.VERSION_UNSUPPORTED, () -> client.addProcessor(orders()).awaitConnected(TIMEOUT));
-        Stream.of(new Subscription().topic("orders"), orders().fromOffset(0), orders().conflate())
+        Stream.of(new Subscription().topic("orders"), orders().fromOffset(0), orders().conflate(),
+            orders().inLogOrder())
             .forEach((refused) -> assertCode(ErrorCode.CONFIGURATION_INVALID, () -> client.addProcessor(refused)));
     }
 

@@ -40,6 +40,11 @@ public final class BrokerProcessor implements Processor, StepSubscriber
     public BrokerProcessor(
         final ClientContext context, final Subscription subscription, final ProcessorListener listener)
     {
+        if (subscription.isInLogOrder())
+        {
+            throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID,
+                "a processor keeps the order of each queue only: remove inLogOrder and from, or use addService");
+        }
         if (!subscription.hasGroup())
         {
             throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "a processor needs a group: call group(NAME)");

@@ -141,6 +141,8 @@ final class StepCommits implements OffsetCommits
             catch (final RuntimeException ex)
             {
                 abortInput();
+                listener.onRewind(topic.name(), queueId, firstOffset,
+                    ex instanceof PerigeeException refused ? refused.code() : ErrorCode.REQUEST_INVALID);
                 throw ex;
             }
             input.onHandled(nextOffset);
