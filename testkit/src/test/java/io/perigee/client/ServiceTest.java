@@ -89,6 +89,22 @@ class ServiceTest extends ClientFixture
     }
 
     @Test
+    void shouldNotCompleteASnapshotBeforeItsOutputsAreStored()
+    {
+        context.set(ClientContext.SERVICE_SNAPSHOT_INTERVAL, SECONDS.toNanos(1))
+            .set(ClientContext.SERVICE_GRACE, SECONDS.toNanos(2));
+        final ServiceInstance first = start(new CountingService());
+        broker.store(0, "a");
+        passMs(1_500, this::poll);
+        first.close();
+        assertEquals(2, broker.stored(NAMES.snapshots()).size());
+
+        start(new CountingService());
+        apply("b");
+        assertEquals(List.of("1a", "2b"), fills());
+    }
+
+    @Test
     void shouldPassOverDamagedSnapshotsAndStrayMessages()
     {
         context.set(ClientContext.SERVICE_SNAPSHOT_INTERVAL, SECONDS.toNanos(1));
@@ -162,11 +178,15 @@ class ServiceTest extends ClientFixture
         apply("a");
         final SimulatedStorageIo earlier = broker.disk.copy();
         broker.store(0, "lost");
+        passMs(20);
+        broker.isSilent = true;
         await(() -> 2 == service.count);
 
         // Only the publisher, which has the first open session, notices the restart before the timeout.
-        final List<SimulatedLink> open = links.stream().filter((link) -> !link.isClosed()).toList();
-        links.removeAll(open.subList(1, open.size()));
+        final List<SimulatedLink> unaware = links.stream().filter((link) -> !link.isClosed()).skip(1).toList();
+        unaware.forEach((link) -> link.peer().cut("silently"));
+        links.removeAll(unaware);
+        broker.isSilent = false;
         broker.restartFrom(earlier);
         broker.store(0, "b");
         await(() -> 2 == service.loadCount);
