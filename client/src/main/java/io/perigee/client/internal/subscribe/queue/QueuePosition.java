@@ -51,6 +51,16 @@ public final class QueuePosition
         return UNKNOWN != nextOffset;
     }
 
+    long brokerLogId()
+    {
+        return brokerLogId;
+    }
+
+    long brokerTerm()
+    {
+        return brokerTerm;
+    }
+
     boolean isInBrokersLog()
     {
         return logId == brokerLogId;

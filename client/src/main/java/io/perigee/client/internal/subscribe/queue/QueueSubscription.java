@@ -53,6 +53,7 @@ public final class QueueSubscription
     private long groupOffset = UNKNOWN;
     private long minOffset = UNKNOWN;
     private int resetEpoch = -1;
+    private long resetEpochLogId;
     private boolean isSought;
     private long maxOffset = UNKNOWN;
     private long missedMessages;
@@ -286,8 +287,11 @@ public final class QueueSubscription
      */
     public boolean onGroupOffset(final long queueOffset, final int newResetEpoch)
     {
-        // A lower epoch is that of an older copy of the log.
-        final boolean isReset = resetEpoch >= 0 && newResetEpoch > resetEpoch;
+        // A lower epoch is that of an older copy of the log. That copy can reuse epochs, but none below its term.
+        final boolean mayBeReused =
+            resetEpochLogId != position.brokerLogId() && newResetEpoch >= Math.max(1, position.brokerTerm());
+        final boolean isReset = resetEpoch >= 0 && (newResetEpoch > resetEpoch || mayBeReused);
+        resetEpochLogId = position.brokerLogId();
         isLocating = false;
         groupOffset = queueOffset;
         resetEpoch = newResetEpoch;

@@ -153,6 +153,24 @@ class QueueSubscriptionTest
     }
 
     @Test
+    void shouldFollowAResetWhoseEpochARestoredLogReuses()
+    {
+        membership.onJoined(1, 1, false);
+        queue.onSessionOpen(membership, LOG, 1);
+        queue.onGroupOffset(10, 3);
+        queue.onSessionOpen(membership, LOG, 2);
+        assertFalse(queue.onGroupOffset(10, 3));
+
+        queue.onSessionOpen(membership, OTHER_LOG, 3);
+        assertTrue(queue.onGroupOffset(4, 3));
+        assertEquals(4, position.nextOffset());
+        assertFalse(queue.onGroupOffset(4, 3));
+
+        queue.onSessionOpen(membership, LOG, 4);
+        assertFalse(queue.onGroupOffset(2, 3), "the reset precedes the restore");
+    }
+
+    @Test
     void shouldKeepSoughtOffset()
     {
         open(LOG, 1);
