@@ -173,8 +173,7 @@ class ConsoleSystemTest
         fixture.send(2, new Message("many49", new byte[1]));
 
         final JsonNode page = await(() -> fixture.get("topics?search=many&sort=-messages"),
-            (json) -> 1 == json.at("/rows/0/messages").asInt(0));
-        assertEquals(40, page.get("found").asInt());
+            (json) -> 1 == json.at("/rows/0/messages").asInt(0) && 40 == json.get("found").asInt());
         assertEquals("many49", page.at("/rows/0/name").asString());
         assertEquals(0, page.at("/rows/1/messages").asInt());
     }
