@@ -71,7 +71,7 @@ final class LogOrderReader implements PullReader
         this.topics = topics;
         this.dispatch = ctx.positions().dispatch();
         this.sentMessages = ctx.counters().logOrderMessages();
-        this.segmentLength = log.segments().segmentLength();
+        this.segmentLength = log.identity().segmentLength();
     }
 
     void beginCycle()

@@ -96,7 +96,7 @@ final class LogPullAdapter
     {
         final long position = bookmark.position();
         final boolean isAtStart = 0 == bookmark.term();
-        if (position < 0 || bookmark.term() < 0 || isAtStart && 0 != position % log.segments().segmentLength())
+        if (position < 0 || bookmark.term() < 0 || isAtStart && 0 != position % log.identity().segmentLength())
         {
             return ErrorCode.BOOKMARK_INVALID;
         }
