@@ -31,7 +31,7 @@ final class ProductionCode
         "io.perigee.client.internal.consumer..", "io.perigee.client.internal.message..",
         "io.perigee.client.internal.producer..")
         .or(topLevelNames("io.perigee.client.", Set.of(
-            "ClientConfig", "MQAdmin", "QueryResult", "Validators", "internal.thread.AdminAgent")))
+            "ClientConfig", "MQAdmin", "QueryResult", "Validators")))
         .as("RocketMQ-shaped classes");
 
     /** The machinery of the low-latency client, which only {@code PerigeeClient} creates. */
@@ -63,7 +63,8 @@ final class ProductionCode
         "session.PendingCall", "session.RequestProxy", "session.Result", "session.Retry", "session.Sessions",
         "message.CompactProperties", "producer.HalfMessage", "producer.MessageAttributes", "producer.ReplyDestination",
         "producer.SendQueue", "publish.BrokerPublisher", "reply.ReplyInbox",
-        "subscribe.delivery.PullStream", "subscribe.delivery.Pulls", "subscribe.queue.Pull",
+        "subscribe.delivery.PullStream", "subscribe.delivery.Pulls", "subscribe.delivery.WatchDefinitions",
+        "subscribe.queue.Pull",
         "subscribe.queue.QueuePosition", "subscribe.queue.QueueSubscription", "subscribe.queue.SubscriberProxy",
         "subscribe.queue.SubscriberTopics", "subscribe.queue.TopicSubscription"))
         .as("types of the client for the gateway");

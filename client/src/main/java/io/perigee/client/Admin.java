@@ -2,7 +2,6 @@ package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
 import io.perigee.client.internal.Guard;
-import io.perigee.client.internal.RecordList;
 import io.perigee.client.internal.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MemberState;

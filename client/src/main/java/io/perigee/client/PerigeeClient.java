@@ -334,10 +334,22 @@ public final class PerigeeClient implements AutoCloseable
         try (Admin routes = admin())
         {
             return routes.timeout(timeout).brokers(Names.checkTopic(topic)).stream()
-                .map((broker) -> AdminAgent.of(this).ask(broker.name(), timeout, (at) -> at.lastValue(topic, key)))
+                .map((broker) -> adminAgent().ask(broker.name(), timeout, (at) -> at.lastValue(topic, key)))
                 .filter(Objects::nonNull)
                 .max(Comparator.comparingLong((value) -> value.record().storeTimestampMs())).orElse(null);
         }
+    }
+
+    /** The administrative sessions that all threads share; they close with this client. */
+    @Internal
+    public AdminAgent adminAgent()
+    {
+        return part(AdminAgent.class, (client) ->
+        {
+            final AdminAgent agent = new AdminAgent(context, this::admin);
+            onClose(agent::close);
+            return agent;
+        });
     }
 
     /**

@@ -1,6 +1,5 @@
-package io.perigee.client.internal;
+package io.perigee.client;
 
-import io.perigee.client.StoredMessage;
 import io.perigee.protocol.RecordSearch;
 
 import java.util.List;

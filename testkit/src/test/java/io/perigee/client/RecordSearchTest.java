@@ -1,6 +1,5 @@
 package io.perigee.client;
 
-import io.perigee.client.internal.RecordList;
 import io.perigee.protocol.ConnectReplyEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageQueryEncoder;

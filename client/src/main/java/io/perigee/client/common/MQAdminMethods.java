@@ -16,7 +16,6 @@ import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.hook.MessageTrace;
 import io.perigee.client.internal.message.MessageReader;
 import io.perigee.client.internal.testing.ClientObserver;
-import io.perigee.client.internal.thread.AdminAgent;
 import io.perigee.client.internal.thread.SharedTransport;
 import io.perigee.common.message.MessageDecoder;
 import io.perigee.common.message.MessageExt;
@@ -353,7 +352,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         final int timeoutMs = getMqClientApiTimeout();
         try
         {
-            return AdminAgent.of(client()).ask(name, Duration.ofMillis(timeoutMs), question);
+            return client().adminAgent().ask(name, Duration.ofMillis(timeoutMs), question);
         }
         catch (final PerigeeException ex)
         {

@@ -1,8 +1,8 @@
 package io.perigee.client.internal.admin;
 
 import io.perigee.client.PerigeeException;
+import io.perigee.client.RecordList;
 import io.perigee.client.StoredMessage;
-import io.perigee.client.internal.RecordList;
 import io.perigee.client.internal.session.Answer;
 import io.perigee.client.internal.session.Call;
 import io.perigee.journal.record.RecordView;

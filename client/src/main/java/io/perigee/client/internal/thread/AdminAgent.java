@@ -1,7 +1,7 @@
 package io.perigee.client.internal.thread;
 
 import io.perigee.client.Admin;
-import io.perigee.client.PerigeeClient;
+import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.Guard;
 import io.perigee.protocol.ErrorCode;
@@ -33,23 +33,24 @@ public final class AdminAgent implements Agent
     private final Condition callEnded = lock.newCondition();
     /** The newest first. */
     private final ArrayDeque<Session> sessions = new ArrayDeque<>();
-    private final PerigeeClient client;
+    private final ClientContext context;
+    private final Function<String, Admin> admins;
     private final NanoClock clock;
     private final SharedRunner runner;
     private boolean isClosed;
 
-    private AdminAgent(final PerigeeClient client)
+    /** @param admins opens a session with the broker of a name. */
+    public AdminAgent(final ClientContext context, final Function<String, Admin> admins)
     {
-        this.client = client;
-        this.clock = client.context().nanoClock();
-        this.runner = new SharedRunner(this, client.context(), () -> false);
-        client.onClose(() -> runner.close(() -> {}));
+        this.context = context;
+        this.admins = admins;
+        this.clock = context.nanoClock();
+        this.runner = new SharedRunner(this, context, () -> false);
     }
 
-    /** That of a client, which closes with it. */
-    public static AdminAgent of(final PerigeeClient client)
+    public void close()
     {
-        return client.part(AdminAgent.class, AdminAgent::new);
+        runner.close(() -> {});
     }
 
     /**
@@ -64,7 +65,7 @@ public final class AdminAgent implements Agent
         {
             throw new PerigeeException(ErrorCode.INTERRUPTED, "", new InterruptedException());
         }
-        if (ClientRuntime.current().mayPollFor(client.context()))
+        if (ClientRuntime.current().mayPollFor(context))
         {
             runner.start();
         }
@@ -160,7 +161,7 @@ public final class AdminAgent implements Agent
         Session(final String brokerName)
         {
             this.brokerName = brokerName;
-            this.admin = client.admin(brokerName);
+            this.admin = admins.apply(brokerName);
         }
 
         @Override

@@ -1,7 +1,7 @@
 package io.perigee.server.command.console;
 
-import io.perigee.client.internal.RecordList;
-import io.perigee.client.internal.RecordList.Row;
+import io.perigee.client.RecordList;
+import io.perigee.client.RecordList.Row;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.RecordSearch;
 import io.perigee.server.command.admin.BrokerAdmins;
