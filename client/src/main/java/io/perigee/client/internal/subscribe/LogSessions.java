@@ -279,7 +279,8 @@ final class LogSessions implements ConnectionHandler
         else
         {
             stopOrWait(isSameLog ? ErrorCode.TOPIC_DELETED : ErrorCode.BOOKMARK_OF_OTHER_LOG,
-                "'" + topic.name() + (ErrorCode.OK == answer.status() ? "' is a new topic" : "' does not exist"));
+                "'" + topic.name() + (ErrorCode.OK != answer.status() ? "' does not exist" :
+                isSameLog ? "' is a new topic" : "' is in log " + logId));
         }
     }
 
