@@ -4,6 +4,8 @@ import io.perigee.broker.everything.fault.FaultKind;
 import io.perigee.broker.everything.workload.Feature;
 import io.perigee.broker.everything.world.Topology;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -12,10 +14,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class EverythingReplayTest
 {
-    @Test
-    void shouldRepeatARunOfAllFeaturesExactlyAlsoWhenItsEventsArePrinted()
+    /** Each reader gets the messages of all senders, so one run of all features takes far longer than its parts. */
+    private static final int PARTS = 4;
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void shouldRepeatEachFeatureExactlyAlsoWhenItsEventsArePrinted(final int part)
     {
-        final Plan plan = new Plan(1, Topology.ONE_BROKER, EnumSet.allOf(Feature.class),
+        final EnumSet<Feature> features = EnumSet.allOf(Feature.class);
+        features.removeIf((each) -> Feature.IDEMPOTENT != each && part != each.ordinal() % PARTS);
+        final Plan plan = new Plan(1, Topology.ONE_BROKER, features,
             EnumSet.of(FaultKind.POWER_LOSS, FaultKind.SLOW_LISTENER, FaultKind.CLIENT_LEAVES));
         final EverythingRun first = new EverythingRun(plan, null);
         final EverythingRun second = new EverythingRun(plan, (line) -> {});
