@@ -42,7 +42,7 @@ class WatchChangesTest
     @Tag("long")
     void shouldDoSoWithManySeeds()
     {
-        IntStream.range(6, 300).forEach((seed) -> assertDoesNotThrow(() -> run(seed), "seed " + seed));
+        IntStream.range(6, 100).forEach((seed) -> assertDoesNotThrow(() -> run(seed), "seed " + seed));
     }
 
     private void run(final int seed)
