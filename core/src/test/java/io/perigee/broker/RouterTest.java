@@ -85,6 +85,31 @@ class RouterTest
     }
 
     @Test
+    void shouldMoveAnIdlePullOnInsteadOfEndingItWhileManyMessagesPass()
+    {
+        final WatchClient idle = watching("a");
+        for (int i = 1; i <= 3; i++)
+        {
+            producer.store(texts(1100, (j) -> "b=1"));
+            fixture.pass(SECONDS.toNanos(1) / 2);
+
+            expect(idle);
+            assertEquals(1100 * i, idle.nextOffset);
+        }
+    }
+
+    @Test
+    void shouldKeepRoutingForAStalledPullThatHoldsNoMemory()
+    {
+        producer.store("b=1");
+        expect(new WatchClient(fixture).change(DEFINE_KEYS, "a").resume(0));
+        fixture.pass(SECONDS.toNanos(2));
+
+        producer.store("b=2");
+        assertEquals(1, fixture.counter(TYPE_ROUTED_MESSAGES));
+    }
+
+    @Test
     void shouldKeepRoutingWhenAPlainLongPollEndsAndTheReverse()
     {
         final WatchClient client = watching("a");
@@ -205,14 +230,19 @@ class RouterTest
     @Test
     void shouldLoseNothingWhenTheMatchesOfAStalledPullAreFreed()
     {
-        final WatchClient client = new WatchClient(fixture).change(DEFINE_KEYS, "a").resume(0);
-        expect(client);
-        producer.store("b=1", "a=2");
+        final List<WatchClient> clients = IntStream.range(0, 30)
+            .mapToObj((i) -> new WatchClient(fixture).change(DEFINE_KEYS, "k0").resume(0)).toList();
+        fixture.runUntilIdle();
+        producer.store(texts(24, (i) -> "k" + i % 2 + "=" + i / 2));
         fixture.pass(SECONDS.toNanos(2));
-        producer.store("b=3", "a=4");
+        producer.store(texts(6, (i) -> "k" + i % 2 + "=" + (12 + i / 2)));
 
-        client.credit(client.pullId, MUCH_CREDIT);
-        expect(client, "a=2", "a=4");
+        assertEquals(0, fixture.counter(TYPE_ROUTER_OVERFLOWS));
+        for (final WatchClient client : clients)
+        {
+            client.credit(client.pullId, MUCH_CREDIT);
+            expect(client, texts(15, (i) -> "k0=" + i));
+        }
     }
 
     @Test

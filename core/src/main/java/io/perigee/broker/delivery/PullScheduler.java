@@ -32,7 +32,12 @@ final class PullScheduler
     /** A turn is longer by a multiple of the growth of the log, so that a reader gains on producers at full load. */
     private static final int GROWTH_FACTOR = 4;
     private static final int MAX_GROWTH_LENGTH = 256 * 1024;
-    /** A pull that cannot send for so long leaves the memory of its matches to the others. */
+    /**
+     * A waiting pull reports its offset after so many unwanted messages, and stays open. Its successor would have to
+     * scan for itself what arrives in between.
+     */
+    private static final int MAX_UNREPORTED = 1024;
+    /** A pull that cannot send for so long leaves the memory of its matches to the others, if that is scarce. */
     private static final long STALLED_NS = TimeUnit.SECONDS.toNanos(1);
 
     record Readers(TailReader tail, CatchUpReader catchUp, WatchReader watch)
@@ -520,16 +525,32 @@ final class PullScheduler
                 pull.transition(PullSession.State.READY, "its filter has left messages out");
                 ready(pull);
             }
-            else if (pull.isLongPollOver(nowNs))
+            else if (isRouted(pull))
+            {
+                checkRouted(pull, nowNs);
+            }
+
+            if (pull.isLongPollOver(nowNs))
             {
                 end(pull, ErrorCode.LONG_POLL_EXPIRED);
             }
-            else if (isRouted(pull) && PullSession.State.LONG_POLL != pull.state() &&
-                nowNs - pull.lastActivityNs >= STALLED_NS)
-            {
-                pull.skipUnwanted();
-                detach(pull);
-            }
+        }
+    }
+
+    private void checkRouted(final PullSession pull, final long nowNs)
+    {
+        final boolean isWaiting = PullSession.State.LONG_POLL == pull.state();
+        if (isWaiting && pull.selection.limitOffset() - pull.nextOffset >= MAX_UNREPORTED)
+        {
+            leaveLongPolls(pull);
+            pull.isUnconfirmed = true;
+            pull.transition(PullSession.State.READY, "the router has left messages out");
+            ready(pull);
+        }
+        else if (!isWaiting && nowNs - pull.lastActivityNs >= STALLED_NS && router.needsMemoryOf(pull.selection))
+        {
+            pull.skipUnwanted();
+            detach(pull);
         }
     }
 }

@@ -44,6 +44,11 @@ final class MatchPool
         return freeCount;
     }
 
+    boolean isHalfFull()
+    {
+        return freeCount <= maxLength / NODE_LENGTH / 2;
+    }
+
     /** Fill a free node, which must exist, and link it after another one, or {@link #NONE}. */
     int append(final int previous, final long queueOffset, final int count, final ConsumeQueueEntry first)
     {

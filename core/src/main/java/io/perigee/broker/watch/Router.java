@@ -103,6 +103,12 @@ public final class Router
         }
     }
 
+    /** Whether a pull has matches, and their memory is scarce. */
+    public boolean needsMemoryOf(final Selection selection)
+    {
+        return !selection.matches.isEmpty() && pool.isHalfFull();
+    }
+
     public boolean isRouted(final TopicQueue queue)
     {
         return !routes.isEmpty() && routes.containsKey(queue);
