@@ -4,7 +4,9 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.PullDecoder;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.protocol.WatchDecoder;
 import io.perigee.protocol.watch.WatchList;
@@ -125,6 +127,19 @@ class WatchTest extends ClientFixture implements SubscriptionListener
         subscriber.watch(ORDERS, "c");
 
         expect("a=2", "b=2", "+a", "+b", "c=1", "+c");
+    }
+
+    @Test
+    void shouldResumeAfterTheMessagesThatTheBrokerHasLeftOut()
+    {
+        send("a=1", "b=1", "b=2");
+        subscribe(keys("a"));
+        expect("a=1");
+        restart(1 << 20);
+        expect();
+
+        final UnsafeBuffer pull = sent(PullDecoder.TEMPLATE_ID).reduce((earlier, later) -> later).orElseThrow();
+        assertEquals(3, new PullDecoder().wrapAndApplyHeader(pull, 0, new MessageHeaderDecoder()).queueOffset());
     }
 
     @Test

@@ -431,6 +431,11 @@ public final class QueueSubscription
             lastValues.onReadTo(queueOffset);
             position.moveTo(queueOffset);
         }
+        else if (null != watch && queueOffset > position.nextOffset())
+        {
+            // Otherwise the next session has the broker read every record since the last message of a watched key.
+            position.moveTo(queueOffset);
+        }
         position.skipTo(queueOffset);
     }
 
