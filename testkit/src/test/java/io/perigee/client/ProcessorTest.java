@@ -106,6 +106,26 @@ class ProcessorTest extends ClientFixture implements ProcessorListener
     }
 
     @Test
+    void shouldDropTheExpectedTermOfAFailedInput()
+    {
+        start("a", "b");
+        assertThrows(IllegalStateException.class, () -> run(atSecond((step) -> step.expectTerm(0, 99).clear())));
+        run(this::copy);
+
+        assertEquals(List.of("stored 1", "stored 2"), events);
+    }
+
+    @Test
+    void shouldNotLetAnInputReplaceTheExpectedTermOfAnother()
+    {
+        start("a", "b");
+        run((input, step) -> copy(input, step.expectTerm(0, 0 == input.queueOffset() ? 99 : 0)));
+
+        assertEquals(ErrorCode.TERM_CHANGED, processor.fault());
+        assertStored(0);
+    }
+
+    @Test
     void shouldDivideLongOutputsAmongSteps()
     {
         final String[] bodies = {"a", "b".repeat(200_000), "c".repeat(200_000), "d"};

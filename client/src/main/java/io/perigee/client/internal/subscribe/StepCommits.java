@@ -119,9 +119,10 @@ final class StepCommits implements OffsetCommits
         return step;
     }
 
+    /** An expected term is that of this input, because a step that has one is full. */
     void abortInput()
     {
-        step.truncate(messagesBefore, conditionsBefore);
+        step.truncate(messagesBefore, conditionsBefore).expectTerm(0, 0);
     }
 
     void endInput(final int topicId, final int queueId, final long firstOffset, final long nextOffset)
@@ -248,7 +249,7 @@ final class StepCommits implements OffsetCommits
     @Override
     public boolean isFull()
     {
-        return isPaused || !rows.isEmpty() && (singleSteps > 0 || step.conditionCount() > 0 ||
+        return isPaused || !rows.isEmpty() && (singleSteps > 0 || hasCondition() ||
             step.lengthBytes() + rows.size() * StepLayout.INPUT_LENGTH >= fullLength);
     }
 
@@ -318,6 +319,11 @@ final class StepCommits implements OffsetCommits
         {
             throw failure;
         }
+    }
+
+    private boolean hasCondition()
+    {
+        return step.conditionCount() > 0 || 0 != step.logId() || 0 != step.term();
     }
 
     private void join(final StepInput input)
