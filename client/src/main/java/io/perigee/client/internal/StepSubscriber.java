@@ -16,13 +16,16 @@ public interface StepSubscriber
     /** A topic for outputs; the same for the same name. */
     PublishedTopic addTopic(String name);
 
+    /** Why an output is not resolved. */
+    String faultDetail(PublishedTopic output);
+
     /** Returns the step to add outputs to; null if it takes no input now. */
     Step beginInput();
 
     /**
      * The outputs since {@link #beginInput()} are those of the messages in a range of offsets.
      *
-     * @throws PerigeeException if they are too large. They are dropped then.
+     * @throws PerigeeException if they are too large, or the broker lacks a queue. They are dropped then.
      */
     void endInput(int topicId, int queueId, long firstOffset, long nextOffset);
 

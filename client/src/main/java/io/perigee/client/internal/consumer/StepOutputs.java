@@ -90,19 +90,13 @@ final class StepOutputs
         }
     }
 
-    /** Returns false while the topic is looked up, and throws if the broker lacks the queue. */
+    /** Returns false while the topic is looked up, and throws if it is refused. */
     private boolean tryRoute(final StepCall.Output output)
     {
         final PublishedTopic topic = steps.addTopic(output.topic());
         if (!topic.isResolved() && ErrorCode.OK != topic.fault())
         {
-            throw new PerigeeException(topic.fault(), ErrorCode.ACCESS_DENIED == topic.fault() ?
-                topic.explanation() : "the output '" + topic.name() + "' must be at the broker of the inputs");
-        }
-        if (topic.isResolved() && output.queueId() >= topic.queueCount())
-        {
-            throw new PerigeeException(
-                ErrorCode.QUEUE_NOT_FOUND, "queue " + output.queueId() + " of the output '" + topic.name() + "'");
+            throw new PerigeeException(topic.fault(), steps.faultDetail(topic));
         }
         output.message().topic(topic);
         return topic.isResolved();

@@ -118,8 +118,14 @@ public final class BrokerProcessor implements Processor, StepSubscriber
     public String faultDetail()
     {
         final PublishedTopic output = refusedOutput();
-        return null != output ? commits.channel().faultDetail(output) :
+        return null != output ? faultDetail(output) :
             null != commits.refusal() ? commits.refusal().getMessage() : subscriber.faultDetail();
+    }
+
+    @Override
+    public String faultDetail(final PublishedTopic output)
+    {
+        return commits.channel().faultDetail(output);
     }
 
     @Override
