@@ -280,7 +280,7 @@ public interface Publisher extends AutoCloseable
     int maxClaimLengthBytes();
 
     /**
-     * Poll until messages can be sent.
+     * Poll until messages can be sent. It also waits for the lookups of added topics, but does not throw for them.
      *
      * @throws PerigeeException      with the reason, after the timeout or earlier if more time cannot help. Also if the
      *                               thread is interrupted, which stays so.

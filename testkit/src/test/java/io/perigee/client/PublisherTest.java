@@ -41,6 +41,18 @@ class PublisherTest extends ClientFixture
     }
 
     @Test
+    void shouldAwaitAddedTopics()
+    {
+        broker.admin().createTopic("audit", 1);
+        final PublishedTopic audit = publisher.addTopic("audit");
+        final PublishedTopic missing = publisher.addTopic("missing");
+        publisher.awaitConnected(TIMEOUT);
+
+        assertTrue(audit.isResolved());
+        assertEquals(ErrorCode.TOPIC_NOT_FOUND, missing.fault());
+    }
+
+    @Test
     void shouldReportResults()
     {
         final long first = publisher.offer(hello, 0, 5);

@@ -375,7 +375,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         final Deadline deadline = new Deadline(context, timeout);
         connection.clearFault();
         topics.clearFaults();
-        while (!isConnected())
+        while (!isConnected() || topics.hasUnanswered() && !deadline.isOver())
         {
             final int workCount = poll();
             if (!isConnected())
@@ -388,6 +388,9 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
                 {
                     connection.check(deadline);
                 }
+            }
+            if (!isConnected() || topics.hasUnanswered())
+            {
                 deadline.idle(workCount);
             }
         }

@@ -83,6 +83,19 @@ final class TopicLookups
         return connection;
     }
 
+    /** Whether a topic is neither resolved nor refused. */
+    boolean hasUnanswered()
+    {
+        for (int i = topics.size() - 1; i >= 0; i--)
+        {
+            if (!topics.get(i).isResolved() && ErrorCode.OK == topics.get(i).fault())
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Look all topics up again. */
     void refresh()
     {
