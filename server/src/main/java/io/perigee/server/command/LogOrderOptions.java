@@ -39,6 +39,7 @@ final class LogOrderOptions
     {
         final boolean isChosen = isInLogOrder || null != bookmark;
         refuseIf(!isChosen && !broker.isEmpty(), "--broker needs --log-order");
+        refuseIf(!isChosen && read.topic().contains(","), "a list of topics needs --log-order");
         refuseIf(null != bookmark && isMatched("--from"), "--from-bookmark does not go with --from");
         refuseIf(isChosen && isMatched("--group"), "--log-order does not go with --group: use --from-bookmark");
         refuseIf(isChosen && !read.hasOnlyEnds(), "--log-order takes only --from earliest or latest, and --until end");
