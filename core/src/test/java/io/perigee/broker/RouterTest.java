@@ -358,6 +358,43 @@ class RouterTest
     }
 
     @Test
+    void shouldFreeReplacedListsAsFastAsNewOnesArrive()
+    {
+        final List<WatchClient> clients = IntStream.range(0, 16).mapToObj((i) -> new WatchClient(fixture)).toList();
+        final String[] patterns = texts(16, (i) -> "k" + i);
+        for (int i = 0; i < 16; i++)
+        {
+            clients.forEach((client) -> client.change(DEFINE_KEYS, patterns));
+        }
+        fixture.cycle(1_000);
+
+        assertEquals(clients.size() * patterns.length, fixture.counter(TYPE_WATCH_PATTERNS));
+    }
+
+    @Test
+    void shouldShareOneListAmongPullsWithEqualTags()
+    {
+        final List<WatchClient> clients = IntStream.range(0, 4).mapToObj((i) -> new WatchClient(fixture)).toList();
+        clients.forEach((client) -> expect(client.resume(MUCH_CREDIT, 7, 8)));
+        assertEquals(2, fixture.counter(TYPE_WATCH_PATTERNS));
+
+        for (final int index : new int[]{1, 0, 3, 2})
+        {
+            final WatchClient client = clients.get(index);
+            client.events();
+            producer.send(1, 0, "7".getBytes(), 7);
+            expect(client, "=7");
+            client.stop(client.pullId);
+            expect(client, "PULL_STOPPED");
+        }
+        assertEquals(0, fixture.counter(TYPE_WATCH_BYTES));
+
+        expect(clients.get(2).resume(MUCH_CREDIT, 8, 7));
+        producer.send(1, 0, "8".getBytes(), 8);
+        expect(clients.get(2), "=8");
+    }
+
+    @Test
     void shouldRefuseChangesAndPullsThatFitNoList()
     {
         expect(new WatchClient(fixture).change(ADD, "a"), "REQUEST_INVALID");

@@ -19,8 +19,6 @@ final class DeliverySession extends Session
     final Int2ObjectHashMap<SessionList> lists = new Int2ObjectHashMap<>();
     /** Null between two changes of them. */
     WatchAdapter.Change change;
-    /** The tags of the last Pull frame that had any. Only its pulls hold this list. */
-    SessionList lastTags;
     /** Last cycle in which the transport had no room for this session. */
     long blockedCycle = -1;
     /** When catch-up readers may try again after that. */

@@ -120,7 +120,8 @@ final class WatchAdapter
         }
         else if (null != keys || null != tags || null != tagHashes)
         {
-            final SessionList unnamed = null == tagHashes ? null : unnamed(pull, tagHashes);
+            final SessionList unnamed =
+                null == tagHashes ? null : lists.share(pull.queue().topicId(), tagHashes, session.user);
             pull.select(pulls.newSelection(pull, keys, null == tags ? unnamed : tags), watch);
             lists.release(unnamed);
         }
@@ -147,18 +148,6 @@ final class WatchAdapter
     {
         final SessionList list = pull.session().lists.get(listId);
         return null != list && hasTags == list.hasTags() && list.isOfTopic(pull.queue().topicId()) ? list : null;
-    }
-
-    /** The pulls of a topic's queues come one after the other, and share the list of their tags. */
-    private SessionList unnamed(final PullSession pull, final IntHashSet tagHashes)
-    {
-        final DeliverySession session = pull.session();
-        final int topicId = pull.queue().topicId();
-        final SessionList last = session.lastTags;
-        session.lastTags = null != last && last.isOfTopic(topicId) && last.canShare(tagHashes) ?
-            lists.retain(last) : lists.create(topicId, tagHashes, session.user);
-
-        return session.lastTags;
     }
 
     private Change begin(final DeliverySession session)

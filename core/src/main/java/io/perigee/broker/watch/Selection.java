@@ -19,6 +19,7 @@ public final class Selection
     /** Null while the router does not serve it. */
     Route route;
     int routeIndex;
+    Selection previousOfList;
     Selection nextOfList;
 
     private final SessionList keys;

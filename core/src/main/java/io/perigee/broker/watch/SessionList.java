@@ -8,7 +8,7 @@ import org.agrona.collections.IntHashSet;
 
 import java.util.Arrays;
 
-/** The keys or the tags that pulls of one session select in a topic. {@link WatchLists} creates and changes it. */
+/** The keys or the tags that some pulls select in a topic. {@link WatchLists} creates and changes it. */
 public final class SessionList
 {
     /** Returned by {@link #addedKeys}. */
@@ -26,6 +26,8 @@ public final class SessionList
     /** Its session, and its pulls. */
     int holderCount = 1;
     long countedBytes;
+    /** Its topic and tags, if pulls of any session share it; otherwise null. */
+    String sharedName;
 
     /** By queue id: the first of the selections that are routed by this list. */
     private Selection[] selections = NO_SELECTIONS;
@@ -46,12 +48,6 @@ public final class SessionList
     public boolean isOfTopic(final int topicId)
     {
         return null != index && topicId == index.topicId;
-    }
-
-    /** Whether these are its tags, and it is still in use. */
-    public boolean canShare(final IntHashSet otherHashes)
-    {
-        return holderCount > 0 && otherHashes.equals(tagHashes);
     }
 
     /** Of its last complete change. */
@@ -104,24 +100,29 @@ public final class SessionList
         {
             selections = Arrays.copyOf(selections, queueId + 1);
         }
+        selection.previousOfList = null;
         selection.nextOfList = selections[queueId];
+        if (null != selection.nextOfList)
+        {
+            selection.nextOfList.previousOfList = selection;
+        }
         selections[queueId] = selection;
     }
 
     void unlink(final Selection selection)
     {
-        final int queueId = selection.queue.queueId();
-        Selection previous = selections[queueId];
-        if (selection == previous)
+        if (null != selection.nextOfList)
         {
-            selections[queueId] = selection.nextOfList;
-            return;
+            selection.nextOfList.previousOfList = selection.previousOfList;
         }
 
-        while (selection != previous.nextOfList)
+        if (null == selection.previousOfList)
         {
-            previous = previous.nextOfList;
+            selections[selection.queue.queueId()] = selection.nextOfList;
         }
-        previous.nextOfList = selection.nextOfList;
+        else
+        {
+            selection.previousOfList.nextOfList = selection.nextOfList;
+        }
     }
 }

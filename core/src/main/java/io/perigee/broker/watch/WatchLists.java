@@ -10,6 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.ArrayDeque;
+import java.util.HashMap;
 
 /** The watch lists of all sessions: enters their patterns in the indexes of the topics, and bounds their memory. */
 public final class WatchLists
@@ -23,6 +24,7 @@ public final class WatchLists
 
     private final Int2ObjectHashMap<TopicIndex> indexes = new Int2ObjectHashMap<>();
     private final ArrayDeque<SessionList> released = new ArrayDeque<>();
+    private final HashMap<String, SessionList> shared = new HashMap<>();
     private final FilterMemory memory;
     private final AtomicCounter patternCount;
     private final AtomicCounter usedBytes;
@@ -53,9 +55,17 @@ public final class WatchLists
         return list;
     }
 
-    /** The same for the few tags of a Pull frame, which are never refused: without room they are not routed. */
-    public SessionList create(final int topicId, final IntHashSet tagHashes, final User user)
+    /**
+     * The same for the few tags of a Pull frame, which are never refused: without room they are not routed. Pulls with
+     * equal tags share a list, because a message visits each list that has its tag, whatever queues that serves.
+     */
+    public SessionList share(final int topicId, final IntHashSet tagHashes, final User user)
     {
+        final String name = topicId + " " + tagHashes.stream().sorted().toList();
+        if (shared.containsKey(name))
+        {
+            return retain(shared.get(name));
+        }
         // Twice, because the limit of a user falls as it takes memory.
         if (!hasRoom(user, 2 * (LIST_BYTES + tagHashes.size() * (PATTERN_BYTES + Integer.BYTES))))
         {
@@ -63,6 +73,8 @@ public final class WatchLists
         }
         final SessionList list = create(topicId, true, user);
         tagHashes.forEachInt((tagHash) -> tryAddTag(list, tagHash));
+        list.sharedName = name;
+        shared.put(name, list);
 
         return list;
     }
@@ -80,6 +92,8 @@ public final class WatchLists
             return null != list.patterns.get(pattern);
         }
 
+        // Released patterns no longer count, so they must go at least as fast as new ones come.
+        removeReleased(2);
         final Watcher watcher = new Watcher(pattern, since, list, number);
         if (list.patterns.add(watcher))
         {
@@ -154,6 +168,7 @@ public final class WatchLists
         if (null != list && 0 == --list.holderCount && null != list.index)
         {
             use(list, -list.countedBytes);
+            shared.remove(list.sharedName);
             released.addLast(list);
         }
     }
@@ -161,8 +176,13 @@ public final class WatchLists
     /** Take released lists out of the indexes. */
     public int doWork()
     {
+        return removeReleased(REMOVALS_PER_CYCLE);
+    }
+
+    private int removeReleased(final int limit)
+    {
         int workCount = 0;
-        for (; workCount < REMOVALS_PER_CYCLE && !released.isEmpty(); workCount++)
+        for (; workCount < limit && !released.isEmpty(); workCount++)
         {
             final SessionList list = released.peekFirst();
             if (list.patterns.size() > 0)
