@@ -89,6 +89,16 @@ class PullTest
     }
 
     @Test
+    void shouldMoveAHeldPullPastSkippedTags() throws Exception
+    {
+        consumer.produce("a");
+        assertEquals(List.of("a"), tags(raw.call(waiting(0, 5000).with("subscription", "a"))));
+
+        consumer.produce("b");
+        assertResult(ResultCode.PULL_RETRY_IMMEDIATELY, 2, waiting(1, 8000).with("subscription", "a"));
+    }
+
+    @Test
     void shouldNameBatchAndFindItsMessagesOldestFirst() throws Exception
     {
         assertNotNull(fixture.producer().send(List.of(new Message(consumer.topic, "a", "k", new byte[1]),

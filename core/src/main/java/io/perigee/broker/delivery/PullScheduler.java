@@ -37,6 +37,8 @@ final class PullScheduler
      * scan for itself what arrives in between.
      */
     private static final int MAX_UNREPORTED = 1024;
+    /** It reports fewer after this time without a frame, so that its group can commit them. */
+    private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(1);
     /** A pull that cannot send for so long leaves the memory of its matches to the others, if that is scarce. */
     private static final long STALLED_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -540,7 +542,8 @@ final class PullScheduler
     private void checkRouted(final PullSession pull, final long nowNs)
     {
         final boolean isWaiting = PullSession.State.LONG_POLL == pull.state();
-        if (isWaiting && pull.selection.limitOffset() - pull.nextOffset >= MAX_UNREPORTED)
+        final boolean isReportDue = nowNs - pull.lastActivityNs >= REPORT_NS && !pull.isLongPollOver(nowNs);
+        if (isWaiting && pull.selection.limitOffset() - pull.nextOffset >= (isReportDue ? 1 : MAX_UNREPORTED))
         {
             leaveLongPolls(pull);
             pull.isUnconfirmed = true;
