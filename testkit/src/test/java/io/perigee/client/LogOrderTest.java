@@ -157,7 +157,9 @@ class LogOrderTest extends SubscriberFixture
     @Test
     void shouldStopAtDamageAfterTheMessagesBeforeIt()
     {
-        broker.store(0, "a", "damaged", "b");
+        broker.store(0, "a", "damaged", "b", "c");
+        final long intactPosition = broker.stored("orders").get(2).record().position();
+        final long intactTerm = broker.stored("orders").get(2).record().term();
         final long position = broker.stored("orders").get(1).record().position();
         broker.restart((ctx) -> ctx.errorHandler((ex) -> {}));
         broker.disk.files().stream().filter((file) -> file.endsWith(DirectoryLayout.WINDOW_FILE) ||
@@ -167,6 +169,10 @@ class LogOrderTest extends SubscriberFixture
         assertStops(ErrorCode.LOG_DAMAGED, both());
         assertEquals(List.of("0:a"), messages);
         assertTrue(subscriber.faultDetail().contains("position " + position + " in commitlog/"));
+
+        connect(both().from(new Bookmark(subscriber.bookmark().logId(), intactTerm, intactPosition, 0)));
+        pollMs(200);
+        assertEquals(List.of("0:a", "0:c"), messages);
     }
 
     @Test
