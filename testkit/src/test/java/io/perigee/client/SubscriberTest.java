@@ -325,7 +325,8 @@ class SubscriberTest extends SubscriberFixture
         broker.store("orders", new OutgoingMessage().tagHash("t".hashCode()).body(bytes("a"), 0, 1));
         connect(queue0().tags("t"));
         broker.store(0, "b", "c", "d");
-        pollMs(16_000);
+        // The report of the skipped messages, after a second, starts the long poll again.
+        pollMs(17_000);
         assertEquals(2, pulls().size(), "the long poll has ended");
         assertEquals(4, pulls().get(1).queueOffset());
         assertEquals(0, pulls().get(1).lastTerm());
