@@ -19,7 +19,7 @@ public final class RaftLog
      * @param term        of the record.
      * @param position    of its start.
      * @param leaderId    that wrote it; 0 if that is not recorded.
-     * @param timestampMs store time, for operators.
+     * @param timestampMs of the election, for operators.
      */
     public record TermStart(long term, long position, int leaderId, long timestampMs)
     {

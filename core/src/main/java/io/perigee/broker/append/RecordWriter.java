@@ -148,6 +148,12 @@ public final class RecordWriter
         return clockMs;
     }
 
+    /** The wall clock itself. A follower does not {@link #readClock() read it}, so its store time is old. */
+    public long nowMs()
+    {
+        return epochClock.time();
+    }
+
     /** Store time of the records that are written now. */
     public long storeTimestampMs()
     {

@@ -117,7 +117,7 @@ final class MembersRecords implements RecordCopier.Listener
         final List<RaftLog.TermStart> terms = new ArrayList<>(log.lastTerms(RaftLog.KEPT_TERMS));
         if (log.lastTerm() < writer.term())
         {
-            terms.add(new RaftLog.TermStart(writer.term(), startPosition, leaderId, writer.storeTimestampMs()));
+            terms.add(new RaftLog.TermStart(writer.term(), startPosition, leaderId, writer.nowMs()));
         }
 
         final int length = write(members, terms);

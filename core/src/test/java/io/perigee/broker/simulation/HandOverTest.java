@@ -1,14 +1,17 @@
 package io.perigee.broker.simulation;
 
+import io.perigee.client.Admin;
 import io.perigee.journal.JournalContext;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.ReplicaAction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
@@ -36,6 +39,23 @@ class HandOverTest extends RaftFixture
         assertEquals(List.of(), obstacles(second));
         assertEquals(ErrorCode.MEMBER_CHANGE_INVALID, set.request(ReplicaAction.TRANSFER_LEADER, leader));
         send(10);
+    }
+
+    @Test
+    void shouldShowTheTimeOfAnElection()
+    {
+        start(AckLevel.DURABLE);
+        set.pass(5 * SECOND_NS);
+        final long beforeMs = first.context().epochClock().time();
+        change(ReplicaAction.TRANSFER_LEADER, first);
+        set.await(first::isLeader, "the member does not take over");
+
+        try (Admin admin = set.client().admin())
+        {
+            final long electedMs = admin.members(ReplicaAction.QUERY, 0, "").elections().stream()
+                .max(Comparator.comparingLong(MemberState.Election::term)).orElseThrow().timestampMs();
+            assertTrue(electedMs >= beforeMs, electedMs + " is before " + beforeMs);
+        }
     }
 
     @Test
