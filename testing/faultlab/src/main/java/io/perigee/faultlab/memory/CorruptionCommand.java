@@ -10,9 +10,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "rot",
     mixinStandardHelpOptions = true,
-    description = {
-        "Damage one file of a data directory: a bit, a page, its length or the whole file, after a clean end, a kill",
-        "of an idle broker or a kill of a busy one. The broker must report the damage and never serve it."})
+    description =
+        "Damage one file of a data directory: a bit, a page, its length or the whole file, after a clean end, a " +
+        "kill of an idle broker or a kill of a busy one. The broker must report the damage and never serve it.")
 public final class CorruptionCommand extends MemoryCommand
 {
     @Option(names = "--flips", paramLabel = "N", defaultValue = "10000",

@@ -10,9 +10,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "crash-images",
     mixinStandardHelpOptions = true,
-    description = {
-        "Cut the power of a broker under load on simulated storage at any instant. Each page has any age since its",
-        "last force, or is torn at 512 bytes. Recover, compare with the acknowledged messages, and recover again."})
+    description =
+        "Cut the power of a broker under load on simulated storage at any instant. Each page has any age since " +
+        "its last force, or is torn at 512 bytes. Recover, compare with the acknowledged messages, and recover " +
+        "again.")
 public final class CrashImagesCommand extends MemoryCommand
 {
     @Option(names = "--count", paramLabel = "N", defaultValue = "10000",

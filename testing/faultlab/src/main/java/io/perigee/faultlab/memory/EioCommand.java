@@ -10,9 +10,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "eio",
     mixinStandardHelpOptions = true,
-    description = {
-        "Let one force of a broker under load on simulated storage fail. Later forces succeed, but skip the failed",
-        "pages. The broker must not acknowledge the affected messages, not even after a restart."})
+    description =
+        "Let one force of a broker under load on simulated storage fail. Later forces succeed, but skip the " +
+        "failed pages. The broker must not acknowledge the affected messages, not even after a restart.")
 public final class EioCommand extends MemoryCommand
 {
     @Option(names = "--runs", paramLabel = "N", defaultValue = "1000",

@@ -10,10 +10,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "upgrade",
     mixinStandardHelpOptions = true,
-    description = {
-        "Start a broker on a data directory of an old version, on simulated storage, and cut its power or kill it",
-        "at any instant, up to three times. The old files must stay as they are until the new ones count, and the",
-        "next broker must serve all that the old version served."})
+    description =
+        "Start a broker on a data directory of an old version, on simulated storage, and cut its power or kill it " +
+        "at any instant, up to three times. The old files must stay as they are until the new ones count, and the " +
+        "next broker must serve all that the old version served.")
 public final class UpgradeCommand extends MemoryCommand
 {
     @Option(names = "--count", paramLabel = "N", defaultValue = "2000",

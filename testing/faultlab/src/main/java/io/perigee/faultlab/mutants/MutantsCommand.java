@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 @Command(
     name = "mutants",
     mixinStandardHelpOptions = true,
-    description = {
-        "Plant each bug of src/test/mutants into a copy of the sources, one at a time, and run the other",
-        "experiments until one of them fails. The same run must pass without the bug."})
+    description =
+        "Plant each bug of src/test/mutants into a copy of the sources, one at a time, and run the other " +
+        "experiments until one of them fails. The same run must pass without the bug.")
 public final class MutantsCommand extends ExperimentCommand
 {
     @Option(names = "--patch", paramLabel = "TEXT", defaultValue = "",
