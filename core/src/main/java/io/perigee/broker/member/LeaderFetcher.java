@@ -16,9 +16,13 @@ import io.perigee.raft.RaftLog;
 import io.perigee.raft.RaftNode;
 import org.agrona.concurrent.status.AtomicCounter;
 
+import java.util.concurrent.TimeUnit;
+
 /** Makes the log of a follower a prefix of its leader's, and keeps it up to date. Part of the sequencer. */
 final class LeaderFetcher
 {
+    private static final long MAX_LAG_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final RaftNode node;
     private final RaftLog log;
     private final RaftConductor conductor;
@@ -35,6 +39,9 @@ final class LeaderFetcher
     /** Null without a fetch. */
     private Peer leader;
     private boolean hasCaughtUp;
+    /** An end of the leader's log, and when it became known. */
+    private long goalPosition;
+    private long goalNs;
     private long sessionCount;
     private long pausedTerm;
     private long pauseEndNs;
@@ -78,10 +85,10 @@ final class LeaderFetcher
             return 1;
         }
 
-        return leader.fetch.isAccepted() ? copy(leader.fetch) : 0;
+        return leader.fetch.isAccepted() ? copy(leader.fetch, nowNs) : 0;
     }
 
-    /** Whether the log has reached the leader's end during the current fetch. */
+    /** Whether the log has reached the leader's end during the current fetch, and not fallen behind since. */
     boolean hasCaughtUp()
     {
         return hasCaughtUp;
@@ -98,6 +105,7 @@ final class LeaderFetcher
             }
             leader = null;
             hasCaughtUp = false;
+            goalPosition = 0;
             copier.takeBack();
         }
     }
@@ -124,14 +132,14 @@ final class LeaderFetcher
         return 1;
     }
 
-    private int copy(final Fetch fetch)
+    private int copy(final Fetch fetch, final long nowNs)
     {
         // Keep undispatched records in the tail window, unless they wait for a commit or for space on the disk.
         final long dispatchPosition = positions.dispatch().get();
         final boolean isHeld = records.next(dispatchPosition) >= log.commitPosition() || writer.isStorageLimited();
         final int count = copier.copy(fetch, isHeld ? Long.MAX_VALUE : dispatchPosition + windowLength / 2);
         log.onPositions(records.next(positions.append().get()), records.next(positions.durable().get()));
-        hasCaughtUp |= log.endPosition() >= fetch.masterPosition();
+        noteLag(fetch.masterPosition(), nowNs);
         log.commit(fetch.visiblePosition());
         fetch.onRetention(commitLog.retention());
         // One report for each force: received records do not count at this level.
@@ -139,6 +147,18 @@ final class LeaderFetcher
         lagBytes.setRelease(Math.max(0, fetch.masterPosition() - log.endPosition()));
 
         return count;
+    }
+
+    private void noteLag(final long leaderPosition, final long nowNs)
+    {
+        if (log.endPosition() >= goalPosition)
+        {
+            // Under full load the leader's end is always a little ahead.
+            hasCaughtUp |= goalPosition > 0 && nowNs - goalNs < MAX_LAG_NS / 2;
+            goalPosition = leaderPosition;
+            goalNs = nowNs;
+        }
+        hasCaughtUp = log.endPosition() >= leaderPosition || hasCaughtUp && nowNs - goalNs < MAX_LAG_NS;
     }
 
     private void onFailure(final Member member, final Fetch fetch, final long nowNs)

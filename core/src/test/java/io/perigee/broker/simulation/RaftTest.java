@@ -116,6 +116,22 @@ class RaftTest extends RaftFixture
     }
 
     @Test
+    void shouldReportCatchingUpWhenAConnectedMemberFallsBehind()
+    {
+        start(AckLevel.DURABLE);
+        first.heldAgents.set(RaftSet.DISPATCHER);
+        while (leader.endPosition() < first.endPosition() + leader.log().segmentLength())
+        {
+            send(100);
+        }
+
+        set.await(() -> first.context().replica().isCatchingUp, "the member seems to be current");
+        assertFalse(second.context().replica().isCatchingUp);
+        first.heldAgents.clear();
+        set.await(() -> !first.context().replica().isCatchingUp, "the member is still catching up");
+    }
+
+    @Test
     void shouldForceManyRecordsAtOnceOnAFollower()
     {
         start(AckLevel.DURABLE);
