@@ -12,6 +12,6 @@ public enum LinkSharing
     AUTO,
     /** Each has its own links, of 6 to 10 MiB. That is the fastest way. */
     OWN,
-    /** All use the links of the process. Frames are copied once more, under a lock, and bursts allocate buffers. */
+    /** All use the links of the process. Frames are copied once more, and bursts allocate buffers. */
     SHARED
 }

@@ -27,6 +27,12 @@ public interface FrameSink
      */
     long tryClaim(int lengthBytes);
 
+    /** Like {@link #tryClaim}, for a frame that an application fills. It can keep the claim open for any time. */
+    default long tryLongClaim(final int lengthBytes)
+    {
+        return tryClaim(lengthBytes);
+    }
+
     /**
      * The buffer of the open claim.
      *

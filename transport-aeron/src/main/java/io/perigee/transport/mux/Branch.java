@@ -125,6 +125,18 @@ abstract class Branch implements Link
     @Override
     public final long tryClaim(final int lengthBytes)
     {
+        return tryClaim(lengthBytes, true);
+    }
+
+    /** Never in the trunk: that would stop the other branches, and another thread can end the trunk meanwhile. */
+    @Override
+    public final long tryLongClaim(final int lengthBytes)
+    {
+        return tryClaim(lengthBytes, false);
+    }
+
+    private long tryClaim(final int lengthBytes, final boolean mayTakeTrunk)
+    {
         abortOwnClaim();
         if (isClosed || isClosedByPeer)
         {
@@ -148,7 +160,7 @@ abstract class Branch implements Link
         }
 
         claimedLength = lengthBytes;
-        if (writer.tryTakeAndClaim(branchId, HEADER_LENGTH + lengthBytes))
+        if (mayTakeTrunk && writer.tryTakeAndClaim(branchId, HEADER_LENGTH + lengthBytes))
         {
             claimer = Thread.currentThread();
         }

@@ -179,6 +179,12 @@ public final class BrokerSession
      */
     public long claim(final int lengthBytes)
     {
+        return claim(lengthBytes, false);
+    }
+
+    /** @param isLong whether an application fills the frame: see {@link Link#tryLongClaim}. */
+    public long claim(final int lengthBytes, final boolean isLong)
+    {
         if (State.OPEN != state || null != endCode)
         {
             return TransportResult.NOT_CONNECTED;
@@ -187,7 +193,7 @@ public final class BrokerSession
         long result = TransportResult.BACK_PRESSURED;
         for (int attempt = 0; attempt < CLAIM_ATTEMPTS; attempt++)
         {
-            result = link.tryClaim(lengthBytes);
+            result = isLong ? link.tryLongClaim(lengthBytes) : link.tryClaim(lengthBytes);
             if (result >= 0)
             {
                 return nextOutSequence;

@@ -130,6 +130,19 @@ class MuxTransportTest
     }
 
     @Test
+    void shouldServeOtherBranchesWhileAClaimIsOpen()
+    {
+        final Caller slow = mux.caller(0);
+        mux.await(slow.link::isConnected);
+        assertTrue(slow.link.tryLongClaim(Long.BYTES) > 0);
+
+        final Caller other = mux.caller(100);
+        mux.await(other::isDone);
+
+        assertTrue(other.isInOrder);
+    }
+
+    @Test
     void shouldWakeTheOwnerOfABranchThatHasFrames()
     {
         final AtomicInteger wakes = new AtomicInteger();

@@ -188,7 +188,7 @@ final class SendProxy
     long claim(final int topicId, final OutgoingMessage header, final int length)
     {
         session.tracer().beforeSend();
-        final long sequence = session.claim(SEND_OVERHEAD + length);
+        final long sequence = session.claim(SEND_OVERHEAD + length, true);
         if (sequence > 0)
         {
             putHeader(sequence, topicId, header, length, length);

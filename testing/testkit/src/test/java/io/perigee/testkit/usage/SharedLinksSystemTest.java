@@ -2,6 +2,7 @@ package io.perigee.testkit.usage;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.LinkSharing;
+import io.perigee.client.MessageClaim;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
@@ -60,6 +61,26 @@ class SharedLinksSystemTest
         finally
         {
             CloseHelper.closeAll(clients);
+        }
+    }
+
+    @PerigeeTest(topics = "orders")
+    void shouldSendWhileAnotherPublisherHasAnOpenClaim(final EmbeddedBroker broker)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(
+            new ClientContext().nameServers(broker.nameServer()).set(ClientContext.LINKS, LinkSharing.SHARED)))
+        {
+            final Publisher slow = client.addPublisher("orders", 0);
+            final Publisher other = client.addPublisher("orders", 0);
+            final MessageClaim claim = new MessageClaim();
+            slow.awaitConnected(Duration.ofSeconds(20));
+            assertTrue(slow.tryClaim(Integer.BYTES, claim) > 0);
+
+            other.awaitConnected(Duration.ofSeconds(20));
+            assertTrue(other.offer(new UnsafeBuffer(new byte[1]), 0, 1) > 0);
+
+            assertTrue(other.awaitAnswers(Duration.ofSeconds(20)));
+            claim.abort();
         }
     }
 }
