@@ -66,6 +66,12 @@ public enum Feature
     {
         world.checker.sends.areAlike = true;
         return List.of(new Publishing(world, World.ORDERS, false), new Subscribing(world, Selection.SQL, false));
+    }),
+    SHARED_LINKS((world) ->
+    {
+        world.shareLinks();
+        return inOneProcess(List.of(new Publishing(world, World.ORDERS, true), new LargePublishing(world),
+            new Subscribing(world, Selection.ALL, false), new Subscribing(world, Selection.TAGS, true)));
     });
 
     private final Function<World, List<Workload>> factory;
@@ -86,5 +92,11 @@ public enum Feature
     static List<Workload> members(final World world, final Supplier<Workload> member)
     {
         return Stream.generate(member).limit(world.random.nextInt(1, 3)).toList();
+    }
+
+    private static List<Workload> inOneProcess(final List<Workload> workloads)
+    {
+        workloads.stream().skip(1).forEach((guest) -> guest.host = workloads.get(0));
+        return workloads;
     }
 }

@@ -85,7 +85,7 @@ abstract class Sender extends Workload
 
     Sent create(final String toTopic, final int length)
     {
-        final Sent sent = checker.sends.create(process.name, toTopic, length);
+        final Sent sent = checker.sends.create(process.name + (null == host ? "" : " as guest"), toTopic, length);
         lastFaultyId = world.isHealed ? lastFaultyId : sent.id;
         return sent;
     }

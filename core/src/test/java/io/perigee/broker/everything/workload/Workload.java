@@ -20,6 +20,8 @@ public abstract class Workload
     final Checker checker;
     final RandomGenerator random;
     String name;
+    /** The workload in whose process it runs; null if it has its own. */
+    Workload host;
 
     Workload(final World world)
     {
@@ -44,7 +46,11 @@ public abstract class Workload
     /** Start a new process. */
     public void start()
     {
-        process = world.launch(name);
+        if (null != host && (null == host.process || !host.process.isAlive()))
+        {
+            host.start();
+        }
+        process = null == host ? world.launch(name) : host.process;
         world.note(() -> process.name + " starts");
         open();
     }

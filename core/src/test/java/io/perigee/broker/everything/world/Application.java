@@ -3,12 +3,15 @@ package io.perigee.broker.everything.world;
 import io.perigee.client.ClientConfig;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.internal.BorrowedTransport;
 import io.perigee.client.internal.testing.SimulatedProcess;
 import io.perigee.sim.SimulatedActor;
 import io.perigee.sim.SimulatedClock;
 import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.server.SimulatedNameServer;
 import io.perigee.sim.server.SimulatedServer;
+import io.perigee.transport.ClientTransport;
+import io.perigee.transport.mux.MuxClientTransport;
 import org.agrona.concurrent.IdleStrategy;
 import org.junit.jupiter.api.function.Executable;
 
@@ -43,6 +46,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
     private final List<BooleanSupplier> wishes = new ArrayList<>();
     private final List<Runnable> killActions = new ArrayList<>();
     private final ArrayDeque<Runnable> exitActions = new ArrayDeque<>();
+    private MuxClientTransport trunks;
     private boolean isWanted;
     private boolean hasExited;
     private int callCount;
@@ -62,7 +66,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
 
     public PerigeeClient connect()
     {
-        return PerigeeClient.connect(configure(new ClientContext().transport(host.clientTransport())));
+        return PerigeeClient.connect(configure(new ClientContext().transport(transport())));
     }
 
     /** Run the start of a client of the classic API, which then belongs to this process. */
@@ -217,7 +221,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
 
     ClientContext configure(final ClientContext context)
     {
-        return context.nameServers(SimulatedNameServer.ADDRESSES).transportLauncher(host::clientTransport)
+        return context.nameServers(SimulatedNameServer.ADDRESSES).transportLauncher(this::transport)
             .datagrams(host.datagramTransport()).nanoClock(this).epochClock(clock).random(random)
             .idleStrategy(() -> this).clientId(name + "-" + ++clientCount)
             .maxInFlight(random.nextInt(4, 100)).creditBytes(random.nextInt(4_096, 32_768))
@@ -267,6 +271,16 @@ public final class Application implements SimulatedProcess, IdleStrategy
                 schedule(random.nextLong(REST_NS), task);
             }
         });
+    }
+
+    private ClientTransport transport()
+    {
+        if (!world.sharesLinks)
+        {
+            return host.clientTransport();
+        }
+        trunks = null == trunks ? new MuxClientTransport(host.clientTransport(), this) : trunks;
+        return new BorrowedTransport(trunks, () -> {});
     }
 
     private int step()

@@ -3,6 +3,7 @@ package io.perigee.broker.everything.world;
 import io.perigee.broker.everything.check.Checker;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
+import io.perigee.transport.mux.MuxServerTransport;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class World
 
     final List<Application> applications = new ArrayList<>();
     Application starting;
+    boolean sharesLinks;
     boolean isEnded;
 
     private final Consumer<String> out;
@@ -62,6 +64,14 @@ public final class World
     {
         applications.add(new Application(this, name, applications.size() + 1));
         return applications.get(applications.size() - 1);
+    }
+
+    /** Before the first start: the links of each process become branches of its trunks. */
+    public void shareLinks()
+    {
+        sharesLinks = true;
+        cluster.addSettings(
+            (ctx) -> ctx.transport(new MuxServerTransport(ctx.transport(), ctx.nanoClock(), this::fail)));
     }
 
     public <T> T any(final List<T> choices)
