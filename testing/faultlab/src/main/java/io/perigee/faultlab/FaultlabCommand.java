@@ -11,6 +11,7 @@ import io.perigee.faultlab.group.DelaysDueCommand;
 import io.perigee.faultlab.group.FailoverCommand;
 import io.perigee.faultlab.group.GatewayCommand;
 import io.perigee.faultlab.group.GatewayKillsCommand;
+import io.perigee.faultlab.group.MixedCommand;
 import io.perigee.faultlab.group.PartitionCommand;
 import io.perigee.faultlab.group.PauseCommand;
 import io.perigee.faultlab.group.SteadyCommand;
@@ -64,6 +65,7 @@ import picocli.CommandLine.Spec;
         HostileCommand.class,
         Kill9Command.class,
         LimitsCommand.class,
+        MixedCommand.class,
         MutantsCommand.class,
         NameServerCommand.class,
         PartitionCommand.class,

@@ -172,6 +172,11 @@ final class GroupRig implements AutoCloseable
         return cluster.broker(id - 1);
     }
 
+    Path data(final int id)
+    {
+        return cluster.data(id - 1);
+    }
+
     /** The leader at the end of the last recovery. */
     MemberState leader()
     {
@@ -262,7 +267,7 @@ final class GroupRig implements AutoCloseable
 
     private LogComparison log(final int id)
     {
-        return new LogComparison(new FileStorageIo(), cluster.data(id - 1), SEGMENT_LENGTH);
+        return new LogComparison(new FileStorageIo(), data(id), SEGMENT_LENGTH);
     }
 
     private String host(final int id)

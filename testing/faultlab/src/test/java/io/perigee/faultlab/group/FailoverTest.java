@@ -45,6 +45,18 @@ class FailoverTest
     }
 
     @Test
+    void shouldDeliverAllKindsOfMessages(@TempDir final Path state)
+    {
+        final StringWriter out = new StringWriter();
+
+        final int exitCode = FaultlabCommand.newCommandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(out))
+            .execute("mixed", "--secure", "--minutes", "0.2", "--rate", "100", "--state", state.toString());
+
+        assertEquals(ExitCode.OK, exitCode, out::toString);
+        assertTrue(out.toString().contains("outputs of a service"), out::toString);
+    }
+
+    @Test
     void shouldKeepTheLeaderWhenManyClientsConnect(@TempDir final Path state)
     {
         final StringWriter out = new StringWriter();
