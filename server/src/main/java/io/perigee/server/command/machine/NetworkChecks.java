@@ -49,6 +49,8 @@ public final class NetworkChecks
         final List<Finding> findings = new ArrayList<>();
         client.context().nameServerAddresses().forEach((address) -> findings.add(nameServer(address)));
         brokers.values().forEach((broker) -> findings.add(broker(broker)));
+        List.copyOf(replicas.values()).stream().filter((replica) -> !replica.isMaster())
+            .forEach((replica) -> findings.add(follower(replica)));
         replicas.forEach((name, replica) -> findings.addAll(access(name, replica)));
         return findings;
     }
@@ -102,6 +104,24 @@ public final class NetworkChecks
                 Failures.isRefusal(ex.code()) ? ex.code().hint() :
                 "start it, or let UDP pass to its ports " + port + " and " + broker.address().controlPort());
         }
+    }
+
+    /** Clients need it after a failover. */
+    private Finding follower(final BrokerInfo replica)
+    {
+        try (Admin admin = client.admin(replica).timeout(ANSWER_TIMEOUT))
+        {
+            admin.describeReplica();
+        }
+        catch (final PerigeeException ex)
+        {
+            if (!Failures.isRefusal(ex.code()))
+            {
+                replicas.remove(name(replica));
+                return Finding.warning("replica", name(replica) + ": " + ex.getMessage(), ex.code().hint());
+            }
+        }
+        return Finding.ok("replica", name(replica) + " answers");
     }
 
     private List<Finding> access(final String name, final BrokerInfo replica)
