@@ -1,5 +1,6 @@
 package io.perigee.server.command;
 
+import io.perigee.client.ClientContext;
 import io.perigee.gateway.GatewayContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.DataDirectoryCheck;
@@ -155,9 +156,8 @@ final class DevCommand implements Callable<Integer>
 
     private void printReady(final PerigeeServer server)
     {
-        final PerigeeServerContext context = server.context();
         final PrintStream out = terminal.out();
-        final String nameServer = PORT.defaultText().equals(PORT.format(context.get(PORT))) ?
+        final String nameServer = ClientContext.NAMESERVERS.defaultText().equals(server.nameServer()) ?
             "" : " --nameserver " + server.nameServer();
         out.println("Try:  " + Terminal.COMMAND + " sub " + TOPIC + nameServer + "     " +
             Terminal.COMMAND + " pub " + TOPIC + " 'hello'" + nameServer);
