@@ -21,7 +21,7 @@ export async function messages(parameters, status) {
     h('form.card', input('topic', topic, {type: 'hidden'}), isLive && input('live', 1, {type: 'hidden'}),
       field('Key', input('key', key)), field('Tag', input('tag', tag)), field('Id', input('id', id)),
       field('SQL filter', input('sql', sql, {placeholder: 'qty > 100'})),
-      field('From time; with a key, up to', input('time', time, {placeholder: format.instant(Date.now())})),
+      field('Start time (end time with a key)', input('time', time, {placeholder: format.instant(Date.now())})),
       status.brokers.length > 1 && field('Broker', h('select', {name: 'broker'}, ['', ...status.brokers].map((name) =>
         h('option', {value: name, selected: name === broker}, name || 'all')))),
       field('Queue', number('queue', queue, 'all')), field('From offset', number('offset', offset, 'newest')),
