@@ -51,6 +51,19 @@ public class PerigeeException extends RuntimeException
         return code;
     }
 
+    /** The message, followed by the fix and the code. */
+    public String describe()
+    {
+        return getMessage() + (getMessage().endsWith(".") ? " " : ". ") + code.hint() + " (" + code.label() + ")";
+    }
+
+    /** Has the fix and the code, so that a stack trace shows them. */
+    @Override
+    public String toString()
+    {
+        return getClass().getName() + ": " + describe();
+    }
+
     /** Whether trying again after an error cannot help. */
     public static boolean isFinal(final ErrorCode code)
     {
@@ -58,7 +71,7 @@ public class PerigeeException extends RuntimeException
         {
             case NAMESERVER_UNREACHABLE, TOPIC_NOT_FOUND, TOPIC_NAME_INVALID, QUEUE_NOT_FOUND, GROUP_TAKEN,
                 SUBSCRIPTION_DIFFERS, GROUP_NAME_INVALID, VERSION_UNSUPPORTED, TOO_MANY_SESSIONS, LIMIT_REACHED,
-                REQUEST_INVALID, SHARED_MEMORY_TOO_SMALL, LIBRARY_UNSUPPORTED,
+                REQUEST_INVALID, SHARED_MEMORY_TOO_SMALL, DRIVER_DIRECTORY_NOT_WRITABLE, LIBRARY_UNSUPPORTED,
                 FILTER_INVALID, FILTER_TOO_COMPLEX, TOO_MANY_FILTERS, PATTERN_INVALID, TOO_MANY_PATTERNS -> true;
             default -> AccessRefusals.contains(code);
         };

@@ -47,7 +47,8 @@ public interface PublishedTopic
     ErrorCode fault();
 
     /**
-     * Details of the publisher's last error, such as a limit of the broker; empty if there are none.
+     * Details of the publisher's last error, such as a limit of the broker, or the address that it waits for; may be
+     * empty.
      */
     default String explanation()
     {

@@ -360,7 +360,7 @@ public final class Setting<T>
     {
         // Commands have their own default directories.
         return name + " is " + (text.isEmpty() ? "empty" : text) + ", but must be " + expected +
-            (defaultValue instanceof Path ? "" : "; the default is " + defaultText());
+            (defaultValue instanceof Path || defaultText().isEmpty() ? "" : "; the default is " + defaultText());
     }
 
     @Override

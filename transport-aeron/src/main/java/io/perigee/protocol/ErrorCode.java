@@ -324,12 +324,15 @@ public enum ErrorCode
 
     /** Shared memory is too small. */
     SHARED_MEMORY_TOO_SMALL(4001, "there is too little shared memory",
-        "Free /dev/shm, enlarge it, or choose another directory for the media driver."),
+        "Free or enlarge its file system, usually /dev/shm, or name another one in perigee.driver.directory."),
     /** A port or directory is taken. */
     ADDRESS_IN_USE(4002, "the port is in use", "Stop what uses it, or choose another port."),
     /** The media driver has stopped. */
     DRIVER_LOST(4003, "the media driver has stopped",
         "Start the server again. If a logout has deleted its directory, run it as a system user: see 'doctor'."),
+    /** The directory for shared memory is read-only, or closed to the user. */
+    DRIVER_DIRECTORY_NOT_WRITABLE(4004, "the media driver cannot create its directory",
+        "Make it writable, or name another one in perigee.driver.directory."),
 
     /** The broker is shutting down. */
     SHUTTING_DOWN(5001, "the broker is shutting down", "Connect again in a moment."),

@@ -24,6 +24,12 @@ public interface ClientLink extends Link
      */
     String explanation();
 
+    /** Where the link leads, for messages; empty if that is the address of the route. */
+    default String target()
+    {
+        return "";
+    }
+
     /**
      * Whether a link that is not connected yet deserves more time, because the broker has answered it or the links
      * ahead of it. In a wave of clients, a new attempt would only repeat the work of both ends. True for a limited

@@ -7,6 +7,7 @@ import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.JournalContext;
+import io.perigee.journal.storage.JournalException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.BrokerPlacement;
 import io.perigee.server.PerigeeServer;
@@ -107,6 +108,11 @@ final class DemoCommand implements Callable<Integer>
             terminal.out().flush();
             run(server, lines);
             ServerOptions.checkFault(server);
+        }
+        catch (final JournalException ex)
+        {
+            throw JournalException.Kind.FULL != ex.kind() ? ex : new CommandException(ErrorCode.STORAGE_FULL,
+                "the disk of " + directory + " is too small", "Free some space, or name another one with --data.", ex);
         }
         finally
         {

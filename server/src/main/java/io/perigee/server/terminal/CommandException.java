@@ -70,11 +70,12 @@ public final class CommandException extends RuntimeException
         return switch (code)
         {
             case NAMESERVER_UNREACHABLE ->
-                "Start one with '" + Terminal.COMMAND + " dev', or name another with --nameserver HOST:PORT.";
+                "Start one with '" + Terminal.COMMAND + " dev', or name another with --nameserver HOST:PORT.\n" +
+                    "If it runs, open or publish its port for UDP.";
             case DATA_DIRECTORY_IN_USE -> "Stop it, or choose another directory with --data.";
             case DATA_DIRECTORY_NOT_WRITABLE -> "Correct its permissions, or choose another directory with --data.";
             case SHARED_MEMORY_TOO_SMALL ->
-                "Free /dev/shm, enlarge it, or choose another directory with --aeron-dir.";
+                "Free or enlarge its file system, usually /dev/shm, or choose another directory with --aeron-dir.";
             case ADDRESS_IN_USE -> "Stop what uses it, or choose another with --port.";
             default -> code.hint();
         };

@@ -2,6 +2,7 @@ package io.perigee.transport.aeron;
 
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.HostNames;
+import io.perigee.transport.HostPort;
 
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -50,6 +51,14 @@ final class AddressMap
         return new BrokerAddress(address.bootIdHigh(), address.bootIdLow(), address.driverDirectory(),
             requests.getHostString(), requests.getPort(),
             null == control ? requests.getPort() + address.controlPort() - address.requestPort() : control.getPort());
+    }
+
+    /** What the map has to do with the result of {@link #apply}, for the end of a message; empty without entries. */
+    String origin(final BrokerAddress address)
+    {
+        final boolean isMapped = targets.containsKey(unresolved(address.host(), address.requestPort()));
+        return targets.isEmpty() ? "" : (isMapped ? " (mapped from " : " (the address map has no entry for ") +
+            HostPort.text(address.host(), address.requestPort()) + ")";
     }
 
     private boolean tryAdd(final String[] sides)

@@ -137,6 +137,12 @@ final class AeronClientLink extends AeronLink implements ClientLink
     }
 
     @Override
+    public String target()
+    {
+        return null == channels ? "" : channels.description();
+    }
+
+    @Override
     public ErrorCode fault()
     {
         return fault;
@@ -330,7 +336,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
         }
         else
         {
-            end("the media driver refused: " + Failures.firstLine(failure));
+            end("the media driver refused a link to " + target() + ": " + Failures.firstLine(failure));
         }
     }
 

@@ -137,7 +137,7 @@ public final class AeronClientTransport implements ClientTransport
         {
             final AeronClientLink link = isIpc(address) ?
                 newLink(Media.IPC, connection(address.driverDirectory(), false), address, lane, termLength) :
-                newLink(Media.UDP, ownConnection(), addressMap.apply(address), lane, termLength);
+                newLink(Media.UDP, ownConnection(), address, lane, termLength);
             links.add(link);
             doorbell.watch(links);
             return null == tls || link.isSharedMemory() || link.isClosed() ?
@@ -196,7 +196,8 @@ public final class AeronClientTransport implements ClientTransport
     {
         context.errorHandler().onError(failure);
         final ErrorCode code = failure instanceof TransportException ex ? ex.code() : ErrorCode.BROKER_UNREACHABLE;
-        final boolean isLocal = ErrorCode.SHARED_MEMORY_TOO_SMALL == code || ErrorCode.LIBRARY_UNSUPPORTED == code;
+        final boolean isLocal = ErrorCode.SHARED_MEMORY_TOO_SMALL == code || ErrorCode.LIBRARY_UNSUPPORTED == code ||
+            ErrorCode.DRIVER_DIRECTORY_NOT_WRITABLE == code;
         return new AeronClientLink(isLocal ? code : ErrorCode.BROKER_UNREACHABLE, Failures.firstLine(failure));
     }
 
@@ -219,7 +220,9 @@ public final class AeronClientTransport implements ClientTransport
         final Lane lane,
         final int termLength)
     {
-        final LinkChannels channels = new LinkChannels(context, media, address, lane, termLength);
+        final LinkChannels channels = Media.IPC == media ?
+            new LinkChannels(context, media, address, "", lane, termLength) :
+            new LinkChannels(context, media, addressMap.apply(address), addressMap.origin(address), lane, termLength);
         if (!connection.hasRoomFor(channels.lengthBytes()))
         {
             return new AeronClientLink(

@@ -4,6 +4,7 @@ import io.aeron.ChannelUriStringBuilder;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.HostNames;
+import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
 import io.perigee.transport.aeron.doorbell.Wire;
 
@@ -23,6 +24,7 @@ final class LinkChannels
     private final Media media;
     private final AeronClientContext context;
     private final BrokerAddress address;
+    private final String origin;
     private final int termLength;
     private final String description;
     private final long lengthBytes;
@@ -34,22 +36,25 @@ final class LinkChannels
     private boolean isHostUnknown;
 
     /**
+     * @param origin     of the address, as {@link AddressMap#origin} gives it.
      * @param termLength of the requests.
      */
     LinkChannels(
         final AeronClientContext context,
         final Media media,
         final BrokerAddress address,
+        final String origin,
         final Lane lane,
         final int termLength)
     {
         this.media = media;
         this.context = context;
         this.address = address;
+        this.origin = origin;
         this.termLength = termLength;
         lengthBytes = LogBufferDescriptor.PARTITION_COUNT * ((long)termLength + SERVER_TERM_LENGTH);
         description = Media.IPC == media ? address.driverDirectory() :
-            address.host() + ":" + address.requestPort();
+            HostPort.text(address.host(), address.requestPort()) + " and port " + address.controlPort() + origin;
         requestStreamId = Channels.requestStreamId(media, lane, address.requestPort());
         responseStreamId = Channels.responseStreamId(media, lane, address.requestPort());
     }
@@ -87,7 +92,8 @@ final class LinkChannels
     /** Why {@link #tryResolve()} has returned false. */
     String hostFailure()
     {
-        return "the host " + address.host() + " is not known" + (isHostUnknown ? "" : "; " + HostNames.NO_ANSWER);
+        return "the host " + address.host() + " is not known" + origin +
+            (isHostUnknown ? "" : "; " + HostNames.NO_ANSWER);
     }
 
     /** @param wire whose token tells the broker that the link rings; null if it does not. */

@@ -1,7 +1,6 @@
 package io.perigee.transport.host;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
@@ -115,7 +114,7 @@ public final class Linux
         }
         catch (final IOException ex)
         {
-            throw new UncheckedIOException("no file can be created in " + System.getProperty("java.io.tmpdir") +
+            throw new IllegalArgumentException("no file can be created in " + System.getProperty("java.io.tmpdir") +
                 ": name a writable directory with -Djava.io.tmpdir", ex);
         }
     }

@@ -72,6 +72,12 @@ final class ClientBranch extends Branch implements ClientLink
     }
 
     @Override
+    public String target()
+    {
+        return trunk.target();
+    }
+
+    @Override
     public ErrorCode fault()
     {
         return fault;

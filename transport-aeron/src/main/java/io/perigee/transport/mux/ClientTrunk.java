@@ -84,6 +84,11 @@ final class ClientTrunk implements FrameHandler
         return link.isProgressing();
     }
 
+    String target()
+    {
+        return link.target().isEmpty() ? HostPort.text(address.host(), address.requestPort()) : link.target();
+    }
+
     boolean hasEnded()
     {
         return hasEnded;
@@ -223,8 +228,7 @@ final class ClientTrunk implements FrameHandler
 
     private void abandon(final ClientBranch branch)
     {
-        branch.explain(ErrorCode.BROKER_UNREACHABLE,
-            "the broker did not answer at " + HostPort.text(address.host(), address.requestPort()));
+        branch.explain(ErrorCode.BROKER_UNREACHABLE, "the broker did not answer at " + target());
         branch.close();
         branch.wake();
     }

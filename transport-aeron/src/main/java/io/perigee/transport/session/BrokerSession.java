@@ -70,6 +70,7 @@ public final class BrokerSession
 
     private State state = State.IDLE;
     private BrokerAddress address;
+    private String silence = "";
     private String brokerName;
     private ClientLink link;
     private long sessionId;
@@ -123,6 +124,8 @@ public final class BrokerSession
         this.brokerName = brokerName;
         this.address = address;
         link = isBulk ? options.transport().connectForBulk(address, lane) : options.transport().connect(address, lane);
+        silence = "the broker did not answer at " +
+            (link.target().isEmpty() ? HostPort.text(address.host(), address.requestPort()) : link.target());
         handshake.begin();
         tracer.reset();
         tracer.sharesClock = options.transport().mayShareClock(address);
@@ -343,6 +346,12 @@ public final class BrokerSession
         return endExplanation;
     }
 
+    /** Names the address that has not answered so far; empty unless the session is being opened. */
+    public String silence()
+    {
+        return State.LINKING == state || State.HANDSHAKE == state ? silence : "";
+    }
+
     public long sessionId()
     {
         return sessionId;
@@ -420,7 +429,7 @@ public final class BrokerSession
         }
         else if (nowNs - deadlineNs >= 0)
         {
-            end(ErrorCode.BROKER_UNREACHABLE, "no session within the connect timeout");
+            end(ErrorCode.BROKER_UNREACHABLE, silence);
         }
 
         return 0;

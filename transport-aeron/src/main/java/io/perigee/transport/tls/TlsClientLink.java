@@ -76,6 +76,12 @@ final class TlsClientLink extends TlsLink implements ClientLink, FrameHandler
         return null == failure() ? carrier.explanation() : "at " + address + ", " + failure().getMessage();
     }
 
+    @Override
+    public String target()
+    {
+        return carrier.target();
+    }
+
     /** Damage on the way is no fault of the broker: the client connects again. */
     @Override
     public ErrorCode fault()

@@ -38,6 +38,17 @@ class AddressMapTest
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        ''          | ''
+        b1:9877=h:1 | ' (mapped from b1:9877)'
+        b2:9877=h:1 | ' (the address map has no entry for b1:9877)'
+        """)
+    void shouldTellWhereAnAddressComesFrom(final String map, final String expected)
+    {
+        assertEquals(expected, AddressMap.parse(map).origin(new BrokerAddress(1, 2, "", "b1", 9877, 9878)));
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"b1", "b1=h", "b1:1=h", "b1:1=", "b1:1=h:0", "b1:1=h:65536", "b1:1=h:2=i:3", "b 1:1=h:2",
         "b1:1=h:2,b1:1=h:3", "::1:1=h:2"})
     void shouldNameTheFormOfAnInvalidMap(final String map)

@@ -214,7 +214,7 @@ class StartSystemTest
             link.poll(TransportPair.IGNORE, 1);
             return link.isClosed();
         });
-        assertEquals("the broker did not answer at 127.0.0.1:9", link.explanation());
+        assertEquals("the broker did not answer at 127.0.0.1:9 and port 10", link.explanation());
     }
 
     @Test

@@ -255,7 +255,7 @@ public final class MessageSender implements AutoCloseable
         }
         catch (final TimeoutException ex)
         {
-            throw new RemotingTimeoutException("the broker of " + send.route().topic(), timeoutMs, ex);
+            throw new RemotingTimeoutException(send.route().brokers(), timeoutMs, ex);
         }
     }
 

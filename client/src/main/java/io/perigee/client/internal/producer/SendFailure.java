@@ -115,10 +115,12 @@ final class SendFailure
             return noRoute(topic, connectionFault, "");
         }
         final String broker = null == send.target() ? "the broker of " + topic : send.target().broker().name();
-        final String details =
-            ErrorCode.OK == connectionFault || null == send.target() ? "" : send.target().topic().explanation();
+        final String details = null == send.target() ? "" : send.target().topic().explanation();
+        final boolean isAwaited =
+            ErrorCode.OK == connectionFault && details.startsWith(ErrorCode.BROKER_UNREACHABLE.sentence());
+        final ErrorCode code = isAwaited ? ErrorCode.BROKER_UNREACHABLE : connectionFault;
         return new MQClientException(stillFailed(send, broker, nowNs) +
-            (ErrorCode.OK == connectionFault ? "" : ", " + describe(connectionFault)) + suffix(details),
+            (ErrorCode.OK == code ? "" : ", " + new PerigeeException(code, details).describe()),
             new RemotingConnectException(broker)).setResponseCode(ClientErrorCode.CONNECT_BROKER_EXCEPTION);
     }
 

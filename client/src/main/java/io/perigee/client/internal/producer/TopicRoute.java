@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The queues of a topic at all its brokers, as the route gives them, whichever broker has answered. Application threads
@@ -117,6 +118,14 @@ final class TopicRoute implements ProducerCommand
             }
         }
         return null;
+    }
+
+    /** Names the brokers of the last route, for messages. Called by any thread. */
+    String brokers()
+    {
+        return "the broker of " + topic + lastBrokers.stream().map(BrokerInfo::address)
+            .map((address) -> ", advertised at " + HostPort.text(address.host(), address.requestPort()))
+            .collect(Collectors.joining());
     }
 
     /** The sends that wait for these queues, of each producer that has some. */

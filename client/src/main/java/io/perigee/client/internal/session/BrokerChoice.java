@@ -115,7 +115,12 @@ final class BrokerChoice
         else if (0 != broker.memberId())
         {
             final BrokerInfo member = broker.as(handshake.brokerId(), handshake.term());
-            if (!isWanted(member))
+            if (!member.isMaster() && broker.memberId() != handshake.brokerId())
+            {
+                session.leave(ErrorCode.BROKER_UNREACHABLE, "member " + handshake.brokerId() + " of " + broker.name() +
+                    " answers at the address of member " + broker.memberId());
+            }
+            else if (!isWanted(member))
             {
                 session.leave(ErrorCode.NOT_LEADER, broker.name() + " has " + (0 == handshake.leaderId() ?
                     "no leader" : "the leader " + handshake.leaderId()) + " in term " + handshake.term());

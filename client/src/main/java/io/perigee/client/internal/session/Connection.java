@@ -145,9 +145,10 @@ public final class Connection
         return fault;
     }
 
+    /** Of the fault. Before the first one it names the broker that is awaited, if any. */
     public String explanation()
     {
-        return explanation;
+        return ErrorCode.OK == fault ? session.silence() : explanation;
     }
 
     /** Why access control has refused the last attempt to connect; OK if it has not. Attempts continue. */
@@ -194,7 +195,7 @@ public final class Connection
         }
         else
         {
-            deadline.check(fault, explanation);
+            deadline.check(fault, explanation());
         }
     }
 

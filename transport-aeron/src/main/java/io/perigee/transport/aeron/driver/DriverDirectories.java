@@ -56,7 +56,7 @@ public final class DriverDirectories
         }
         catch (final IOException ex)
         {
-            throw Failures.translate("the media driver cannot create its directory", ex);
+            throw notCreated("", ex);
         }
     }
 
@@ -174,8 +174,17 @@ public final class DriverDirectories
         catch (final IOException | TransportException ex)
         {
             CloseHelper.quietClose(lock);
-            throw Failures.translate("the media driver cannot create its directory " + name, ex);
+            throw notCreated(" " + name, ex);
         }
+    }
+
+    private static TransportException notCreated(final String name, final Exception cause)
+    {
+        final ErrorCode code = ErrorCode.DRIVER_DIRECTORY_NOT_WRITABLE;
+        final TransportException failure = Failures.translate(code.sentence() + name, cause);
+        final boolean isLasting = cause instanceof IOException && !failure.getMessage().contains("Too many open files");
+        return isLasting && ErrorCode.CONFIGURATION_INVALID == failure.code() ?
+            new TransportException(code, failure.getMessage(), cause) : failure;
     }
 
     /** Delete the directory of a driver that has ended, and release its lock. */

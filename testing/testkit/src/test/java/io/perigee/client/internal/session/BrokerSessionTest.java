@@ -109,7 +109,7 @@ class BrokerSessionTest extends ClientFixture implements SessionFrameHandler
         pollAfterMs(3_999);
         assertEquals(List.of(), events);
         pollAfterMs(1);
-        assertEquals(List.of("BROKER_UNREACHABLE no session within the connect timeout"), events);
+        assertEquals(List.of("BROKER_UNREACHABLE the broker did not answer at 10.0.0.1:9000"), events);
     }
 
     @Test
