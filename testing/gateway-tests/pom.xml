@@ -174,6 +174,10 @@
           <name>test.long</name>
         </property>
       </activation>
+      <properties>
+        <!-- DifferentialTest needs both cores for minutes, so tests beside it would miss their timeouts. -->
+        <test.forks>1</test.forks>
+      </properties>
       <build>
         <plugins>
           <plugin>
