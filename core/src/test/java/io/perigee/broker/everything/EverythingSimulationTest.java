@@ -12,6 +12,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class EverythingSimulationTest
 {
+    /** The step is measured 1 ms too small, and a message follows the start within that millisecond. */
+    @Test
+    void shouldStartANewGroupInTimeBeforeAStepOfTheClock()
+    {
+        final Plan plan = Plan.draw(3, Plan.parse("THREE_BROKERS,NEW_GROUP,CLOCK_STEP,ASYNC"), true);
+
+        assertDoesNotThrow(new EverythingRun(plan, null)::run);
+    }
+
     @Test
     void shouldKeepItsPromisesUnderFaults()
     {

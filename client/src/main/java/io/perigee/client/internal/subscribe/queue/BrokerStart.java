@@ -435,7 +435,8 @@ public final class BrokerStart
         long timeMs = clockMs + Math.floorDiv(point.earliestNs() - clockNs, MILLISECOND_NS);
         for (int i = steps.length - 2; i >= 0; i -= 2)
         {
-            timeMs -= timeMs <= steps[i] ? steps[i + 1] : 0;
+            // The size is a difference of rounded clocks, and can be 1 ms too small.
+            timeMs -= timeMs <= steps[i] ? steps[i + 1] + 1 : 0;
         }
 
         return Math.max(0, timeMs);
