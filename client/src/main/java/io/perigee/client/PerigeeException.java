@@ -54,7 +54,7 @@ public class PerigeeException extends RuntimeException
     /** The message, followed by the fix and the code. */
     public String describe()
     {
-        return getMessage() + (getMessage().endsWith(".") ? " " : ". ") + code.hint() + " (" + code.label() + ")";
+        return code.withHint(getMessage()) + " (" + code.label() + ")";
     }
 
     /** Has the fix and the code, so that a stack trace shows them. */

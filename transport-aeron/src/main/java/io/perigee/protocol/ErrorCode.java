@@ -483,6 +483,12 @@ public enum ErrorCode
         return hint;
     }
 
+    /** A message about this error, followed by the {@link #hint()}. */
+    public String withHint(final String message)
+    {
+        return message + (message.endsWith(".") ? " " : ". ") + hint;
+    }
+
     /**
      * The code as it is printed.
      *

@@ -30,6 +30,12 @@ public interface ClientLink extends Link
         return "";
     }
 
+    /** Where the link to an address leads, for messages. */
+    default String target(final BrokerAddress address)
+    {
+        return target().isEmpty() ? HostPort.text(address.host(), address.requestPort()) : target();
+    }
+
     /**
      * Whether a link that is not connected yet deserves more time, because the broker has answered it or the links
      * ahead of it. In a wave of clients, a new attempt would only repeat the work of both ends. True for a limited

@@ -226,8 +226,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
             default -> ResponseCode.forError(code);
         };
         final String prefix = ErrorCode.TOPIC_NOT_FOUND == code ? "No route info of this topic: " : "";
-        final String end = ex.getMessage().endsWith(".") ? " " : ". ";
-        return new MQClientException(prefix + ex.getMessage() + end + code.hint() + " (" + code.label() + " " +
+        return new MQClientException(prefix + code.withHint(ex.getMessage()) + " (" + code.label() + " " +
             code.name() + ")", ex).setResponseCode(responseCode);
     }
 

@@ -5,7 +5,6 @@ import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.FrameHandler;
-import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
 import org.agrona.DirectBuffer;
@@ -86,7 +85,7 @@ final class ClientTrunk implements FrameHandler
 
     String target()
     {
-        return link.target().isEmpty() ? HostPort.text(address.host(), address.requestPort()) : link.target();
+        return link.target(address);
     }
 
     boolean hasEnded()

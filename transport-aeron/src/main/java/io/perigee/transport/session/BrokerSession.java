@@ -124,8 +124,7 @@ public final class BrokerSession
         this.brokerName = brokerName;
         this.address = address;
         link = isBulk ? options.transport().connectForBulk(address, lane) : options.transport().connect(address, lane);
-        silence = "the broker did not answer at " +
-            (link.target().isEmpty() ? HostPort.text(address.host(), address.requestPort()) : link.target());
+        silence = "the broker did not answer at " + link.target(address);
         handshake.begin();
         tracer.reset();
         tracer.sharesClock = options.transport().mayShareClock(address);

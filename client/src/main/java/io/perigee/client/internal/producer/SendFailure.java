@@ -166,7 +166,7 @@ final class SendFailure
 
     static String describe(final ErrorCode code)
     {
-        return code.sentence() + ". " + code.hint() + " (" + code.label() + ")";
+        return code.withHint(code.sentence()) + " (" + code.label() + ")";
     }
 
     private static String suffix(final String details)
