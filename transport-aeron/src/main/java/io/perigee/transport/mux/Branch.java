@@ -128,7 +128,10 @@ abstract class Branch implements Link
         return tryClaim(lengthBytes, true);
     }
 
-    /** Never in the trunk: that would stop the other branches, and another thread can end the trunk meanwhile. */
+    /**
+     * Claims in the branch's own buffer. An open claim in the trunk would stop the other branches, and its memory is
+     * released if another thread ends the trunk.
+     */
     @Override
     public final long tryLongClaim(final int lengthBytes)
     {

@@ -116,8 +116,9 @@ final class SendFailure
         }
         final String broker = null == send.target() ? "the broker of " + topic : send.target().broker().name();
         final String details = null == send.target() ? "" : send.target().topic().explanation();
-        final boolean isAwaited =
-            ErrorCode.OK == connectionFault && details.startsWith(ErrorCode.BROKER_UNREACHABLE.sentence());
+        // A session that is still being opened has no fault yet, but names the address that is silent.
+        final boolean isAwaited = ErrorCode.OK == connectionFault && !details.isEmpty() &&
+            ErrorCode.OK == send.target().topic().refusal();
         final ErrorCode code = isAwaited ? ErrorCode.BROKER_UNREACHABLE : connectionFault;
         return new MQClientException(stillFailed(send, broker, nowNs) +
             (ErrorCode.OK == code ? "" : ", " + new PerigeeException(code, details).describe()),

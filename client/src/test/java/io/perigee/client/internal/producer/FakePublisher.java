@@ -46,6 +46,7 @@ final class FakePublisher implements Publisher
     /** Number of sends that it still takes. */
     int room = Integer.MAX_VALUE;
     ErrorCode connectionFault = ErrorCode.OK;
+    String explanation = "";
     private final BrokerInfo broker;
     private AckHandler handler;
     private int answered;
@@ -287,6 +288,12 @@ final class FakePublisher implements Publisher
         public ErrorCode fault()
         {
             return faults.getOrDefault(name, ErrorCode.OK);
+        }
+
+        @Override
+        public String explanation()
+        {
+            return explanation;
         }
     }
 }

@@ -200,6 +200,20 @@ class ProducerAgentTest
     }
 
     @Test
+    void shouldNameTheAddressOfABrokerThatIsStillAwaited()
+    {
+        publisher.isTakingNothing = true;
+        publisher.explanation = "no answer at 10.0.0.1:9000";
+        final SendOperation send = send(route, 0, 1);
+        agent.doWork();
+        nowNs += TIMEOUT_NS;
+        agent.doWork();
+
+        final String message = failure(send).getMessage();
+        assertTrue(message.contains("10.0.0.1:9000. " + ErrorCode.BROKER_UNREACHABLE.hint()), message);
+    }
+
+    @Test
     void shouldReportMissingNameServer()
     {
         publisher.isTakingNothing = true;

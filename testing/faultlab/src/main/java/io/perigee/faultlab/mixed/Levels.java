@@ -67,7 +67,7 @@ public final class Levels
         return all.stream().skip((long)third * all.size() / 3).limit(count).sorted().toList().get(count / 2);
     }
 
-    /** Files may disappear meanwhile. */
+    /** All files below a directory. Unlike Files.walk, it does not fail if retention deletes one during the walk. */
     private static Stream<File> files(final File file)
     {
         return file.isDirectory() ?
