@@ -69,7 +69,8 @@ final class Query
         final long number = NUMBER.matcher(text(name)).matches() ? Long.parseLong(text(name)) : -1;
         if (number < min || number > max)
         {
-            throw invalid(name + " is " + min + " to " + max + ", not '" + text(name) + "'");
+            final String range = number < min && max >= Integer.MAX_VALUE ? "at least " + min : min + " to " + max;
+            throw invalid(name + " is " + range + ", not '" + text(name) + "'");
         }
 
         return number;

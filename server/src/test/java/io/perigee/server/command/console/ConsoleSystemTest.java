@@ -90,6 +90,7 @@ class ConsoleSystemTest
         assertPosted(200, "\"created\":false", "topic?name=made&queues=2");
         assertPosted(409, "exists with 2 queues", "topic?name=made");
         assertPosted(400, "name", "topic?name=a%20b");
+        assertPosted(400, "queues is at least 1, not", "topic?name=none&queues=0");
         assertPosted(400, "cannot have 2000000000 queues", "topic?name=huge&queues=2000000000");
 
         assertPosted(200, "\"queue\":1,\"offset\":0", "messages?topic=made&key=a&tag=new&body=%E2%82%AC");
