@@ -179,7 +179,7 @@ public enum ErrorCode
     SESSION_UNKNOWN(2004, "the session is not known", "Connect again."),
     /** The session was silent for too long. */
     SESSION_EXPIRED(2005, "the session was silent for too long",
-        "Poll more often, or raise perigee.broker.slow.client.timeout."),
+        "Poll more often, or raise perigee.client.session.timeout and perigee.broker.session.timeout."),
     /** Frames of the session are missing. */
     SEQUENCE_GAP(2006, "frames of the session are missing", "Connect again."),
     /** The broker has reached its limit of sessions. */
