@@ -115,6 +115,12 @@ public final class MixedLoad
         {
             if (null != member[0])
             {
+                // A close during an election may give up its commit, and the next reader would repeat messages.
+                member[0].flushCommits();
+                if (!member[0].areCommitsStored())
+                {
+                    return false;
+                }
                 member[0].close();
             }
             member[0] = flows.client.addSubscriber(new Subscription().topic(topic).group(topic).commitsDelivered(true));
