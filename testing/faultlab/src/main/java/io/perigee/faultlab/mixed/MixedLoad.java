@@ -39,6 +39,7 @@ public final class MixedLoad
     private static final int LARGE_LENGTH = 60 * 1024;
     private static final int BATCH_SIZE = 10;
     private static final int KEYS = 1_000;
+    private static final int CHECKED_SHARE = 50;
     private static final long SHORT_DELAY_MS = 10_000;
 
     private final UnsafeBuffer body = new UnsafeBuffer(new byte[LARGE_LENGTH]);
@@ -152,7 +153,7 @@ public final class MixedLoad
         });
     }
 
-    /** A third is rolled back, and a fifth is left to the broker's check. */
+    /** A third is rolled back. Few are left to the broker's check, because each check takes cycles of all flows. */
     private void addTransactions()
     {
         final String topic = flows.topic("transactions");
@@ -166,7 +167,7 @@ public final class MixedLoad
                 public TransactionDecision onPrepared(final long sequence, final long transactionId)
                 {
                     final long number = numberBySequence.remove(sequence);
-                    return 0 == number % 5 ? TransactionDecision.UNKNOWN : decision(number);
+                    return 0 == number % CHECKED_SHARE ? TransactionDecision.UNKNOWN : decision(number);
                 }
 
                 @Override
