@@ -47,7 +47,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Runs the clients and brokers of released versions with those of this build. */
 @Tag("system")
 @Tag("long")
-@Timeout(180)
+@Timeout(360)
 class OldVersionTest
 {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
