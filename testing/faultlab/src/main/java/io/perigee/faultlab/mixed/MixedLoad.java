@@ -153,7 +153,7 @@ public final class MixedLoad
         });
     }
 
-    /** A third is rolled back. Few are left to the broker's check, because each check takes cycles of all flows. */
+    /** A third is rolled back. Few are left to the broker's check, as a publisher fetches one check at a time. */
     private void addTransactions()
     {
         final String topic = flows.topic("transactions");
