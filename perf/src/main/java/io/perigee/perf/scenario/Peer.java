@@ -19,7 +19,7 @@ public enum Peer
     PLAIN("Plain"),
     /** A transaction for each poll, beside steps. */
     KAFKA("Kafka"),
-    /** Filtered consumers of one stream, beside watch lists. */
+    /** A stream and a consumer for each prefix, beside watch lists. */
     NATS("NATS JetStream"),
 
     /** Apache's NameServer and broker, beside a broker with a gateway. */
