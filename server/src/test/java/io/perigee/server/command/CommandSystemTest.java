@@ -386,6 +386,23 @@ class CommandSystemTest
     }
 
     @Test
+    void shouldReportEachKindOfFailureAfterManyOfAnother() throws IOException
+    {
+        run(ExitCode.OK, "topics", "create", "keyed", "--queues", "1");
+        run(ExitCode.OK, "topics", "last-values", "keyed", "--max-keys", "1");
+        final Path file = Files.writeString(directory.resolve("kinds.txt"),
+            ("a:" + "x".repeat(4 * 1024 * 1024 + 1) + "\n").repeat(11) + "a:stored\nb:no room\nc:no room\n");
+        final Commands.Result result =
+            run(ExitCode.FAILED, "pub", "keyed", "--lines", file.toString(), "--key-separator", ":", "--quiet");
+
+        final String errors = result.err();
+        assertEquals(List.of("published 1 messages, 13 failed"), result.lines(), errors);
+        assertEquals(10, errors.lines().filter((line) -> line.startsWith("error PG-2001")).count(), errors);
+        assertEquals(1, errors.lines().filter((line) -> line.startsWith("error PG-1046")).count(), errors);
+        assertTrue(errors.contains("failed messages: 2 with PG-1046, 11 with PG-2001"), errors);
+    }
+
+    @Test
     void shouldRejectUnknownQueue()
     {
         final Commands.Result result = run(ExitCode.FAILED, "pub", "demo", "x", "--queue", "4");

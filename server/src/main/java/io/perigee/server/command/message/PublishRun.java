@@ -18,12 +18,14 @@ import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /**
  * Publishes all messages of a source, and prints and counts their results.
@@ -44,6 +46,7 @@ public final class PublishRun
     private final TargetQueues queues;
     private final Map<TargetQueues.Broker, Results> results = new IdentityHashMap<>();
     private final Set<TargetQueues.Broker> probed = new HashSet<>();
+    private final Map<ErrorCode, Long> failedByCode = new EnumMap<>(ErrorCode.class);
     private final long createdNs = System.nanoTime();
     private final int maxMessageLengthBytes;
     private final boolean isQuiet;
@@ -99,6 +102,12 @@ public final class PublishRun
         terminal.out().println(isJson ?
             new JsonText().beginObject().field("published", stored).field("failed", failed).endObject() :
             "published " + stored + " messages, " + failed + " failed");
+        if (failed > MAX_ERRORS && !isJson)
+        {
+            terminal.err().println(failedByCode.entrySet().stream()
+                .map((entry) -> entry.getValue() + " with " + entry.getKey().label())
+                .collect(Collectors.joining(", ", "failed messages: ", "")));
+        }
 
         queues.brokers().stream().map((broker) -> broker.publisher().lastSessionEnd())
             .filter((loss) -> ErrorCode.OK != loss).findFirst().ifPresent((loss) ->
@@ -255,17 +264,24 @@ public final class PublishRun
                 Failures.translate(new PerigeeException(code, publisher.topic().explanation(code))), isJson);
         }
         isDenied = true;
-        failed += count;
+        countFailed(code, count);
     }
 
+    /** Prints each code at least once, since one may advise to send again and the next one forbid it. */
     private void fail(final ErrorCode code, final String sentence, final int count)
     {
-        if (failed < MAX_ERRORS)
+        if (failed < MAX_ERRORS || !failedByCode.containsKey(code))
         {
             terminal.report(new CommandException(
                 code, count > 1 ? sentence + " (" + count + " messages)" : sentence), isJson);
         }
+        countFailed(code, count);
+    }
+
+    private void countFailed(final ErrorCode code, final int count)
+    {
         failed += count;
+        failedByCode.merge(code, (long)count, Long::sum);
     }
 
     /** Prints and counts the results of one broker. */
