@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The command {@code perf compare}: the table of docs/performance.md.
+ * The command {@code perf compare}: Perigee beside its peers, in pairs of runs.
  */
 @Command(
     name = "compare",

@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Formats results as Markdown: the table of docs/performance.md, and the shorter one of the README.
+ * Formats results as Markdown: a table of all rows, and a shorter one by API and flush mode.
  */
 final class ComparisonTable
 {
