@@ -191,6 +191,8 @@ public final class ClassicScenario implements Scenario
         final List<MessageExt> messages = new CopyOnWriteArrayList<>();
         final DefaultMQPushConsumer push = Producers.of(run.side()).configure(new DefaultMQPushConsumer(group));
         push.setInstanceName(newName("push"));
+        // After a rebalance, RocketMQ refuses pulls until a heartbeat. Its client skips that one if another is running.
+        push.setHeartbeatBrokerInterval(5_000);
         push.setPersistConsumerOffsetInterval(100);
         push.setAwaitTerminationMillisWhenShutdown(Side.TIMEOUT_MS);
         push.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
