@@ -29,7 +29,8 @@ class PublicApiTest
 {
     private static final Path LISTS = Path.of("src", "test", "resources", "api");
     /** The CRC-32 of the list of each released version. */
-    private static final Map<String, Long> RELEASED = Map.of("0.2", 1_247_549_837L, "0.3", 693_050_272L);
+    private static final Map<String, Long> RELEASED =
+        Map.of("0.2", 1_247_549_837L, "0.3", 693_050_272L, "0.4", 644_629_401L);
     private static final String APPEND =
         "mvn -q -pl perf -am test -Dtest=PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false -Dapi.append";
 
