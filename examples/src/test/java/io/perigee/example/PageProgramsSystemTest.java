@@ -5,6 +5,8 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.producer.DefaultMQProducer;
+import io.perigee.common.message.Message;
 import io.perigee.testkit.EmbeddedBroker;
 import io.perigee.testkit.PerigeeTest;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -38,7 +41,7 @@ class PageProgramsSystemTest
     @TempDir
     private Path directory;
 
-    @PerigeeTest(topics = {"demo", "ticks", "doubled"})
+    @PerigeeTest(topics = {"demo", "ticks", "doubled", "prices:1:last-values"})
     void shouldCompileAndRun(final EmbeddedBroker broker) throws Exception
     {
         try (ReleasedPrograms programs = ReleasedPrograms.compile(writeSources(broker.nameServer()), directory);
@@ -52,6 +55,27 @@ class PageProgramsSystemTest
             runDoubler(programs, client);
             programs.run("SendTicks");
             runDoubler(programs, client);
+
+            publishPrices(broker.nameServer());
+            assertEquals(List.of("fx.EURUSD 1.0843", "fx.GBPUSD 1.2710"), programs.run("Screen", broker.nameServer()));
+        }
+    }
+
+    private static void publishPrices(final String nameServer) throws Exception
+    {
+        final DefaultMQProducer producer = new DefaultMQProducer("feed");
+        producer.setNamesrvAddr(nameServer);
+        producer.start();
+        try
+        {
+            producer.send(new Message("prices", "", "fx.EURUSD", "1.0841".getBytes(UTF_8)));
+            producer.send(new Message("prices", "", "fx.EURUSD", "1.0843".getBytes(UTF_8)));
+            producer.send(new Message("prices", "", "eq.AAPL", "227.50".getBytes(UTF_8)));
+            producer.send(new Message("prices", "", "fx.GBPUSD", "1.2710".getBytes(UTF_8)));
+        }
+        finally
+        {
+            producer.shutdown();
         }
     }
 
