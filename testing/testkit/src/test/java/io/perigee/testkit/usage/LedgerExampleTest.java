@@ -37,8 +37,10 @@ class LedgerExampleTest
     void shouldBeOnThePage() throws IOException
     {
         final String source = Files.readString(Path.of("src/test/java/io/perigee/testkit/usage/LedgerExample.java"));
+        final String withBracesOfThePage = source.substring(source.indexOf("class LedgerExample"))
+            .replaceAll("\n *\\{\n", " {\n");
 
-        assertTrue(Files.readString(PAGE).contains(source.substring(source.indexOf("class LedgerExample"))));
+        assertTrue(Files.readString(PAGE).contains(withBracesOfThePage));
     }
 
     static class Idempotent extends LedgerExample
