@@ -6,11 +6,18 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
+import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Member;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -21,9 +28,12 @@ import static java.util.stream.Collectors.joining;
  * Decides which types and members belong to the API:
  * <ul>
  * <li>all public ones of the client, except for those in {@code client.internal} or marked as {@link Internal};</li>
- * <li>of other modules, the types that the client exposes, and those that embed and configure a server;</li>
- * <li>all that are deprecated, because they exist only for older programs.</li>
+ * <li>of other modules, the test kit, and the types that embed and configure a server;</li>
+ * <li>all that are deprecated, because they exist only for older programs;</li>
+ * <li>every public type that the API exposes as a supertype or in a signature, and so on.</li>
  * </ul>
+ * Exposure ends at the generated codecs of frames, whose constants change with the schema, and at the accessors with
+ * which the contexts of a server wire its parts.
  */
 final class ApiTypes
 {
@@ -40,12 +50,13 @@ final class ApiTypes
         "protocol.access.SecurityMode",
         "protocol.access.UserRules", "server.PerigeeServer", "server.PerigeeServerContext", "settings.Setting",
         "settings.Settings", "transport.BrokerAddress", "transport.aeron.AeronClientContext",
+        "transport.aeron.driver.MediaDriverContext",
         "testkit.EmbeddedBroker", "testkit.Node", "testkit.PerigeeSimulation", "testkit.PerigeeTest",
-        "testkit.SimulatedCluster", "testkit.TestkitError");
+        "testkit.ServiceReplay", "testkit.SimulatedCluster", "testkit.TestkitError");
 
     private final Set<String> marked = new HashSet<>();
     private final Set<Class<?>> contexts = new HashSet<>();
-    private final Set<Class<?>> choices = new HashSet<>();
+    private final Set<Class<?>> exposed = new HashSet<>();
 
     /**
      * Select among the classes of a build.
@@ -59,8 +70,14 @@ final class ApiTypes
         {
             if (type.getSimpleName().endsWith("Context"))
             {
-                Arrays.stream(type.getFields()).filter(ApiTypes::isOperatorSetting).forEach(this::addSetting);
+                Arrays.stream(type.getFields()).filter(ApiTypes::isOperatorSetting)
+                    .forEach((setting) -> contexts.add(setting.getDeclaringClass()));
             }
+        }
+        final Deque<Class<?>> unread = new ArrayDeque<>(classes.stream().filter(this::contains).toList());
+        while (!unread.isEmpty())
+        {
+            exposedBy(unread.poll()).filter((type) -> canBeExposed(type) && exposed.add(type)).forEach(unread::add);
         }
     }
 
@@ -97,7 +114,7 @@ final class ApiTypes
         {
             return false;
         }
-        return choices.contains(type) || isDeprecated(type) || (type.isMemberClass() ?
+        return exposed.contains(type) || isDeprecated(type) || (type.isMemberClass() ?
             isWhole(type.getDeclaringClass()) : isOfClient(type) || OF_OTHER_MODULES.contains(shortName(type)));
     }
 
@@ -115,14 +132,59 @@ final class ApiTypes
             .forEach((member) -> marked.add(key(type, member)));
     }
 
-    private void addSetting(final Field setting)
+    private boolean canBeExposed(final Class<?> type)
     {
-        contexts.add(setting.getDeclaringClass());
-        if (((ParameterizedType)setting.getGenericType()).getActualTypeArguments()[0] instanceof Class<?> value &&
-            value.isEnum())
+        return type.getName().startsWith(Product.PREFIX) && !isOfClient(type) &&
+            JavaApi.isVisible(type.getModifiers()) && !contexts.contains(type) &&
+            !shortName(type).matches("protocol\\.\\w+(En|De)coder");
+    }
+
+    private Stream<Class<?>> exposedBy(final Class<?> type)
+    {
+        final Set<Class<?>> owners = JavaApi.withSupertypes(type);
+        final Stream<Class<?>> related = Stream.concat(owners.stream(), Stream.of(type.getClasses()));
+        return Stream.concat(related.filter((other) -> isWhole(type)), owners.stream()
+            .filter((owner) -> owner == type || !contains(owner))
+            .flatMap((owner) -> JavaApi.members(owner).stream())
+            .filter((member) -> JavaApi.isMemberOf(type, member) && contains(type, member))
+            .flatMap(ApiTypes::signature)
+            .flatMap(ApiTypes::classesIn));
+    }
+
+    private static Stream<Type> signature(final Member member)
+    {
+        if (member instanceof Executable executable)
         {
-            choices.add(value);
+            return Stream.of(executable.getGenericParameterTypes(), executable.getGenericExceptionTypes(),
+                new Type[] {member instanceof Method method ? method.getGenericReturnType() : void.class})
+                .flatMap(Stream::of);
         }
+        return Stream.of(((Field)member).getGenericType());
+    }
+
+    private static Stream<Class<?>> classesIn(final Type type)
+    {
+        if (type instanceof Class<?> plain)
+        {
+            return plain.isArray() ? classesIn(plain.getComponentType()) : Stream.of(plain);
+        }
+        if (type instanceof GenericArrayType array)
+        {
+            return classesIn(array.getGenericComponentType());
+        }
+        if (type instanceof ParameterizedType generic)
+        {
+            return Stream.concat(Stream.of(generic.getRawType()), Stream.of(generic.getActualTypeArguments()))
+                .flatMap(ApiTypes::classesIn);
+        }
+        if (type instanceof WildcardType wildcard)
+        {
+            return Stream.of(wildcard.getUpperBounds(), wildcard.getLowerBounds()).flatMap(Stream::of)
+                .flatMap(ApiTypes::classesIn);
+        }
+        // The arguments of a bound can name the variable again.
+        return Stream.of(((TypeVariable<?>)type).getBounds())
+            .flatMap((bound) -> classesIn(bound instanceof ParameterizedType generic ? generic.getRawType() : bound));
     }
 
     private static String key(final Class<?> type, final Member member)

@@ -48,7 +48,7 @@ final class JavaApi
             }
             for (final Member member : members(owner))
             {
-                if ((owner == type || isInherited(member)) && types.contains(type, member))
+                if (isMemberOf(type, member) && types.contains(type, member))
                 {
                     add(type, member, seen.add(erased(member)) && !isListed);
                 }
@@ -125,9 +125,10 @@ final class JavaApi
         return type.isInterface() ? " interface" : type.isEnum() ? " enum" : " class";
     }
 
-    private static boolean isInherited(final Member member)
+    /** Whether a type declares or inherits a member that it or a supertype declares. */
+    static boolean isMemberOf(final Class<?> type, final Member member)
     {
-        return member instanceof Field || member instanceof Method &&
+        return type == member.getDeclaringClass() || member instanceof Field || member instanceof Method &&
             !(Modifier.isStatic(member.getModifiers()) && member.getDeclaringClass().isInterface());
     }
 

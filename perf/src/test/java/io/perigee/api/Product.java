@@ -37,12 +37,10 @@ final class Product
         this.checkout = checkout;
         this.loader = loader;
         final List<String> names = new ArrayList<>(ONE_CLASS_OF_EACH_MODULE);
-        if (Product.class.getClassLoader() == loader)
-        {
-            names.add("gateway.Gateway");
-            // It is no part of a distribution.
-            names.add("testkit.Node");
-        }
+        // Version 0.2 lacks these modules.
+        Stream.of("gateway.Gateway", "testkit.Node")
+            .filter((name) -> null != loader.getResource((PREFIX + name).replace('.', '/') + ".class"))
+            .forEach(names::add);
         for (final String name : names)
         {
             final Path module = Path.of(type(name).getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -58,7 +56,7 @@ final class Product
         return new Product(Path.of(".."), Product.class.getClassLoader());
     }
 
-    /** The distribution in another checkout. It uses the libraries of this one. */
+    /** The distribution and the test kit in another checkout. It uses the libraries of this one. */
     static Product builtIn(final Path checkout) throws IOException, URISyntaxException
     {
         final List<URL> jars = new ArrayList<>();
@@ -69,12 +67,18 @@ final class Product
                 jars.add(jar.toUri().toURL());
             }
         }
+        // The distribution lacks the test kit and its simulator.
+        for (final String module : List.of("testing/testkit", "journal", "transport-aeron", "core"))
+        {
+            jars.add(checkout.resolve(module).resolve("target/classes").toUri().toURL());
+        }
         final ClassLoader libraries = new ClassLoader(ClassLoader.getPlatformClassLoader())
         {
             @Override
             protected Class<?> findClass(final String name) throws ClassNotFoundException
             {
-                return name.startsWith(PREFIX) ? super.findClass(name) : Class.forName(name);
+                return name.startsWith(PREFIX) ? super.findClass(name) :
+                    Product.class.getClassLoader().loadClass(name);
             }
         };
         return new Product(checkout, new URLClassLoader(jars.toArray(URL[]::new), libraries));
