@@ -24,6 +24,7 @@ public final class Sample
     public static final List<String> OLD_NAMES =
         List.of("format-1-stopped", "format-1-killed", "format-2-stopped", "format-2-killed");
     public static final Path DIRECTORY = Path.of("/data");
+    static final int DEFAULT_PORT = 24100;
 
     private final Map<String, byte[]> files = new TreeMap<>();
 
@@ -71,6 +72,19 @@ public final class Sample
     public List<String> listing()
     {
         return new String(files.get("listing.txt"), StandardCharsets.UTF_8).lines().toList();
+    }
+
+    /** The port of the NameServer when the sample was written. The log of a Raft group has ports derived from it. */
+    int port()
+    {
+        final byte[] text = files.get("port.txt");
+        return null == text ? DEFAULT_PORT : Integer.parseInt(new String(text, StandardCharsets.US_ASCII).strip());
+    }
+
+    /** A file beside the directories of the brokers. */
+    byte[] file(final String name)
+    {
+        return files.get(name).clone();
     }
 
     /** Store time of the last message, in ms since 1970. */

@@ -34,9 +34,6 @@ import java.util.function.BooleanSupplier;
  */
 public final class SampleCluster
 {
-    /** Where the brokers of the sample of a Raft group ran, which their log has. */
-    static final String MEMBERS = "1=127.0.0.1:24110,2=127.0.0.2:24120,3=127.0.0.3:24130";
-
     private static final InetSocketAddress NAME_SERVER = SimulatedHost.socketAddress("10.0.0.1", 9876);
     private static final String TOKEN = "samples";
     private static final long CYCLE_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -47,6 +44,7 @@ public final class SampleCluster
     private final List<Throwable> errors = new ArrayList<>();
     private final SplittableRandom random;
     private final long startTimeMs;
+    private final int port;
     private final NameServer nameServer;
     private final PerigeeClient client;
     private long nowNs;
@@ -59,7 +57,13 @@ public final class SampleCluster
      */
     public SampleCluster(final long startTimeMs)
     {
+        this(startTimeMs, Sample.DEFAULT_PORT);
+    }
+
+    SampleCluster(final long startTimeMs, final int port)
+    {
         this.startTimeMs = startTimeMs;
+        this.port = port;
         random = new SplittableRandom(startTimeMs);
         final SimulatedHost host = network.host(NAME_SERVER.getHostString(), 0, () -> {});
         nameServer = new NameServer(new NameServerContext()
@@ -105,7 +109,7 @@ public final class SampleCluster
                 .set(JournalContext.QUEUE_PAGE_POOL, 256 * 1024L)
                 .storageIo(storage)
                 .epochClock(this::timeMs))
-            .transport(host.serverTransport(24100 + 10 * broker))
+            .transport(host.serverTransport(port + 10 * broker))
             .masterAccess(
                 new MasterAccess(host.clientTransport(), host.datagramTransport(), List.of(NAME_SERVER), random))
             .counterFactory(new HeapCounters())
@@ -120,6 +124,12 @@ public final class SampleCluster
             .set(BrokerContext.SLAB_LENGTH, 16 * 1024)
             .set(BrokerContext.MAX_SESSIONS, 32)
             .set(BrokerContext.MAX_MESSAGE_LENGTH, 32 * 1024);
+    }
+
+    /** The addresses of the three members of a Raft group. */
+    String members()
+    {
+        return "1=127.0.0.1:" + (port + 10) + ",2=127.0.0.2:" + (port + 20) + ",3=127.0.0.3:" + (port + 30);
     }
 
     /** Launch brokers, and wait until all are registered. */

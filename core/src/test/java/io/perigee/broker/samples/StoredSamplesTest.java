@@ -3,10 +3,12 @@ package io.perigee.broker.samples;
 import io.perigee.broker.TestIdentities;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Admin;
+import io.perigee.client.Bookmark;
 import io.perigee.client.LastValueInfo;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
+import io.perigee.client.ServiceInstance;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
@@ -27,14 +29,17 @@ import io.perigee.sim.SimulatedHost;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
+import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -127,7 +132,7 @@ class StoredSamplesTest
         final SampleCluster cluster = new SampleCluster(0);
         for (final BrokerContext replica : List.of(
             cluster.context(storage, 2).set(BrokerContext.ROLE, ReplicaRole.SLAVE),
-            cluster.context(storage, 1).set(BrokerContext.MEMBERS, SampleCluster.MEMBERS)
+            cluster.context(storage, 1).set(BrokerContext.MEMBERS, cluster.members())
                 .set(BrokerContext.MEMBER_ID, 1)))
         {
             assertTrue(assertThrows(JournalException.class, () -> cluster.start(replica)).getMessage()
@@ -324,52 +329,90 @@ class StoredSamplesTest
     {
         final Sample sample = new Sample("format-3-raft");
         final List<SimulatedStorageIo> disks = List.of(sample.storage(1), sample.storage(2), sample.storage(3));
-        final SampleCluster group = startGroup(disks, sample.endTimeMs());
+        final SampleCluster group = startGroup(sample, disks, sample.endTimeMs());
         assertEquals(sample.listing(), group.listing());
         group.stop();
 
-        assertDeliversRetries(sample, startGroup(disks, sample.endTimeMs() + AFTER_RETRY_MS));
+        assertDeliversRetries(sample, startGroup(sample, disks, sample.endTimeMs() + AFTER_RETRY_MS));
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldKeepAllFeaturesOfReleasedBroker(final boolean hasLostQueues)
+    @CsvSource({
+        "0.3-alone, BATCH", "0.4-alone, BATCH", "0.4-alone, PACKED_BATCH", "0.4-slave, PACKED_BATCH",
+        "0.4-raft, PACKED_BATCH"})
+    void shouldHaveBatchRecordsInSampleOfRelease(final String name, final String type) throws Exception
     {
-        final Sample sample = new Sample("release-0.3-alone");
-        final SimulatedStorageIo storage = sample.storage(1);
-        final JournalInspector inspector = new JournalInspector(storage, Sample.DIRECTORY);
+        final Sample sample = new Sample("release-" + name);
+        final JournalInspector inspector = new JournalInspector(sample.storage(1), Sample.DIRECTORY);
+        final int typeId = RecordType.class.getField(type).getInt(null);
+
         assertTrue(messages(sample.listing()).stream().map((line) -> inspector.record(Sample.number(line, "position")))
-            .anyMatch((message) -> message.enclosingPosition() < message.position()), "the sample has batch records");
-        if (hasLostQueues)
+            .anyMatch((found) -> typeId == RecordLayout.type(inspector.record(found.enclosingPosition()).record(), 0)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.4-alone, false", "0.4-alone, true", "0.4-slave, false", "0.4-raft, false"})
+    void shouldContinueServiceAndBookmarkOfRelease(final String name, final boolean hasLostQueues)
+    {
+        final Sample sample = new Sample("release-" + name);
+        final LongFunction<SampleCluster> startAtMs = starterOf(sample, name, hasLostQueues);
+        final List<String> outputs = new ArrayList<>();
+        for (int number = 1; number <= 25; number++)
         {
-            filesIn(storage, "consumequeue").forEach(storage::lose);
+            final int total = number * (number + 1) / 2;
+            outputs.addAll(0 == number % 10 ? List.of("sum=" + total, "time=" + total) : List.of("sum=" + total));
         }
 
-        assertKeepsAllFeatures(sample, (timeMs) -> new SampleCluster(timeMs).startAlone(storage));
+        final SampleCluster before = startAtMs.apply(sample.endTimeMs() + 60_000);
+        assertTrue(sample.listing().containsAll(
+            List.of("group risk in requests/0 at 6", "queue fills/1 from 0 to 8", "queue totals/0 from 0 to 22")));
+        assertResumesFromBookmark(sample, before);
+        final List<String> calls = serveUntil("sum=325", before);
+        assertEquals("load=55", calls.get(0));
+        assertEquals(outputs.subList(outputs.indexOf("sum=66"), outputs.size()), calls.subList(1, calls.size()));
+        before.stop();
+
+        // The timer of the first input is in the snapshot only.
+        final SampleCluster after = startAtMs.apply(sample.endTimeMs() + AFTER_RETRY_MS);
+        serveUntil("time=325", after);
+        outputs.add("time=325");
+        assertEquals(outputs.stream().map((body) -> "'" + body + "'").toList(), bodies(after, Totals.NAME + "/"));
     }
 
-    @Test
-    void shouldKeepAllFeaturesOfReleasedSlave()
+    private static List<String> serveUntil(final String lastCall, final SampleCluster cluster)
     {
-        final Sample sample = new Sample("release-0.3-slave");
-        final SimulatedStorageIo storage = sample.storage(1);
-        promote(storage, sample.endTimeMs());
-
-        assertKeepsAllFeatures(sample, (timeMs) -> new SampleCluster(timeMs).startAlone(storage));
+        final Totals totals = new Totals();
+        try (ServiceInstance instance = cluster.client().addService(Totals.NAME, Totals.inputs(), totals))
+        {
+            cluster.await(() -> 0 == instance.poll() && totals.calls().contains(lastCall) && instance.isConfirmed());
+            assertEquals(0, instance.damagedSnapshots());
+        }
+        return totals.calls();
     }
 
-    @Test
-    void shouldKeepAllFeaturesOfReleasedRaftGroup()
+    private static void assertResumesFromBookmark(final Sample sample, final SampleCluster cluster)
     {
-        final Sample sample = new Sample("release-0.3-raft");
-        final List<SimulatedStorageIo> disks = List.of(sample.storage(1), sample.storage(2), sample.storage(3));
+        final Bookmark bookmark = Bookmark.parse(new String(sample.file("bookmark.txt"), StandardCharsets.US_ASCII));
+        assertEquals(bookmark, Bookmark.decode(new UnsafeBuffer(sample.file("bookmark.bin")), 0));
 
-        assertKeepsAllFeatures(sample, (timeMs) -> startGroup(disks, timeMs));
+        final List<Integer> numbers = new ArrayList<>();
+        try (Subscriber reader = cluster.client().addSubscriber(Totals.inputs().inLogOrder().from(bookmark)))
+        {
+            cluster.await(
+                () -> 0 == reader.poll((next) -> numbers.add(Totals.number(next)), 1) && numbers.contains(25));
+        }
+        assertEquals(IntStream.rangeClosed(16, 25).boxed().toList(), numbers);
     }
 
     /** Half of each feature's state is older than the start of the log, and half is newer than the last snapshot. */
-    private static void assertKeepsAllFeatures(final Sample sample, final LongFunction<SampleCluster> startAtMs)
+    @ParameterizedTest
+    @CsvSource({
+        "0.3-alone, false", "0.3-alone, true", "0.3-slave, false", "0.3-raft, false",
+        "0.4-alone, false", "0.4-alone, true", "0.4-slave, false", "0.4-raft, false"})
+    void shouldKeepAllFeaturesOfRelease(final String name, final boolean hasLostQueues)
     {
+        final Sample sample = new Sample("release-" + name);
+        final LongFunction<SampleCluster> startAtMs = starterOf(sample, name, hasLostQueues);
         final SampleCluster before = startAtMs.apply(sample.endTimeMs() + 60_000);
         assertEquals(sample.listing(), before.listing());
         assertServesLastValues(before);
@@ -383,6 +426,27 @@ class StoredSamplesTest
         assertServesLastValues(after);
         assertEquals(List.of("'COMMIT_MESSAGE'", "'UNKNOW'", "'UNKNOW'"), bodies(after, "sales"));
         assertEquals(List.of("'later'", "'later'", "'now'"), bodies(after, "demo").stream().sorted().toList());
+    }
+
+    /** The result starts the brokers of a sample at a time, always on the same disks. A slave is promoted first. */
+    private static LongFunction<SampleCluster> starterOf(
+        final Sample sample, final String name, final boolean hasLostQueues)
+    {
+        final SimulatedStorageIo storage = sample.storage(1);
+        if (hasLostQueues)
+        {
+            filesIn(storage, "consumequeue").forEach(storage::lose);
+        }
+        if (name.endsWith("raft"))
+        {
+            final List<SimulatedStorageIo> disks = List.of(storage, sample.storage(2), sample.storage(3));
+            return (timeMs) -> startGroup(sample, disks, timeMs);
+        }
+        if (name.endsWith("slave"))
+        {
+            promote(storage, sample.endTimeMs());
+        }
+        return (timeMs) -> new SampleCluster(timeMs).startAlone(storage);
     }
 
     private static void promote(final SimulatedStorageIo storage, final long timeMs)
@@ -411,14 +475,15 @@ class StoredSamplesTest
             .map((line) -> line.substring(line.lastIndexOf(' ') + 1)).toList();
     }
 
-    private static SampleCluster startGroup(final List<SimulatedStorageIo> disks, final long timeMs)
+    private static SampleCluster startGroup(
+        final Sample sample, final List<SimulatedStorageIo> disks, final long timeMs)
     {
-        final SampleCluster group = new SampleCluster(timeMs);
+        final SampleCluster group = new SampleCluster(timeMs, sample.port());
         final BrokerContext[] members = new BrokerContext[disks.size()];
         for (int i = 0; i < members.length; i++)
         {
             members[i] = group.context(disks.get(i), i + 1)
-                .set(BrokerContext.MEMBERS, SampleCluster.MEMBERS).set(BrokerContext.MEMBER_ID, i + 1);
+                .set(BrokerContext.MEMBERS, group.members()).set(BrokerContext.MEMBER_ID, i + 1);
         }
         return group.start(members);
     }
