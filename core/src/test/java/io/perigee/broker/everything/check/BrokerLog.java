@@ -22,7 +22,7 @@ public final class BrokerLog
     /** Whether the log was taken back, or a term has begun after the deletion of a topic. */
     public boolean mayLackLeases;
 
-    long highestStartPosition;
+    public long highestStartPosition;
 
     private final Checker checker;
     private final Map<Integer, StoredTopic> topics = new TreeMap<>();
@@ -66,6 +66,11 @@ public final class BrokerLog
     public String topicName(final int topicId)
     {
         return topics.get(topicId).name;
+    }
+
+    public boolean hasDeleted(final String name)
+    {
+        return topics.values().stream().anyMatch((topic) -> name.equals(topic.name) && !topic.exists());
     }
 
     public boolean isTapped(final RecordView message, final long position)

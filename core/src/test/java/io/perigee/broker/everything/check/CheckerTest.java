@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -57,6 +58,8 @@ class CheckerTest
             case STALE -> () -> settle(Stream.of(), new ValueView(checker, "view", QUEUE.topic()).debts());
             case REFUSED -> () -> sends.onFailed(third, ErrorCode.STORAGE_FULL);
             case UNREAD -> this::settle;
+            case SILENT -> () -> settleWithObstacle("offset 17 of orders");
+            case BLOCKED -> () -> settleWithObstacle("offset 7 of orders");
             case STUCK -> () -> settle(Stream.of("a sender"), Stream.of());
         });
     }
@@ -145,6 +148,12 @@ class CheckerTest
     {
         cursor.onMessage(sent, QUEUE, offset);
         reading.onConsumed(sent);
+    }
+
+    private void settleWithObstacle(final String report)
+    {
+        final Obstacle obstacle = new Obstacle("an input", Obstacle.naming("orders", 7), Predicate.not(QUEUE::equals));
+        settle(Stream.of(), obstacle.debt(List.of(report), reading::debts).stream());
     }
 
     private void settle()

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The outputs that a group makes in steps: one in each queue of its topic for each input, once and in order. */
@@ -56,9 +57,10 @@ public final class Derivation
         outputs.forEach((output) -> checker.sends.onAcknowledged(output, Sends.NO_OFFSET));
     }
 
-    public Stream<Violation> debts()
+    public Stream<Violation> debts(final Predicate<Place> queues)
     {
-        return Stream.concat(reading.debts(), attempts.keySet().stream().map(this::debt).filter(Objects::nonNull));
+        return Stream.concat(reading.debts(queues), attempts.keySet().stream()
+            .filter((input) -> queues.test(input.place)).map(this::debt).filter(Objects::nonNull));
     }
 
     private Violation debt(final Stored input)

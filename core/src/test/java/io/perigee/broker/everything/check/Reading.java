@@ -92,8 +92,13 @@ public final class Reading
 
     public Stream<Violation> debts()
     {
+        return debts((place) -> true);
+    }
+
+    public Stream<Violation> debts(final Predicate<Place> queues)
+    {
         return checker.topics(topic).flatMap((stored) -> stored.queues.values().stream()).flatMap(List::stream)
-            .filter((record) -> wants(record) && isOwed(record))
+            .filter((record) -> queues.test(record.place) && wants(record) && isOwed(record))
             .map((record) -> new Violation(Verdict.UNREAD, name + (consumed.containsKey(record.sent) ?
                 " after a reset" : seen.contains(record.sent) ? " again" : "") + " lacks " + record.sent));
     }

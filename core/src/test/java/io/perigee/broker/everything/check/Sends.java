@@ -1,5 +1,7 @@
 package io.perigee.broker.everything.check;
 
+import io.perigee.client.internal.message.BodyCompression;
+import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -52,11 +54,28 @@ public final class Sends
         return messages.size();
     }
 
+    /** Restores a compressed body, as the program of a subscriber must. */
     public Sent identify(final RecordView record)
     {
-        final byte[] body = new byte[record.bodyLength()];
-        record.buffer().getBytes(record.bodyOffset(), body);
+        final String mark = record.property(MessageConst.PROPERTY_COMPRESSED);
+        final byte[] body = null == mark ? bodyOf(record) : BodyCompression.restore(bodyOf(record), mark);
+        checker.require(null != body, Verdict.INVENTED, () -> record + " is not compressed as " + mark);
         return identify(record.userFlag(), body);
+    }
+
+    /** The input of a processor or a service must have the body that was sent. */
+    public Sent identifyInput(final RecordView record)
+    {
+        final Sent sent = identify(record);
+        checker.require(sent.length == record.bodyLength(), Verdict.INVENTED, () -> "a compressed input: " + sent);
+        return sent;
+    }
+
+    /** Whether a message is in another queue than the one that producers choose for its key. */
+    public boolean splitsKey(final Sent sent)
+    {
+        return sent.isStored() && !checker.mayChangeQueues() &&
+            !sent.current().place.equals(queueOfKey.getOrDefault(sent.key, sent.current().place));
     }
 
     public Sent identify(final int flag, final byte[] body)
@@ -182,5 +201,12 @@ public final class Sends
     private static boolean isOrdered(final Sent sent)
     {
         return sent.isAcknowledged && (null != sent.place || sent.isKeyed) && !sent.isDeferred();
+    }
+
+    private static byte[] bodyOf(final RecordView record)
+    {
+        final byte[] body = new byte[record.bodyLength()];
+        record.buffer().getBytes(record.bodyOffset(), body);
+        return body;
     }
 }

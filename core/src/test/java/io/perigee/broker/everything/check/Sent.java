@@ -24,6 +24,8 @@ public final class Sent
     /** The queue that the sender has named; null if the client or the broker may choose. */
     public Place place;
     public long delayMs;
+    /** Whether the body has only zeros after its id. */
+    public boolean isCompressible;
     public boolean isTransactional;
     /** The outcome of the local transaction; null while it has none. */
     public Boolean isCommitted;
@@ -77,7 +79,7 @@ public final class Sent
         final byte[] body = new byte[length];
         if (length > 0)
         {
-            MessageContent.writeBody(new UnsafeBuffer(body), 0, id, length);
+            MessageContent.writeBody(new UnsafeBuffer(body), 0, id, isCompressible ? Long.BYTES : length);
         }
         return body;
     }
@@ -91,6 +93,12 @@ public final class Sent
     public boolean isMoved()
     {
         return isStored() && records.get(0).isRemoved && current().isWaiting();
+    }
+
+    /** Also true if a fault has taken it back since. */
+    public boolean wasStored()
+    {
+        return !records.isEmpty();
     }
 
     public boolean isDeferred()

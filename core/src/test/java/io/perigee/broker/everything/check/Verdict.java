@@ -31,6 +31,10 @@ public enum Verdict
     REFUSED,
     /** A reader never gets a message, although the faults have ended. */
     UNREAD,
+    /** An input is not processed, or a message is dropped, and no report names it. */
+    SILENT,
+    /** An input that cannot be processed holds up other queues. */
+    BLOCKED,
     /** A client or broker does not work again, although the faults have ended. */
     STUCK
 }

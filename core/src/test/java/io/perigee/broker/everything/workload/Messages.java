@@ -4,6 +4,7 @@ import io.perigee.broker.everything.check.Place;
 import io.perigee.broker.everything.check.Sent;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.common.message.Message;
+import io.perigee.journal.record.RecordView;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
@@ -32,6 +33,14 @@ final class Messages
             message.property(IMMUNITY, IMMUNITY_S);
         }
         return sent.delayMs > 0 ? message.delayMs(sent.delayMs) : message;
+    }
+
+    /** Has the properties of an input. */
+    static OutgoingMessage forwarded(final Sent sent, final RecordView input)
+    {
+        return new OutgoingMessage().queueId(sent.place.queueId()).userFlag(sent.flag())
+            .properties(input.buffer(), input.propertiesOffset(), input.propertiesLength())
+            .body(new UnsafeBuffer(sent.body()), 0, sent.length);
     }
 
     /** Lets the publisher choose the queue, which must be that of RocketMQ's selector. */

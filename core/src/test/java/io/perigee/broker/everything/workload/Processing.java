@@ -1,10 +1,13 @@
 package io.perigee.broker.everything.workload;
 
 import io.perigee.broker.everything.check.Derivation;
+import io.perigee.broker.everything.check.Obstacle;
 import io.perigee.broker.everything.check.Place;
 import io.perigee.broker.everything.check.Sent;
 import io.perigee.broker.everything.check.Verdict;
 import io.perigee.broker.everything.check.Violation;
+import io.perigee.broker.everything.world.Application;
+import io.perigee.broker.everything.world.ProgramFailure;
 import io.perigee.broker.everything.world.World;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
@@ -17,57 +20,55 @@ import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.random.RandomGenerator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** A member of a group with a {@link Processor} at each broker. Its handler throws now and then. */
 final class Processing extends Workload
 {
-    private static final String GROUP = "processor";
-    private static final String OUTPUT = "fills";
-    private static final RuntimeException FAILURE = new IllegalStateException("the handler fails");
-
-    private final Selection selection;
+    private final StepGroup group;
     private final Derivation derivation;
 
-    private Processing(final World world, final Selection selection, final Derivation derivation)
+    private Processing(final World world, final StepGroup group)
     {
         super(world);
-        this.selection = selection;
-        this.derivation = derivation;
+        this.group = group;
+        derivation = group.derivation;
     }
 
     static List<Workload> group(final World world)
     {
-        final Selection selection = world.any(List.of(Selection.ALL, Selection.ALL, Selection.TAGS, Selection.SQL));
-        final Derivation derivation = new Derivation(world.checker.group(GROUP, World.ORDERS, selection), OUTPUT);
-        world.operator.requireTopic(OUTPUT, Derivation.OUTPUTS);
-        world.cluster.foundWithSteps();
-        return Feature.members(world, () -> new Processing(world, selection, derivation));
+        return new StepGroup(world, new Program(world, "processor"), "fills").create(Processing::new);
     }
 
-    /** The outputs of three inputs must fit the limit that the smallest segments allow. */
-    static int outputLength(final RandomGenerator random)
+    static List<Workload> oddGroup(final World world)
     {
-        return random.nextInt(Long.BYTES, 0 == random.nextInt(5) ? 200 : 40);
+        return new StepGroup(world, new Program(world, "odd_processor", Trait.values()), "bookings")
+            .create(Processing::new);
     }
 
     @Override
-    public Stream<Violation> debts()
+    Stream<Violation> unprocessed(final Predicate<Place> queues)
     {
-        return derivation.debts();
+        return group.unprocessed(queues);
     }
 
     @Override
     void open()
     {
         final PerigeeClient client = process.connect();
-        for (final String broker : world.cluster.brokers)
+        final boolean namesBrokers = Trait.NO_BROKER != program.trait();
+        if (!namesBrokers && world.cluster.brokers.size() > 1)
+        {
+            program.onObstacle("its start", Obstacle.naming(World.ORDERS, "b\\d.*b\\d"), (place) -> true);
+        }
+        for (final String broker : namesBrokers ? world.cluster.brokers : List.of(""))
         {
             final Member member = new Member(client, broker);
             process.poll(member::poll);
@@ -77,35 +78,64 @@ final class Processing extends Workload
 
     private final class Member implements StepHandler, ProcessorListener, SubscriptionListener
     {
+        private final Application life = process;
         private final String broker;
+        private final boolean hasListeners = program.isPlain() || random.nextBoolean();
         private final Processor processor;
         private final PublishedTopic output;
+        /** The input of the last call. */
+        private String lastInput;
         /** By queue and offset, the outputs whose outcome was not reported yet. */
         private final Map<Integer, TreeMap<Long, List<Sent>>> open = new HashMap<>();
 
         Member(final PerigeeClient client, final String broker)
         {
             this.broker = broker;
-            processor = client.addProcessor(
-                selection.apply(new Subscription().topic(World.ORDERS)).broker(broker).group(GROUP).listener(this),
-                this);
-            output = processor.addTopic(OUTPUT);
+            final Subscription inputs =
+                group.selection.apply(new Subscription().topic(World.ORDERS)).broker(broker).group(program.name);
+            processor = hasListeners ? client.addProcessor(inputs.listener(this), this) : client.addProcessor(inputs);
+            output = processor.addTopic(group.output);
+            if (Trait.KEYED == program.trait())
+            {
+                processor.addTopic(ValueProducing.TOPIC);
+            }
+            else if (Trait.NO_TOPIC == program.trait())
+            {
+                processor.addTopic(Program.MISSING_TOPIC);
+                program.onObstacle("its start", Obstacle.naming(Program.MISSING_TOPIC), (place) -> true);
+            }
         }
 
         @Override
         public void onMessage(final RecordView input, final Step step)
         {
-            final Place place = new Place(broker, World.ORDERS, input.queueId());
+            final Place place = new Place(processor.broker().name(), World.ORDERS, input.queueId());
             final long offset = input.queueOffset();
-            final List<Sent> outputs =
-                derivation.onInput(process.name, checker.sends.identify(input), place, offset, outputLength(random));
-            outputs.forEach((sent) -> step.send(output, Messages.outgoing(sent)));
-            if (0 == random.nextInt(30))
+            final Sent sent = checker.sends.identifyInput(input);
+            lastInput = place + "#" + offset;
+            // A stuck call holds the only thread of its processor.
+            if (program.affects(sent, place, offset, (other) ->
+                Trait.STUCK == program.trait() ? place.broker().equals(other.broker()) : place.equals(other)))
+            {
+                program.delayOrThrow(life);
+                program.addWrongOutputs(group.output, (topic, queueId, body) ->
+                    step.send(processor.addTopic(topic), queueId, new UnsafeBuffer(body), 0, body.length));
+            }
+            final List<Sent> outputs = group.outputs(life, sent, place, offset);
+            outputs.forEach((each) -> step.send(output,
+                Trait.FORWARDS == program.trait() ? Messages.forwarded(each, input) : Messages.outgoing(each)));
+            if (Trait.KEYED == program.trait())
+            {
+                step.send(processor.addTopic(ValueProducing.TOPIC),
+                    Messages.outgoing(group.keyedOutput(life, sent)).queueByKey());
+            }
+            if (program.isPlain() && 0 == random.nextInt(30))
             {
                 derivation.onFailed(outputs);
-                throw FAILURE;
+                throw new ProgramFailure();
             }
-            checker.require(null == open(place.queueId()).put(offset, outputs), Verdict.DOUBLED,
+            progress += hasListeners ? 0 : 1;
+            checker.require(null == open(place.queueId()).put(offset, outputs) || !hasListeners, Verdict.DOUBLED,
                 () -> process.name + " has got " + place + "#" + offset + " again without a rewind");
         }
 
@@ -134,25 +164,32 @@ final class Processing extends Workload
         @Override
         public void onDisconnected(final ErrorCode code, final String explanation)
         {
-            world.note(() -> process.name + " is disconnected from " + broker + ": " + code + " " + explanation);
+            life.report("disconnected from " + broker + ": " + code + " " + explanation);
+        }
+
+        @Override
+        public void onQueueRefused(final String topic, final int queueId, final ErrorCode code, final String text)
+        {
+            life.report(new Place(broker, topic, queueId) + " is refused: " + code + " " + text);
         }
 
         int poll()
         {
             try
             {
-                return processor.poll(this, random.nextInt(1, 16));
+                return processor.poll(this, program.isPlain() ? random.nextInt(1, 16) : 64);
             }
             catch (final PerigeeException refusal)
             {
-                checker.onRefused(process.name, refusal.code());
-            }
-            catch (final IllegalStateException ex)
-            {
-                if (FAILURE != ex)
+                if (!program.explainsRefusals())
                 {
-                    throw ex;
+                    checker.onRefused(life.name, refusal.code());
                 }
+                program.onThrown(life, refusal.getMessage());
+            }
+            catch (final ProgramFailure ex)
+            {
+                program.onThrown(life, "its own exception at " + lastInput);
             }
             return 1;
         }

@@ -47,7 +47,7 @@ class Publishing extends Sender implements AckHandler
         inFlight.clear();
         publisher = isIdempotent ?
             client.addIdempotentPublisher(topic, broker, 0) : client.addPublisher(topic, broker, 0);
-        process.poll(publisher.ackHandler(this)::poll);
+        process.poll((hasHandler() ? publisher.ackHandler(this) : publisher)::poll);
         process.onExit(publisher::close);
     }
 
@@ -89,5 +89,10 @@ class Publishing extends Sender implements AckHandler
         {
             onAnswer(messages.get(i), code, offset + i);
         }
+    }
+
+    boolean hasHandler()
+    {
+        return true;
     }
 }

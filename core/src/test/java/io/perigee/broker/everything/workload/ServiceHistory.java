@@ -27,8 +27,11 @@ import java.util.stream.IntStream;
 /** Runs the service over the committed log, without faults. Each stored output must be the next one of that run. */
 final class ServiceHistory implements BrokerLog.Tap, Outputs
 {
-    static final ServiceNames NAMES = new ServiceNames("digest");
-    static final String OUTPUTS = "digests";
+    final ServiceNames names;
+    final String inputs;
+    final String outputs;
+    /** Of the last input that any instance has applied. */
+    long appliedPosition;
 
     private final List<Entry> entries = new ArrayList<>();
     private final List<String> expected = new ArrayList<>();
@@ -50,7 +53,13 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
     static final class Digest implements Service
     {
         private final UnsafeBuffer body = new UnsafeBuffer(new byte[Long.BYTES]);
+        private final String outputs;
         private long hash;
+
+        Digest(final String outputs)
+        {
+            this.outputs = outputs;
+        }
 
         @Override
         public void onMessage(final RecordView message, final Outputs out)
@@ -95,12 +104,15 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
         {
             add(1);
             body.putLong(0, hash);
-            out.send(OUTPUTS, (int)(hash % World.QUEUES), body, 0, Long.BYTES);
+            out.send(outputs, (int)(hash % World.QUEUES), body, 0, Long.BYTES);
         }
     }
 
-    ServiceHistory(final Checker checker, final BrokerLog log)
+    ServiceHistory(final Checker checker, final BrokerLog log, final String service, final String inputs)
     {
+        this.inputs = inputs;
+        names = new ServiceNames(service);
+        outputs = service + "s";
         this.checker = checker;
         this.log = log;
         log.taps.add(this);
@@ -109,8 +121,8 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
     @Override
     public boolean onMessage(final String topic, final RecordView message, final long position)
     {
-        final boolean isOwn = topic.startsWith(NAMES.service());
-        if (isOwn || World.ORDERS.equals(topic))
+        final boolean isOwn = topic.startsWith(names.service());
+        if (isOwn || inputs.equals(topic))
         {
             final Entry entry = new Entry(topic, new StoredMessage(topic, null, message).record(), position);
             checker.note(() -> topic + "/" + message.queueId() + "#" + message.queueOffset() + " @" + position);
@@ -143,7 +155,7 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
     @Override
     public String inputTopic()
     {
-        return World.ORDERS;
+        return inputs;
     }
 
     @Override
@@ -177,19 +189,31 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
             (timers.isEmpty() || entries.get(entries.size() - 1).message.storeTimestampMs() < timeMs);
     }
 
+    /** Whether retention has removed an input before any instance has applied it. */
+    boolean hasLostInput()
+    {
+        return null != start && entries.stream().anyMatch((entry) -> inputs.equals(entry.topic) &&
+            entry.position > Math.max(appliedPosition, start.position()) && entry.position < log.highestStartPosition);
+    }
+
+    boolean hasStarted()
+    {
+        return null != start;
+    }
+
     private void restart()
     {
-        model = new Digest();
+        model = new Digest(outputs);
         expected.clear();
         timers.clear();
         storedCount = 0;
         timeMs = 0;
-        start = entries.stream().filter((entry) -> NAMES.progress().equals(entry.topic)).findFirst()
+        start = entries.stream().filter((entry) -> names.progress().equals(entry.topic)).findFirst()
             .map((entry) -> Bookmark.decode(entry.message.buffer(), entry.message.bodyOffset())).orElse(null);
         if (null != start)
         {
             inputTopicId = IntStream.rangeClosed(1, start.lastTopicId())
-                .filter((id) -> World.ORDERS.equals(log.topicName(id))).max().orElseThrow();
+                .filter((id) -> inputs.equals(log.topicName(id))).max().orElseThrow();
             entries.stream().filter((entry) -> entry.position >= start.position()).forEach(this::apply);
         }
     }
@@ -197,7 +221,7 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
     private void apply(final Entry entry)
     {
         final RecordView message = entry.message;
-        if (OUTPUTS.equals(entry.topic))
+        if (outputs.equals(entry.topic))
         {
             final String output = message.queueId() + ":" + message.buffer().getLong(message.bodyOffset());
             final int index = expected.lastIndexOf(output);
@@ -206,7 +230,7 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
                 () -> "output " + index + " is at " + entry.position + "; " + this);
             storedCount++;
         }
-        else if (inputTopicId == message.topicId() || NAMES.ticks().equals(entry.topic))
+        else if (inputTopicId == message.topicId() || names.ticks().equals(entry.topic))
         {
             timeMs = Math.max(timeMs, message.storeTimestampMs());
             if (timers.removeIf((dueMs) -> dueMs <= timeMs))

@@ -2,7 +2,9 @@ package io.perigee.broker.everything.workload;
 
 import io.perigee.broker.LogAccess;
 import io.perigee.broker.everything.check.BrokerLog;
+import io.perigee.broker.everything.check.Place;
 import io.perigee.broker.everything.check.Verdict;
+import io.perigee.broker.everything.check.Violation;
 import io.perigee.broker.everything.world.World;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
@@ -12,6 +14,8 @@ import io.perigee.client.Subscription;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -19,37 +23,88 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 /** An instance of a service that reads the orders of all other features. It is started again when it has stopped. */
 final class Serving extends Workload
 {
-    private final ServiceHistory history;
+    private static final String NEW_TOPIC = "bids";
+    private static final Set<ErrorCode> OWN_FAULTS = Set.of(ErrorCode.SERVICE_FAILED, ErrorCode.MESSAGE_TOO_LARGE,
+        ErrorCode.QUEUE_NOT_FOUND, ErrorCode.TOPIC_NOT_FOUND);
+
+    final ServiceHistory history;
+
+    private final OddService.Method oddMethod;
     private final String broker;
     private ServiceInstance instance;
     /** Whether a fault has destroyed inputs or snapshots for good. */
     private boolean isRuined;
+    /** The trait for which the instance has stopped. It starts again when that is corrected. */
+    private Trait stoppedBy;
 
-    private Serving(final World world, final String broker, final ServiceHistory history)
+    private Serving(final World world, final String broker, final ServiceHistory history, final Program program)
     {
         super(world);
+        this.program = program;
+        final int methodCount = program.trait().hasWrongOutput() ? 2 : OddService.Method.values().length;
+        oddMethod =
+            OddService.Method.values()[world.simulation.random("method").nextInt(methodCount + 1) % methodCount];
         this.broker = broker;
         this.history = history;
     }
 
-    /** One to three instances, and a publisher at their broker. */
     static List<Workload> group(final World world)
     {
-        final Publishing orders = new Publishing(world, World.ORDERS, true);
-        final ServiceHistory history = new ServiceHistory(world.checker, world.checker.log(orders.broker));
-        world.cluster.foundWithSteps();
-        world.operator.requireTopic(ServiceHistory.OUTPUTS, World.QUEUES);
+        return group(world, new Program(world, "digest"), World.ORDERS);
+    }
 
-        return Stream.<Workload>concat(
-            Stream.generate(() -> new Serving(world, orders.broker, history)).limit(world.random.nextInt(1, 4)),
-            Stream.of(orders)).toList();
+    static List<Workload> oddGroup(final World world)
+    {
+        return group(world, new Program(world, "tally", Trait.SLOW, Trait.SLOW, Trait.OVERLONG, Trait.OVERLONG,
+            Trait.STUCK, Trait.THROWS, Trait.NO_QUEUE, Trait.TOO_LARGE, Trait.ENDLESS, Trait.NO_TOPIC), World.ORDERS);
+    }
+
+    /** The service and its input topic are created among the faults, when the log may have lost its start. */
+    static List<Workload> lateGroup(final World world)
+    {
+        return group(world, new Program(world, "auction"), NEW_TOPIC);
+    }
+
+    /** One to three instances, and a publisher at their broker. */
+    private static List<Workload> group(final World world, final Program program, final String topic)
+    {
+        final Publishing inputs = new Publishing(world, topic, true);
+        final ServiceHistory history =
+            new ServiceHistory(world.checker, world.checker.log(inputs.broker), program.name, topic);
+        world.cluster.foundWithSteps();
+        world.operator.requireTopic(history.outputs, World.QUEUES);
+
+        return Stream.<Workload>concat(Stream.generate(() -> new Serving(world, inputs.broker, history, program))
+            .limit(world.random.nextInt(1, 4)), Stream.of(inputs)).toList();
     }
 
     @Override
-    public Stream<String> waiting()
+    public void attend()
     {
-        return isRuined || instance.isConfirmed() && history.isComplete() ? Stream.empty() :
-            Stream.of(process.name + " is " + instance.role() + " with " + instance.fault() + "; " + history);
+        if (null != process || !NEW_TOPIC.equals(history.inputs) || world.isHealed || 0 == random.nextInt(3))
+        {
+            super.attend();
+        }
+    }
+
+    @Override
+    public void start()
+    {
+        if (null == process && NEW_TOPIC.equals(history.inputs))
+        {
+            world.operator.requireTopic(NEW_TOPIC, World.QUEUES);
+            world.operator.trySetUp(broker, NEW_TOPIC);
+        }
+        super.start();
+    }
+
+    @Override
+    Stream<Violation> unprocessed(final Predicate<Place> queues)
+    {
+        final boolean isDone = !queues.test(new Place(broker, history.inputs, 0)) || isRuined ||
+            instance.isConfirmed() && history.isComplete();
+        return isDone ? Stream.empty() : Stream.of(new Violation(
+            Verdict.STUCK, process.name + " is " + instance.role() + " with " + instance.fault() + "; " + history));
     }
 
     @Override
@@ -59,8 +114,10 @@ final class Serving extends Workload
         final boolean isAfterFaults = world.isHealed;
         client.context().set(ClientContext.SERVICE_GRACE, MILLISECONDS.toNanos(random.nextInt(1, 40)))
             .set(ClientContext.SERVICE_SNAPSHOT_DISTANCE, random.nextLong(4_096, 16_384));
-        final ServiceInstance own = client.addService(ServiceHistory.NAMES.service(),
-            new Subscription().broker(broker).topic(World.ORDERS), new ServiceHistory.Digest());
+        final ServiceInstance own = client.addService(program.name,
+            new Subscription().broker(broker).topic(history.inputs),
+            new OddService(this, process, oddMethod, new ServiceHistory.Digest(history.outputs)));
+        stoppedBy = null;
         instance = own;
         process.onExit(own::close);
         process.poll(() -> poll(own, isAfterFaults));
@@ -69,7 +126,7 @@ final class Serving extends Workload
     @Override
     void act()
     {
-        if (ServiceInstance.Role.STOPPED == instance.role() && !isRuined)
+        if (ServiceInstance.Role.STOPPED == instance.role() && !isRuined && program.trait() != stoppedBy)
         {
             process.exit();
             start();
@@ -83,6 +140,7 @@ final class Serving extends Workload
         {
             final int workCount = ServiceInstance.Role.STOPPED == before ? 0 : own.poll();
             progress += own.isConfirmed() && own.position() > 0 ? 1 : 0;
+            history.appliedPosition = Math.max(history.appliedPosition, own.position());
             if (before != own.role())
             {
                 world.note(() -> process.name + " is " + own.role() + " at " + own.position());
@@ -91,11 +149,31 @@ final class Serving extends Workload
         }
         catch (final PerigeeException ex)
         {
-            world.note(() -> process.name + " stops: " + ex.getMessage());
+            process.report(ex.getMessage());
+            if (program.explainsRefusals() && OWN_FAULTS.contains(ex.code()))
+            {
+                stoppedBy = program.trait().hasBadCall() ? program.trait() : null;
+                return 1;
+            }
             checker.require(isExplained(ex.code()), Verdict.REFUSED, () -> process.name + ": " + ex.getMessage());
             isRuined = isAfterFaults;
+            checker.require(!isRuined || mayBeRuined(ex.code()), Verdict.STUCK, () -> program +
+                (history.hasStarted() ? " cannot start again: " : " cannot start: ") + ex.getMessage());
             return 1;
         }
+    }
+
+    /** Retention excuses a failed start only if it has removed an input that no instance had applied. */
+    private boolean mayBeRuined(final ErrorCode code)
+    {
+        final BrokerLog log = checker.log(broker);
+        return switch (code)
+        {
+            case TOPIC_DELETED -> log.hasDeleted(history.inputs);
+            case LOG_DAMAGED, BOOKMARK_EXPIRED, SNAPSHOT_MISSING ->
+                history.hasLostInput() || log.records.stream().anyMatch((record) -> record.wasHit);
+            default -> false;
+        };
     }
 
     private boolean isExplained(final ErrorCode code)

@@ -9,6 +9,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 /** Names no queue. Once the topic keeps last values, the client must choose it by the key. */
 final class ValueProducing extends AsyncProducing
 {
+    static final String TOPIC = "quotes";
+
     private static final int KEYS = 6;
     /** In which an undisturbed producer learns of the change. */
     private static final long NOTICE_NS = MILLISECONDS.toNanos(50);
@@ -16,15 +18,20 @@ final class ValueProducing extends AsyncProducing
     private boolean isRequested;
     private boolean isKeyed;
 
-    ValueProducing(final World world)
+    ValueProducing(final World world, final boolean isKeyedAtOnce)
     {
-        super(world, "quotes");
+        super(world, TOPIC);
         world.operator.requireTopic(topic, World.QUEUES);
-        if (random.nextInt(3) > 0)
+        if (isKeyedAtOnce || random.nextInt(3) > 0)
         {
             world.operator.require("last quotes", this::keepLastValues);
             isKeyed = true;
         }
+    }
+
+    static String key(final int number)
+    {
+        return "quote" + number % KEYS;
     }
 
     @Override
@@ -43,7 +50,7 @@ final class ValueProducing extends AsyncProducing
     Sent create()
     {
         final Sent sent = super.create();
-        sent.key = "quote" + random.nextInt(KEYS);
+        sent.key = key(random.nextInt(KEYS));
         sent.isKeyed = isKeyed;
         return sent;
     }

@@ -1,10 +1,12 @@
 package io.perigee.broker.everything.workload;
 
 import io.perigee.broker.everything.check.Checker;
+import io.perigee.broker.everything.check.Place;
 import io.perigee.broker.everything.check.Violation;
 import io.perigee.broker.everything.world.Application;
 import io.perigee.broker.everything.world.World;
 
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -20,6 +22,7 @@ public abstract class Workload
     final Checker checker;
     final RandomGenerator random;
     String name;
+    Program program;
     /** The workload in whose process it runs; null if it has its own. */
     Workload host;
 
@@ -28,11 +31,17 @@ public abstract class Workload
         this.world = world;
         checker = world.checker;
         random = world.random;
+        program = new Program(world, "plain");
     }
 
     /** Start the process if it is down, and make the calls that wait. */
     public void attend()
     {
+        if (null == process && !program.startsNow())
+        {
+            return;
+        }
+        program.review(this::unprocessed);
         if (null == process || !process.isAlive())
         {
             start();
@@ -52,6 +61,7 @@ public abstract class Workload
         }
         process = null == host ? world.launch(name) : host.process;
         world.note(() -> process.name + " starts");
+        program.onStart(process);
         open();
     }
 
@@ -74,6 +84,12 @@ public abstract class Workload
 
     /** The messages that it must still get. */
     public Stream<Violation> debts()
+    {
+        return program.judge(this::unprocessed);
+    }
+
+    /** The inputs of some queues that its {@link Program} must still process. */
+    Stream<Violation> unprocessed(final Predicate<Place> queues)
     {
         return Stream.empty();
     }

@@ -17,7 +17,9 @@ import org.junit.jupiter.api.function.Executable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
@@ -37,6 +39,10 @@ public final class Application implements SimulatedProcess, IdleStrategy
     public final String name;
     public final String address;
     public final SimulatedActor actor;
+    /** The warnings of its log, and the exceptions and events that its program has got. */
+    public final Set<String> reports = new LinkedHashSet<>();
+    /** Whether its polls and listeners may {@link #sleep}. Each then runs in a thread, which is slower to simulate. */
+    public boolean maySleep;
 
     private final World world;
     private final SimulatedHost host;
@@ -49,6 +55,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
     private MuxClientTransport trunks;
     private boolean isWanted;
     private boolean hasExited;
+    private boolean isExiting;
     private int callCount;
     private int clientCount;
     private long deadNs;
@@ -87,10 +94,28 @@ public final class Application implements SimulatedProcess, IdleStrategy
         }
     }
 
-    /** Step a duty that never waits. */
+    /** Step a duty, as a thread of its own would. */
     public void poll(final IntSupplier duty)
     {
-        duties.add(duty);
+        duties.add(maySleep ? new PollLoop(duty) : duty);
+    }
+
+    /** Let virtual time pass inside a poll or a listener. The other threads of the process continue. */
+    public void sleep(final long durationMs)
+    {
+        if (isExiting)
+        {
+            return;
+        }
+        world.note(() -> name + " sleeps for " + durationMs + " ms");
+        ((ProgramThread)Thread.currentThread()).sleepNs(MILLISECONDS.toNanos(durationMs));
+        actor.wake();
+    }
+
+    public void report(final String text)
+    {
+        world.note(() -> name + " is told: " + text);
+        reports.add(text);
     }
 
     /** Repeat a task after random pauses. */
@@ -132,6 +157,13 @@ public final class Application implements SimulatedProcess, IdleStrategy
     /** Close the clients, which may wait, and end when no listener runs. */
     public void exit()
     {
+        isExiting = true;
+        if (!world.isEnded && duties.stream().anyMatch((duty) -> duty instanceof PollLoop loop && loop.isPolling))
+        {
+            // Only the thread that polls a client may close it.
+            kill();
+            return;
+        }
         while (!exitActions.isEmpty())
         {
             exitActions.pop().run();
@@ -163,7 +195,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
     @Override
     public void execute(final Runnable task)
     {
-        schedule(random.nextLong(1, 100_000), task);
+        schedule(random.nextLong(1, 100_000), maySleep ? () -> world.idleThread().execute(this, task) : task);
     }
 
     @Override
@@ -263,6 +295,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
         {
             if (isRunning())
             {
+                world.running = this;
                 task.run();
                 checkWishes();
             }
@@ -285,6 +318,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
 
     private int step()
     {
+        world.running = this;
         int workCount = 0;
         for (int i = 0; i < duties.size(); i++)
         {
@@ -292,5 +326,36 @@ public final class Application implements SimulatedProcess, IdleStrategy
         }
         checkWishes();
         return workCount;
+    }
+
+    private final class PollLoop implements IntSupplier, Runnable
+    {
+        private final IntSupplier duty;
+        private boolean isPolling;
+        private int workCount;
+
+        PollLoop(final IntSupplier duty)
+        {
+            this.duty = duty;
+        }
+
+        @Override
+        public int getAsInt()
+        {
+            workCount = 0;
+            if (!isPolling && !isExiting)
+            {
+                world.idleThread().execute(Application.this, this);
+            }
+            return workCount;
+        }
+
+        @Override
+        public void run()
+        {
+            isPolling = true;
+            workCount = duty.getAsInt();
+            isPolling = false;
+        }
     }
 }

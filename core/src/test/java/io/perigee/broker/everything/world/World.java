@@ -34,7 +34,10 @@ public final class World
     public Runnable slowCall;
 
     final List<Application> applications = new ArrayList<>();
+    final List<ProgramThread> threads = new ArrayList<>();
     Application starting;
+    /** The process whose code runs, which gets the lines of the log; null in other events. */
+    Application running;
     boolean sharesLinks;
     boolean isEnded;
 
@@ -63,7 +66,8 @@ public final class World
     public Application launch(final String name)
     {
         applications.add(new Application(this, name, applications.size() + 1));
-        return applications.get(applications.size() - 1);
+        running = applications.get(applications.size() - 1);
+        return running;
     }
 
     /** Before the first start: the links of each process become branches of its trunks. */
@@ -110,7 +114,7 @@ public final class World
     void onListenerCall()
     {
         final Runnable call = slowCall;
-        if (null != call && 0 == blockedCount)
+        if (null != call && 0 == blockedCount && !(Thread.currentThread() instanceof ProgramThread))
         {
             slowCall = null;
             try
@@ -140,10 +144,30 @@ public final class World
     /** A call of a client waits. */
     void block(final long durationNs)
     {
+        if (Thread.currentThread() instanceof ProgramThread thread)
+        {
+            thread.sleepNs(durationNs);
+            return;
+        }
         blockedCount++;
         applications.forEach(Application::checkWishes);
         pass(durationNs);
         blockedCount--;
+    }
+
+    ProgramThread idleThread()
+    {
+        for (final ProgramThread thread : threads)
+        {
+            if (thread.isIdle())
+            {
+                return thread;
+            }
+        }
+        final ProgramThread thread = new ProgramThread(this);
+        threads.add(thread);
+        thread.start();
+        return thread;
     }
 
     void fail(final Throwable cause)
@@ -159,6 +183,8 @@ public final class World
 
     private void step()
     {
+        final Application waiting = running;
+        running = null;
         try
         {
             simulation.queue().runNext();
@@ -167,6 +193,7 @@ public final class World
         {
             fail(ex);
         }
+        running = waiting;
         if (null != failure())
         {
             throw new AssertionError("the run has failed", failure());

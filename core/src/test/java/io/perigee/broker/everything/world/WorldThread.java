@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
+import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.random.RandomGenerator;
@@ -22,7 +23,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 /** The thread of a run. Clients of the classic API that start in it belong to its world. */
-public final class WorldThread extends SimulatorThread implements ClientObserver
+public class WorldThread extends SimulatorThread implements ClientObserver
 {
     private static final long PARK_NS = MILLISECONDS.toNanos(1);
     private static final Logger CLIENT_LOG = Logger.getLogger("io.perigee.client");
@@ -32,12 +33,13 @@ public final class WorldThread extends SimulatorThread implements ClientObserver
         CLIENT_LOG.setFilter((record) -> !(currentThread() instanceof WorldThread thread) || thread.onLog(record));
     }
 
-    private World world;
+    World world;
+
     private Runnable script;
     private Throwable failure;
     private Path directory;
 
-    private WorldThread(final World world, final Runnable script)
+    WorldThread(final World world, final Runnable script)
     {
         super("simulation-" + world.simulation.seed());
         this.world = world;
@@ -82,6 +84,7 @@ public final class WorldThread extends SimulatorThread implements ClientObserver
         failure = world.failure();
         world.isEnded = true;
         world.applications.forEach(Application::kill);
+        world.threads.forEach(ProgramThread::end);
         world.applications.forEach(Application::exit);
         if (null != directory)
         {
@@ -167,7 +170,12 @@ public final class WorldThread extends SimulatorThread implements ClientObserver
     {
         final Throwable thrown = record.getThrown();
         world.note(() -> "log: " + record.getMessage() + (null == thrown ? "" : " " + thrown));
-        if (thrown instanceof Error || thrown instanceof RuntimeException && !(thrown instanceof PerigeeException))
+        if (null != world.running && record.getLevel().intValue() >= Level.WARNING.intValue())
+        {
+            world.running.reports.add(record.getMessage() + (null == thrown ? "" : " " + thrown));
+        }
+        if (thrown instanceof Error || thrown instanceof RuntimeException &&
+            !(thrown instanceof PerigeeException || thrown instanceof ProgramFailure))
         {
             world.fail(thrown);
         }
