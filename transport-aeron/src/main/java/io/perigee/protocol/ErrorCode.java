@@ -42,6 +42,12 @@ public enum ErrorCode
     /** The timeout of a request is over. */
     NO_REPLY(13, "no reply has come in time",
         "Start a responder for the topic, or wait longer. The request may still be consumed."),
+    /** A part of a client is used after {@code PerigeeClient.close}. */
+    CLIENT_CLOSED(14, "the client is closed",
+        "Stop using its publishers, subscribers and admins, or close the client after them."),
+    /** An object that belongs to one thread is used by two. */
+    CONCURRENT_USE(15, "two threads use one publisher or subscriber at the same time",
+        "Open one for each thread, or pass the work to the thread that polls it."),
 
     /** No NameServer answered. */
     NAMESERVER_UNREACHABLE(1001, "no NameServer answered",
@@ -113,7 +119,8 @@ public enum ErrorCode
         "Close consumers that have filters, or raise perigee.broker.max.filters.length (by default 2 MiB)."),
     /** Logged by a consumer. */
     LISTENER_SLOW(1043, "a call of the listener has not returned",
-        "Give its blocking calls a timeout, or have it interrupted sooner with setConsumeTimeout."),
+        "Give its blocking calls a timeout, or move long work to another thread; setConsumeTimeout interrupts a " +
+        "classic listener."),
     /** Logged by a consumer. */
     MESSAGE_UNDECODABLE(1044, "the consumer cannot decode a message",
         "Remove the cause, such as a missing library or a small heap, or skip the message with groups reset-offset."),
@@ -243,6 +250,10 @@ public enum ErrorCode
     LAST_VALUES_UNSUPPORTED(2038, "one of the broker's replicas may be too old for last values",
         "Upgrade and start all replicas, and leave perigee.broker.max.record.version at 0 or raise it to 4. After a " +
         "start the broker waits 6 s for unknown replicas."),
+    /** A sender at one broker has a message whose key belongs to a queue at another one. */
+    KEY_AT_OTHER_BROKER(2039, "the queue of the key is at another broker",
+        "Send it there, or keep the topic at one broker. For a step, give inputs and outputs the same keys and " +
+        "numbers of queues."),
     /** An instance of a service has computed another output than the log has. */
     SERVICE_DIVERGED(2060, "this instance differs from the one that has published",
         "Give all instances the same build and inputs, and remove clocks and randomness from the service. " +
