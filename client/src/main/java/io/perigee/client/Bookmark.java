@@ -12,7 +12,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * How far a subscriber has read {@linkplain Subscription#inLogOrder() in log order}. It is valid at each replica of
- * the broker, also after restarts and elections, until retention removes its position.
+ * the broker, also after restarts and elections, at least until retention removes its position.
  *
  * @param logId       of the broker's log.
  * @param term        of the record at the position; 0 at the start of the log, before any record was read.

@@ -37,6 +37,7 @@ final class LogOrderReader implements PullReader
     private static final int MAX_RUNS = 512;
     private static final long NO_POSITION = -1;
 
+    private final CommitLog commitLog;
     private final LogReader reader;
     private final HotTail hotTail;
     private final RecordPublisher publisher;
@@ -44,6 +45,7 @@ final class LogOrderReader implements PullReader
     private final TopicTable topics;
     private final Position dispatch;
     private final AtomicCounter sentMessages;
+    private final AtomicCounter expiredPulls;
     private final int segmentLength;
     private final BatchExcerpt excerpt = new BatchExcerpt();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
@@ -64,6 +66,7 @@ final class LogOrderReader implements PullReader
         final RecordPublisher publisher,
         final DamagedRecordReporter damaged)
     {
+        this.commitLog = log;
         this.reader = log.newReader();
         this.hotTail = hotTail;
         this.publisher = publisher;
@@ -71,6 +74,7 @@ final class LogOrderReader implements PullReader
         this.topics = topics;
         this.dispatch = ctx.positions().dispatch();
         this.sentMessages = ctx.counters().logOrderMessages();
+        this.expiredPulls = ctx.counters().logOrderExpired();
         this.segmentLength = log.identity().segmentLength();
     }
 
@@ -101,7 +105,7 @@ final class LogOrderReader implements PullReader
 
         if (reader.isRemoved(cursor.recordPosition))
         {
-            pull.end(ErrorCode.OFFSET_TOO_SMALL);
+            passRemoved(pull);
             return false;
         }
         if (LogPull.Start.DONE != log.start && !start(pull, endPosition))
@@ -136,10 +140,60 @@ final class LogOrderReader implements PullReader
         return !publisher.isEmpty() && sendFrame(pull, endPosition);
     }
 
+    /** Continue at the start of the log if retention has removed only the records of other topics. */
+    private void passRemoved(final PullSession pull)
+    {
+        // The queues are trimmed before the start moves, so the start is read first.
+        final long startPosition = commitLog.minPosition();
+        final LogPull log = pull.log;
+        if (!log.isComplete(topics))
+        {
+            expire(pull);
+            return;
+        }
+
+        log.cursor.recordPosition = startPosition;
+        log.cursor.distance = 0;
+        if (LogPull.Start.DONE != log.start)
+        {
+            log.start = 0 == log.cursor.markTerm ? LogPull.Start.DONE : LogPull.Start.CHECK_NEXT;
+        }
+    }
+
+    private void expire(final PullSession pull)
+    {
+        expiredPulls.getAndAddRelease(1);
+        pull.end(ErrorCode.OFFSET_TOO_SMALL);
+    }
+
+    /** A term loses no records, so a later record of the bookmark's term proves the bookmark. */
+    private boolean checkNext(final PullSession pull)
+    {
+        final LogPull log = pull.log;
+        if (0 != log.cursor.markTerm && term() != log.cursor.markTerm)
+        {
+            expire(pull);
+        }
+        else if (term() > log.lastSharedTerm)
+        {
+            pull.end(ErrorCode.OFFSET_MOVED);
+        }
+        else
+        {
+            log.start = LogPull.Start.DONE;
+        }
+        return LogPull.Start.DONE == log.start;
+    }
+
     /** Move the cursor past the bookmark. The same position and term mean the same log before them. */
     private boolean start(final PullSession pull, final long endPosition)
     {
         final LogCursor cursor = pull.log.cursor;
+        if (cursor.recordPosition >= endPosition && LogPull.Start.CHECK_NEXT == pull.log.start)
+        {
+            pull.end(ErrorCode.OFFSET_NOT_AVAILABLE);
+            return false;
+        }
         if (LogPull.Start.SEARCH == pull.log.start)
         {
             pull.prefetch(cursor.markPosition);
@@ -148,6 +202,10 @@ final class LogOrderReader implements PullReader
         if (!load(pull, cursor.recordPosition, endPosition))
         {
             return false;
+        }
+        if (LogPull.Start.CHECK_NEXT == pull.log.start)
+        {
+            return checkNext(pull);
         }
         if (nextRecordPosition() <= cursor.markPosition)
         {

@@ -2,6 +2,7 @@ package io.perigee.broker.delivery;
 
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.topic.TopicTable;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.collections.IntHashSet;
 
@@ -20,6 +21,8 @@ final class LogPull
         SEARCH,
         /** That record must have the term of the bookmark. */
         CHECK,
+        /** The bookmark has no record in the log. The next record must show that it has the same history. */
+        CHECK_NEXT,
         DONE
     }
 
@@ -35,6 +38,8 @@ final class LogPull
      * imitates one. It is the end of the log at the start of the pull; 0 from the start of the log.
      */
     long alignedPosition;
+    /** The last term that the bookmark's log has in common with this one. */
+    long lastSharedTerm = Long.MAX_VALUE;
     /** Of the message that is sent in parts. */
     int partedLength;
     TopicQueue partedQueue;
@@ -65,6 +70,24 @@ final class LogPull
     boolean wants(final int topicId)
     {
         return topicIds.contains(topicId);
+    }
+
+    /** Whether the log holds all messages that are still to be sent. */
+    boolean isComplete(final TopicTable topics)
+    {
+        final long firstPosition = 0 == cursor.markTerm ? cursor.markPosition : cursor.markPosition + 1;
+        final long position = Start.DONE == start ? cursor.position() : firstPosition;
+        boolean isComplete = true;
+        for (int i = 0; i < queues.size() && isComplete; i++)
+        {
+            final Topic topic = topics.byId(queues.get(i).topicId());
+            isComplete = null != topic;
+            for (int queueId = 0; isComplete && queueId < topic.storedQueueCount(); queueId++)
+            {
+                isComplete = topic.queue(queueId).consumeQueue().isCompleteFrom(position);
+            }
+        }
+        return isComplete;
     }
 
     /** Why one of the topics may not be read; OK if all may. */

@@ -87,6 +87,7 @@ final class LogPullAdapter
                 startAt(pull.log, endPosition - RecordLayout.ALIGNMENT, LogPull.ANY_TERM);
         }
 
+        pull.log.lastSharedTerm = log.lastSharedTerm(frame.logId());
         final ErrorCode status = check(frame, term, endPosition);
         return ErrorCode.OK == status ? startAt(pull.log, frame.position(), frame.term()) : status;
     }
@@ -106,11 +107,12 @@ final class LogPullAdapter
         {
             return ErrorCode.LOG_CHANGED;
         }
-        if (bookmark.term() > lastSharedTerm || isAtStart && position > 0 && SAME_LOG != lastSharedTerm)
+        if (bookmark.term() > lastSharedTerm)
         {
             return ErrorCode.OFFSET_MOVED;
         }
-        if (position < endPosition || isAtStart && position == endPosition)
+        if (position < endPosition ||
+            isAtStart && position == endPosition && (0 == position || SAME_LOG == lastSharedTerm))
         {
             return ErrorCode.OK;
         }
@@ -127,6 +129,10 @@ final class LogPullAdapter
     private static ErrorCode startAt(final LogPull pull, final long position, final long term)
     {
         pull.start = 0 == term ? LogPull.Start.DONE : LogPull.Start.SEARCH;
+        if (0 == term && position > 0 && SAME_LOG != pull.lastSharedTerm)
+        {
+            pull.start = LogPull.Start.CHECK_NEXT;
+        }
         pull.cursor.recordPosition = position;
         pull.cursor.mark(position, term);
         return ErrorCode.OK;

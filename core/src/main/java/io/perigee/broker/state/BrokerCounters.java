@@ -69,6 +69,8 @@ public final class BrokerCounters
     public static final int TYPE_LOG_ORDER_MESSAGES = 7171;
     /** Bytes of the log that the slowest of them has still to read. */
     public static final int TYPE_LOG_ORDER_LAG_BYTES = 7172;
+    /** Those pulls that have ended because retention has passed them. */
+    public static final int TYPE_LOG_ORDER_EXPIRED = 7173;
     /** Files of the key index that were damaged, and were rebuilt from the log. */
     public static final int TYPE_REMADE_INDEX_FILES = 7051;
     /** Blocks of consume queues that were damaged and have been built again from the log. */
@@ -142,6 +144,7 @@ public final class BrokerCounters
     private final AtomicCounter prefetchedBytes;
     private final AtomicCounter logOrderReaders;
     private final AtomicCounter logOrderMessages;
+    private final AtomicCounter logOrderExpired;
     private final AtomicCounter logOrderLagBytes;
     private final AtomicCounter filters;
     private final AtomicCounter filterExamined;
@@ -190,6 +193,7 @@ public final class BrokerCounters
         prefetchedBytes = factory.newCounter(TYPE_PREFETCHED_BYTES, "prefetched bytes");
         logOrderReaders = factory.newCounter(TYPE_LOG_ORDER_READERS, "readers in log order");
         logOrderMessages = factory.newCounter(TYPE_LOG_ORDER_MESSAGES, "messages sent in log order");
+        logOrderExpired = factory.newCounter(TYPE_LOG_ORDER_EXPIRED, "expired pulls in log order");
         logOrderLagBytes = factory.newCounter(TYPE_LOG_ORDER_LAG_BYTES, "lag in log order, bytes");
         filters = factory.newCounter(TYPE_FILTERS, "filters");
         filterExamined = factory.newCounter(TYPE_FILTER_EXAMINED, "messages examined by filters");
@@ -226,6 +230,11 @@ public final class BrokerCounters
     public AtomicCounter logOrderReaders()
     {
         return logOrderReaders;
+    }
+
+    public AtomicCounter logOrderExpired()
+    {
+        return logOrderExpired;
     }
 
     public AtomicCounter logOrderMessages()

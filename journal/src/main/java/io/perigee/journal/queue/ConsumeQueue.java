@@ -76,6 +76,8 @@ public final class ConsumeQueue
     private volatile long wantedOffset = NONE;
     /** Log position of the first entry, or of one before it. Housekeeping. */
     private long minPosition;
+    /** No message from this position on was removed; 0 before the first trim of this run that finds a removal. */
+    private volatile long completePosition;
 
     ConsumeQueue(
         final String name,
@@ -216,6 +218,15 @@ public final class ConsumeQueue
         return minOffset;
     }
 
+    /**
+     * Whether the log is known to hold all messages of this queue from a position on. Of the removals before this run,
+     * only the start of the log is known. Any agent.
+     */
+    public boolean isCompleteFrom(final long position)
+    {
+        return 0 == completePosition ? 0 == minOffset : position >= completePosition;
+    }
+
     @Override
     public String toString()
     {
@@ -287,6 +298,12 @@ public final class ConsumeQueue
             minOffset = newMinOffset;
             files.trim(newMinOffset);
         }
+    }
+
+    /** Housekeeping: messages before this position may be removed. */
+    void onRemoval(final long position)
+    {
+        completePosition = Math.max(completePosition, position);
     }
 
     /** Housekeeping: delete all files. The dispatcher appends no more entries, and readers find the queue empty. */

@@ -495,12 +495,22 @@ public final class ConsumeQueueStore implements AutoCloseable
 
     private void trim(final ConsumeQueue queue)
     {
+        if (!queue.isCompleteFrom(trimPosition))
+        {
+            // An earlier run has removed messages.
+            queue.onRemoval(trimPosition);
+        }
         if (queue.minOffset() >= queue.maxOffset() || queue.minPosition() >= trimPosition || dropped.contains(queue))
         {
             return;
         }
         foundPosition = trimPosition;
         final long offset = offsetAt(queue, queue.minOffset(), trimPosition);
+        if (offset != queue.minOffset())
+        {
+            final boolean isKnown = NOT_READY != offset && isReadable(queue, offset - 1) && !entry.isLost();
+            queue.onRemoval(isKnown ? entry.position() + 1 : trimPosition);
+        }
         if (NOT_READY != offset)
         {
             queue.trim(offset, foundPosition);

@@ -21,6 +21,7 @@ import static io.perigee.broker.state.BrokerCounters.TYPE_FILTER_PASSED;
 import static io.perigee.broker.state.BrokerCounters.TYPE_FORCES;
 import static io.perigee.broker.state.BrokerCounters.TYPE_INGRESS_BACK_PRESSURE;
 import static io.perigee.broker.state.BrokerCounters.TYPE_INVALID_FRAMES;
+import static io.perigee.broker.state.BrokerCounters.TYPE_LOG_ORDER_EXPIRED;
 import static io.perigee.broker.state.BrokerCounters.TYPE_LOG_ORDER_LAG_BYTES;
 import static io.perigee.broker.state.BrokerCounters.TYPE_LOG_ORDER_MESSAGES;
 import static io.perigee.broker.state.BrokerCounters.TYPE_LOG_ORDER_READERS;
@@ -82,6 +83,8 @@ public final class CounterMetrics implements CounterFactory
         new Metric(TYPE_PULLS, "perigee_pulls", "Open pulls of consumers."),
         new Metric(TYPE_LOG_ORDER_READERS, "perigee_log_order_readers", "Subscribers that read in log order."),
         new Metric(TYPE_LOG_ORDER_MESSAGES, "perigee_log_order_messages_total", "Messages sent in log order."),
+        new Metric(TYPE_LOG_ORDER_EXPIRED, "perigee_log_order_expired_total",
+            "Pulls in log order that have ended because retention has passed them."),
         new Metric(TYPE_LOG_ORDER_LAG_BYTES, "perigee_log_order_lag_bytes",
             "Bytes of the log that the slowest subscriber in log order has still to read."),
         new Metric(TYPE_FILTERS, "perigee_filters", "SQL filters of connected consumers."),

@@ -105,23 +105,50 @@ class LogOrderTest extends SubscriberFixture
     }
 
     @Test
-    void shouldMoveTheBookmarkPastOtherTopicsAndStopWhereRetentionHasPassed()
+    void shouldStopOnlyWhereRetentionHasRemovedAnUnreadMessage()
     {
-        broker.restart((ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, MILLISECONDS.toNanos(50)).journal()
-            .set(JournalContext.RETENTION_LENGTH, 4L * MAX_MESSAGE_LENGTH)
-            .set(JournalContext.RETENTION_INTERVAL, MILLISECONDS.toNanos(10)));
+        shortenRetention();
         broker.store(0, "a");
         read(both());
-        final Bookmark old = subscriber.bookmark();
-        for (int i = 0; i < 8; i++)
-        {
-            broker.store("noise", message(LONGEST));
-            pollMs(200);
-        }
-        broker.store(0, "b");
-        assertEquals(List.of("0:b"), read(both().from(subscriber.bookmark())));
+        final Bookmark beforeB = subscriber.bookmark();
+        broker.store(3, "b");
+        pollMs(50);
+        final Bookmark afterB = subscriber.bookmark();
+        flood();
+        final Bookmark moved = subscriber.bookmark();
+        broker.store(0, "c");
+        assertEquals(List.of("0:c"), read(both().from(afterB)));
+        assertStops(ErrorCode.BOOKMARK_EXPIRED, both().from(beforeB));
 
-        assertStops(ErrorCode.BOOKMARK_EXPIRED, both().from(old));
+        shortenRetention();
+        assertEquals(List.of("0:c"), read(both().from(moved)));
+        assertStops(ErrorCode.BOOKMARK_EXPIRED, both().from(beforeB));
+    }
+
+    @Test
+    void shouldKeepABookmarkAtTheStartOfTheLogWhileOtherTopicsExpire()
+    {
+        read(both());
+        final Bookmark start = new Bookmark(subscriber.bookmark().logId(), 0, 0, 0);
+        shortenRetention();
+        flood();
+        broker.store(0, "a");
+        shortenRetention();
+        assertEquals(List.of("0:a"), read(both().from(start)));
+    }
+
+    @Test
+    void shouldNotAcceptALostBookmarkOnceRetentionHasPassedIt()
+    {
+        shortenRetention();
+        final SimulatedStorageIo backup = broker.disk.copy();
+        broker.store(0, "lost");
+        read(both());
+        final Bookmark lost = subscriber.bookmark();
+        broker.restartFrom(backup);
+        read(both());
+        flood();
+        assertStops(ErrorCode.BOOKMARK_EXPIRED, both().from(lost));
     }
 
     @ParameterizedTest
@@ -273,6 +300,22 @@ class LogOrderTest extends SubscriberFixture
         subscribe(subscription);
         subscriber.awaitConnected(TIMEOUT);
         passMs(10);
+    }
+
+    private void shortenRetention()
+    {
+        broker.restart((ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, MILLISECONDS.toNanos(50)).journal()
+            .set(JournalContext.RETENTION_LENGTH, 4L * MAX_MESSAGE_LENGTH)
+            .set(JournalContext.RETENTION_INTERVAL, MILLISECONDS.toNanos(10)));
+    }
+
+    private void flood()
+    {
+        for (int i = 0; i < 8; i++)
+        {
+            broker.store("noise", message(LONGEST));
+            pollMs(200);
+        }
     }
 
     private void subscribe(final Subscription subscription)
