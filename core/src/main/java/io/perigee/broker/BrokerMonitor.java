@@ -21,6 +21,7 @@ import io.perigee.protocol.access.SystemTopics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongBiFunction;
@@ -128,6 +129,12 @@ public final class BrokerMonitor
         return ctx.positions().append().get() - log.minPosition();
     }
 
+    /** Since the start, because the disk was nearly full. */
+    public long earlyRemovedSegments()
+    {
+        return log.retention().earlyCount();
+    }
+
     /** For each topic the messages that were ever stored. */
     public void storedMessages(final Rows rows)
     {
@@ -178,6 +185,21 @@ public final class BrokerMonitor
         laggingCount = 0;
         addOffsets(rows, this::ageMs);
         firstToRead = remainingNs > 0 ? 0 : firstToRead;
+    }
+
+    /** For each group with offsets the messages after them that retention has removed. They are not part of its lag. */
+    public void expiredMessages(final ObjLongConsumer<String> rows)
+    {
+        final Map<String, Long> sums = new TreeMap<>();
+        addOffsets((group, topic, queueId, count) -> sums.merge(group, count, Long::sum),
+            (offset, queue) -> Math.max(0, queue.minOffset() - offset.currentOffset()));
+        sums.forEach(rows::accept);
+    }
+
+    /** For each group the dead letters that retention has removed before they were resent. */
+    public void expiredDeadLetters(final ObjLongConsumer<String> rows)
+    {
+        addGroups(rows, FailedMessages.DEAD_LETTER_TOPIC_PREFIX, FailedMessages::expiredDeadLetters);
     }
 
     /** For each group the messages that wait for a retry. */

@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.delivery.DamagedRecordReporter;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.state.DeferredReporter;
+import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.DamageListener;
 import io.perigee.journal.log.LogRetention;
@@ -29,6 +30,7 @@ import static io.perigee.broker.config.BrokerContext.FULL_DISK_PAUSE_NS;
 public final class Housekeeping implements Duty
 {
     private static final long GAUGE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long REMOVAL_NOTICE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final LogRetention retention;
     private final LogScrub scrub;
@@ -44,6 +46,8 @@ public final class Housekeeping implements Duty
     private final Consumer<String> noticeHandler;
     private boolean hasReportedMissing;
     private long nextGaugeNs;
+    private long nextRemovalNoticeNs;
+    private long reportedEarlyCount;
     private long fullUntilNs;
     private volatile boolean isFull;
 
@@ -78,6 +82,7 @@ public final class Housekeeping implements Duty
     {
         nextGaugeNs = nowNs + GAUGE_INTERVAL_NS;
         fullUntilNs = nowNs;
+        nextRemovalNoticeNs = nowNs;
     }
 
     @Override
@@ -95,6 +100,7 @@ public final class Housekeeping implements Duty
             nextGaugeNs = nowNs + GAUGE_INTERVAL_NS;
             ringUsed.setRelease(ring.used());
             workCount += slowClients.report(this::reportSlowClient) + damaged.report(errorHandler) + reportRepairs();
+            reportEarlyRemovals(nowNs);
             allocations.publish();
         }
 
@@ -112,6 +118,19 @@ public final class Housekeeping implements Duty
         errorHandler.onError(new TransportException(
             ErrorCode.SESSION_TOO_SLOW, ErrorCode.SESSION_TOO_SLOW.label() + " " +
             ErrorCode.SESSION_TOO_SLOW.sentence() + ", and its session was ended: " + clientId));
+    }
+
+    private void reportEarlyRemovals(final long nowNs)
+    {
+        final long count = retention.earlyCount() - reportedEarlyCount;
+        if (count > 0 && nowNs - nextRemovalNoticeNs >= 0)
+        {
+            reportedEarlyCount += count;
+            nextRemovalNoticeNs = nowNs + REMOVAL_NOTICE_INTERVAL_NS;
+            noticeHandler.accept("retention has removed " + count + (1 == count ? " segment" : " segments") +
+                " early, because the disk was nearly full; unread messages and snapshots of services may be gone: " +
+                "free some space, or set " + JournalContext.RETENTION_LENGTH);
+        }
     }
 
     private int reportRepairs()

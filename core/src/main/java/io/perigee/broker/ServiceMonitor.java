@@ -16,15 +16,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntUnaryOperator;
-import java.util.function.ToLongFunction;
 
 /**
  * Reads the state of services from the ends of their topics, in the manner of {@link BrokerMonitor}. No other part of
  * the broker distinguishes them from ordinary clients.
+ * <p>
+ * An alert must not end because its message is gone. A removed message therefore counts as stored at time 0 and
+ * position 0, and a message that cannot be read now has the values of the last one that was read.
  */
 public final class ServiceMonitor
 {
-    /** In the place of a value whose message is missing, or cannot be read now. */
+    /** In the place of a value whose message was never stored, or not read yet. */
     public static final long UNKNOWN = -1;
 
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
@@ -32,19 +34,45 @@ public final class ServiceMonitor
     private final BrokerContext ctx;
     private final Tables tables;
     private final IntUnaryOperator memberCounts;
+    private final CommitLog log;
     private final LogReader reader;
+    private Map<ConsumeQueue, Reading> readings = Map.of();
 
     /**
      * One service.
      *
      * @param name          of it.
      * @param instances     that are ready.
-     * @param progressAgeMs of its last step.
+     * @param progressAgeMs of its last step; before the first step, of its first snapshot.
      * @param snapshotAgeMs of its newest snapshot.
      * @param replayBytes   from that snapshot's bookmark to the end of the log.
+     * @param isExpired     whether retention has passed that bookmark.
      */
-    public record State(String name, int instances, long progressAgeMs, long snapshotAgeMs, long replayBytes)
+    public record State(
+        String name, int instances, long progressAgeMs, long snapshotAgeMs, long replayBytes, boolean isExpired)
     {
+        /** A service whose snapshot has not expired. */
+        public State(
+            final String name,
+            final int instances,
+            final long progressAgeMs,
+            final long snapshotAgeMs,
+            final long replayBytes)
+        {
+            this(name, instances, progressAgeMs, snapshotAgeMs, replayBytes, false);
+        }
+    }
+
+    /**
+     * The values of one message.
+     *
+     * @param timeMs   at which it was stored.
+     * @param position of its bookmark, if it is a manifest.
+     */
+    private record Reading(long timeMs, long position)
+    {
+        static final Reading NONE = new Reading(UNKNOWN, UNKNOWN);
+        static final Reading REMOVED = new Reading(0, 0);
     }
 
     /** @param memberCounts by the id of a group. */
@@ -54,6 +82,7 @@ public final class ServiceMonitor
         this.ctx = ctx;
         this.tables = tables;
         this.memberCounts = memberCounts;
+        this.log = log;
         this.reader = log.newReader();
     }
 
@@ -61,6 +90,8 @@ public final class ServiceMonitor
     {
         final List<State> states = new ArrayList<>();
         final Map<String, Integer> members = new HashMap<>();
+        final Map<ConsumeQueue, Reading> before = readings;
+        readings = new HashMap<>();
         for (final Topic topic : tables.topics.all())
         {
             final ServiceNames names = ServiceNames.ofTopic(topic.name(), topic.storedQueueCount());
@@ -70,10 +101,7 @@ public final class ServiceMonitor
                 {
                     countMembers(members);
                 }
-                states.add(new State(names.service(), members.getOrDefault(names.instances(), 0),
-                    ofLast(topic, ServiceNames.PROGRESS_QUEUE, this::ageMs),
-                    ofLast(topic, ServiceNames.MANIFEST_QUEUE, this::ageMs),
-                    ofLast(topic, ServiceNames.MANIFEST_QUEUE, this::replayBytes)));
+                states.add(stateOf(names.service(), members.getOrDefault(names.instances(), 0), topic, before));
             }
         }
         return states;
@@ -87,32 +115,53 @@ public final class ServiceMonitor
         }
     }
 
-    private long ageMs(final RecordView message)
+    private State stateOf(
+        final String name, final int instances, final Topic topic, final Map<ConsumeQueue, Reading> before)
     {
-        return Math.max(0, ctx.epochClock().time() - message.storeTimestampMs());
+        final ConsumeQueue steps = topic.queue(ServiceNames.PROGRESS_QUEUE).consumeQueue();
+        final ConsumeQueue manifests = topic.queue(ServiceNames.MANIFEST_QUEUE).consumeQueue();
+        final Reading lastStep = before.getOrDefault(steps, Reading.NONE);
+        final Reading step = 0 == steps.maxOffset() ?
+            read(manifests, 0, lastStep) : read(steps, steps.maxOffset() - 1, lastStep);
+        final Reading snapshot =
+            read(manifests, manifests.maxOffset() - 1, before.getOrDefault(manifests, Reading.NONE));
+        readings.put(steps, step);
+        readings.put(manifests, snapshot);
+
+        final boolean isKnown = snapshot.position >= 0;
+        return new State(name, instances, ageMs(step), ageMs(snapshot),
+            isKnown ? Math.max(UNKNOWN, ctx.positions().append().get() - snapshot.position) : UNKNOWN,
+            isKnown && snapshot.position < log.minPosition());
     }
 
-    private long replayBytes(final RecordView manifest)
+    private long ageMs(final Reading message)
     {
-        final long position =
-            ServiceNames.snapshotPosition(manifest.buffer(), manifest.bodyOffset(), manifest.bodyLength());
-        return position < 0 ? UNKNOWN : Math.max(UNKNOWN, ctx.positions().append().get() - position);
+        return UNKNOWN == message.timeMs ? UNKNOWN : Math.max(0, ctx.epochClock().time() - message.timeMs);
     }
 
-    private long ofLast(final Topic topic, final int queueId, final ToLongFunction<RecordView> value)
+    private Reading read(final ConsumeQueue queue, final long offset, final Reading last)
     {
-        final ConsumeQueue queue = topic.queue(queueId).consumeQueue();
-        final long offset = queue.maxOffset() - 1;
+        if (offset < queue.minOffset())
+        {
+            return offset < 0 ? Reading.NONE : Reading.REMOVED;
+        }
+
         try
         {
-            if (offset < queue.minOffset() || ConsumeQueue.FOUND != queue.read(offset, entry) || entry.isLost() ||
+            if (ConsumeQueue.FOUND != queue.read(offset, entry) || entry.isLost() ||
                 reader.verifiedAt(entry.recordPosition()) <= 0)
             {
-                return UNKNOWN;
+                return last;
             }
             reader.loadBody();
-            return cursor.wrap(reader.buffer(), reader.offset(), entry.recordPosition()).seek(entry.position()) ?
-                value.applyAsLong(cursor.view()) : UNKNOWN;
+            if (!cursor.wrap(reader.buffer(), reader.offset(), entry.recordPosition()).seek(entry.position()))
+            {
+                return last;
+            }
+            final RecordView message = cursor.view();
+            final long position =
+                ServiceNames.snapshotPosition(message.buffer(), message.bodyOffset(), message.bodyLength());
+            return new Reading(message.storeTimestampMs(), position < 0 ? last.position : position);
         }
         finally
         {

@@ -163,6 +163,9 @@ class RetentionTest
         assertEquals(stored, offset(MAXIMUM));
         producer.queryOffset(groupId, COMMITTED);
         assertEquals(2, offsetReply().queueOffset());
+        final List<String> expired = new ArrayList<>();
+        fixture.broker().monitor().expiredMessages((group, count) -> expired.add(group + " " + count));
+        assertEquals(List.of("desk " + (offset(MINIMUM) - 2)), expired);
         producer.describeTopic("another", 0);
         assertEquals(3, new TopicReplyDecoder()
             .wrapAndApplyHeader(producer.reply(), 0, producer.replyHeader()).queueCount());

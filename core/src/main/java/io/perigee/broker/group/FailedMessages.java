@@ -45,6 +45,13 @@ public final class FailedMessages
         return null == topic ? 0 : countFrom(topic, offset(group, topic));
     }
 
+    /** Dead letters after the last resent one that retention has removed; 0 if the topic is null. */
+    public static long expiredDeadLetters(final Group group, final Topic topic)
+    {
+        return null == topic ? 0 :
+            Math.max(0, topic.queue(0).consumeQueue().minOffset() - Math.max(0, offset(group, topic)));
+    }
+
     /** Whether an offset only marks how far the dead letters of its group were resent: no member has read them. */
     public static boolean isResendMark(final Group group, final Topic topic, final CommittedOffset offset)
     {

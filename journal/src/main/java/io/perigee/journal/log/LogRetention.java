@@ -59,6 +59,9 @@ public final class LogRetention
     private volatile long wantedPosition;
     private volatile long diskUsedBytes;
     private volatile long diskFreeBytes;
+    private volatile long earlyCount;
+    /** Whether the first segment was due at the last check only because the disk is nearly full. */
+    private boolean isEarly;
     /** The segments before this position are being removed. */
     private long announcedPosition;
     /** Whether the last check has stopped before it came to a segment that stays. */
@@ -142,6 +145,12 @@ public final class LogRetention
     public long wantedPosition()
     {
         return wantedPosition;
+    }
+
+    /** Segments that were removed before they had expired, because the disk was nearly full. Any agent. */
+    public long earlyCount()
+    {
+        return earlyCount;
     }
 
     /** Used bytes of the file system at the last check, 0 before the first. Any agent. */
@@ -232,6 +241,7 @@ public final class LogRetention
         }
 
         announce(end);
+        earlyCount += isEarly ? 1 : 0;
         return 1 + completeRemoval() + deleteRemoved();
     }
 
@@ -259,6 +269,7 @@ public final class LogRetention
             {
                 break;
             }
+            isEarly = 0 == count ? RetentionPolicy.Reason.DISK == reason : isEarly;
             count++;
         }
 

@@ -75,6 +75,8 @@ public record BrokerMetrics(
     {
         out.metric("perigee_log_length_bytes", "Length of the log that is kept.").series()
             .value(monitor.logLengthBytes());
+        out.metric("perigee_log_segments_removed_early_total", "Segments removed because the disk was nearly full.")
+            .series().value(monitor.earlyRemovedSegments());
         out.metric("perigee_disk_size_bytes", "Size of the file system of the data directory.").series()
             .value(dataDirectory.getTotalSpace());
         out.metric("perigee_disk_free_bytes", "Space that the broker can use there.").series()
@@ -115,6 +117,8 @@ public record BrokerMetrics(
         writeKnown(out, services, (service) -> TimeUnit.MILLISECONDS.toNanos(service.snapshotAgeMs()));
         out.metric("perigee_service_replay_bytes", "Log after that snapshot, which retention must keep.");
         writeKnown(out, services, ServiceMonitor.State::replayBytes);
+        out.metric("perigee_service_snapshot_expired", "1 while retention has passed that snapshot.");
+        writeKnown(out, services, (service) -> service.isExpired() ? 1 : 0);
     }
 
     private static void writeKnown(
@@ -150,6 +154,10 @@ public record BrokerMetrics(
         out.metric("perigee_group_lag_seconds", "Age of the oldest such message; 0 without one.");
         monitor.lagMs((group, topic, queueId, ageMs) ->
             rows.add(group, topic, queueId, TimeUnit.MILLISECONDS.toNanos(ageMs)));
+        out.metric("perigee_group_expired_messages", "Messages after a group's offsets that retention has removed.");
+        monitor.expiredMessages((group, count) -> out.series().label("group", group).value(count));
+        out.metric("perigee_group_expired_dead_letters", "Dead letters that retention has removed before a resend.");
+        monitor.expiredDeadLetters((group, count) -> out.series().label("group", group).value(count));
         out.metric("perigee_group_waiting_retries", "Messages that a group has failed on and will get again.");
         monitor.waitingRetries((group, count) -> out.series().label("group", group).value(count));
         out.metric("perigee_group_dead_letters", "Dead letters of a group that were not resent.");

@@ -24,7 +24,8 @@ import java.util.function.Supplier;
  * @param manifestPosition of that snapshot.
  * @param snapshotPosition from which a restart reads the log.
  * @param replayBytes      from there to the end of the log.
- * @param retentionPercent of the retention's time or length, whichever is more, that the snapshot has used.
+ * @param retentionPercent of the retention's time or length, whichever is more, that the snapshot has used; at
+ *                         least 100 once retention has passed it.
  */
 record ServiceSample(
     String name,
@@ -69,7 +70,9 @@ record ServiceSample(
         final MessageLocation manifest = orNull(() -> last(admin, topic, ServiceNames.MANIFEST_QUEUE));
         if (null == manifest)
         {
-            return new ServiceSample(name, instances, progressAgeMs, null, null, null, null, null);
+            final QueueOffsets range = orNull(() -> admin.queueOffsets(topic.name(), ServiceNames.MANIFEST_QUEUE));
+            final boolean isRemoved = null != range && range.maxOffset() > 0 && range.minOffset() == range.maxOffset();
+            return new ServiceSample(name, instances, progressAgeMs, null, null, null, null, isRemoved ? 100L : null);
         }
 
         // Reading a message takes a subscriber, so each manifest is read once.
@@ -78,8 +81,7 @@ record ServiceSample(
         final Admin.Replica replica = admin.describeReplica();
         final long bytes = Math.max(0, replica.appendPosition() - (null == position ? manifest.position() : position));
         final Admin.Storage storage = replica.storage();
-        final Long percent = null == storage ? null : Math.max(
-            percent(ageMs(manifest), storage.retentionTimeMs()), percent(bytes, storage.retentionLengthBytes()));
+        final Long percent = null == storage ? null : usedPercent(storage, ageMs(manifest), bytes);
 
         return new ServiceSample(
             name, instances, progressAgeMs, ageMs(manifest), manifest.position(), position, bytes, percent);
@@ -102,6 +104,13 @@ record ServiceSample(
     private static Long ageMs(final MessageLocation message)
     {
         return null == message ? null : Math.max(0, System.currentTimeMillis() - message.storeTimestampMs());
+    }
+
+    private static long usedPercent(final Admin.Storage storage, final long ageMs, final long bytes)
+    {
+        final long percent =
+            Math.max(percent(ageMs, storage.retentionTimeMs()), percent(bytes, storage.retentionLengthBytes()));
+        return bytes > storage.logLengthBytes() ? Math.max(100, percent) : percent;
     }
 
     private static long percent(final long value, final long limit)
