@@ -293,7 +293,7 @@
     <field name="topicId" id="3" type="int32"/>
     <field name="queueId" id="4" type="int32"/>
     <field name="groupId" id="5" type="int32"/>
-    <field name="kind" id="6" type="int32" description="1 committed by the group, 2 minimum, 3 maximum (next to be written)"/>
+    <field name="kind" id="6" type="int32" description="1 committed by the group, 2 minimum, 3 maximum (next to be written), 4 position of the start of the log"/>
   </sbe:message>
 
   <sbe:message name="OffsetReply" id="27" description="Answers OffsetCommit, OffsetQuery, OffsetReset and SendBack">

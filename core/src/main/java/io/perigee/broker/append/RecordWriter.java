@@ -28,6 +28,7 @@ public final class RecordWriter
     /** Store times stand still after a step back of the clock up to this long, and follow a longer one. */
     static final long MAX_HOLD_MS = 2_000;
 
+    private final CommitLog log;
     private final LogAppender appender;
     private final Position durable;
     private final EpochClock epochClock;
@@ -59,6 +60,7 @@ public final class RecordWriter
     {
         this.space = space;
         this.uncommitted = uncommitted;
+        this.log = log;
         appender = log.appender();
         preparedLength = log.preparer().preparedLengthBytes();
         durable = ctx.positions().durable();
@@ -89,6 +91,12 @@ public final class RecordWriter
     public TableSpace tableSpace()
     {
         return tableSpace;
+    }
+
+    /** Retention has removed the log before this position. */
+    public long startPosition()
+    {
+        return log.minPosition();
     }
 
     /** The log that it writes to. */

@@ -10,12 +10,13 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.OffsetQueryDecoder;
 import org.agrona.DirectBuffer;
 
-/** Reads a group's offset in a queue, or the start or end of the queue. */
+/** Reads a group's offset in a queue, the start or end of the queue, or the start of the log. */
 final class OffsetQueryRequest extends QueueRequest
 {
     private static final int COMMITTED = 1;
     private static final int MINIMUM = 2;
     private static final int MAXIMUM = 3;
+    private static final int LOG_START = 4;
 
     private final OffsetQueryDecoder frame = new OffsetQueryDecoder();
     private int wanted;
@@ -32,12 +33,18 @@ final class OffsetQueryRequest extends QueueRequest
         begin(frame.groupId(), frame.topicId(), frame.queueId());
         wanted = frame.kind();
 
-        return RequestKind.OFFSET_QUERY;
+        return LOG_START == wanted ? RequestKind.LOG_START_QUERY : RequestKind.OFFSET_QUERY;
     }
 
     @Override
     public boolean serve(final Server server, final long nowNs)
     {
+        if (LOG_START == wanted)
+        {
+            queueOffset = null == queue() ? Group.NO_OFFSET : coordinator.writer.startPosition();
+            return true;
+        }
+
         // The end of a queue must cover all messages that a Raft group has acknowledged.
         final BrokerPositions positions = coordinator.ctx.positions();
         if (Server.LEADER == server && positions.dispatch().get() < positions.commit().get() &&

@@ -40,6 +40,7 @@ public enum RequestKind
     GROUP_START_STORE(ServedBy.WRITERS, RequestRight.CONSUME, Quorum.CONFIRMS),
     LEASE(ServedBy.COORDINATORS, RequestRight.CONSUME, Quorum.CONFIRMS),
     OFFSET_QUERY(ServedBy.ALL, RequestRight.SEE_GROUP, Quorum.CONFIRMS),
+    LOG_START_QUERY(ServedBy.ALL, RequestRight.SEE_GROUP, Quorum.NONE),
     OFFSET_COMMIT(ServedBy.COORDINATORS, RequestRight.CONSUME, Quorum.NONE),
     OFFSET_COMMIT_DURABLE(ServedBy.WRITERS, RequestRight.CONSUME, Quorum.NONE),
     OFFSET_RESET(ServedBy.WRITERS, RequestRight.MANAGE_GROUP, Quorum.CONFIRMS),
