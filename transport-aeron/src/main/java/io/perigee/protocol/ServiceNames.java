@@ -24,7 +24,7 @@ public record ServiceNames(String service)
     /** The service that has this progress topic; null for another topic. */
     public static ServiceNames ofTopic(final String topic, final int queueCount)
     {
-        return topic.endsWith(PROGRESS) && PROGRESS_QUEUE_COUNT == queueCount ?
+        return topic.endsWith(PROGRESS) && queueCount >= PROGRESS_QUEUE_COUNT ?
             new ServiceNames(topic.substring(0, topic.length() - PROGRESS.length())) : null;
     }
 

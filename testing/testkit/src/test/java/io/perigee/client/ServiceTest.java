@@ -364,6 +364,31 @@ class ServiceTest extends ClientFixture
     }
 
     @Test
+    void shouldUseTwoQueuesOfALargerProgressTopic()
+    {
+        List.of(NAMES.progress(), NAMES.snapshots(), NAMES.ticks()).forEach((it) -> broker.admin().createTopic(it, 4));
+        start(new CountingService());
+        apply("a");
+        passMs(2_000, this::poll);
+        apply("b");
+        assertEquals(List.of("1a", "2b"), fills());
+        assertEquals(1, broker.broker().monitor().services().size());
+    }
+
+    @Test
+    void shouldNameTheRuleThatItsTopicsBreak()
+    {
+        final Service service = new CountingService();
+        final Subscription many = new Subscription();
+        IntStream.range(0, 128).forEach((i) -> many.topic("t" + i));
+        assertStops(ErrorCode.CONFIGURATION_INVALID, "at most 127", () -> client.addService("a", many, service));
+        assertStops(ErrorCode.CONFIGURATION_INVALID, "a%progress",
+            () -> client.addService("a", inputs().topic("a%progress"), service));
+        broker.admin().createTopic(NAMES.progress(), 1);
+        assertStops(ErrorCode.QUEUE_NOT_FOUND, "needs 2 queues", () -> start(service));
+    }
+
+    @Test
     void shouldRefuseBadArguments()
     {
         final Service service = new CountingService();

@@ -29,8 +29,9 @@ final class ProgressReader implements SubscriptionListener, AutoCloseable
         this.setup = setup;
         topic = setup.names().progress();
         start = new Subscriber.Position(snapshot.manifest().progressEnd(), next.logId(), next.term());
-        subscriber = setup.subscribe(
-            new Subscription().broker(broker).topic(topic).fromOffset(next.queueOffset()).listener(this));
+        subscriber = setup.subscribe(new Subscription().broker(broker).topic(topic)
+            .queue(ServiceNames.PROGRESS_QUEUE).queue(ServiceNames.MANIFEST_QUEUE)
+            .fromOffset(next.queueOffset()).listener(this));
     }
 
     @Override

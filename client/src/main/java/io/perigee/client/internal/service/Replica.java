@@ -357,11 +357,13 @@ final class Replica implements AutoCloseable
     {
         final String difference = 0 == distance ? "is not in the log" :
             outputs.position(outputs.head()) == position ? "differs from that in the log" : "is in the log only";
+        final String cause = setup.topicsHash() == loaded.topicsHash() && setup.topicsHash() == newest.topicsHash() ?
+            "" : ", and a snapshot is from an instance with other input topics";
 
         divergence = new Divergence(
             inputs.bookmark().logId(), position, outputs.removedCount(), heldPosition, distance, null != term());
         interruption = setup.failure(ErrorCode.SERVICE_DIVERGED,
-            "at position " + position + ": output " + outputs.removedCount() + " " + difference, null);
+            "at position " + position + ": output " + outputs.removedCount() + " " + difference + cause, null);
         return false;
     }
 }

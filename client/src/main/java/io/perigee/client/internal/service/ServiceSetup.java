@@ -7,9 +7,11 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.TopicFilter;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FilterLimits;
 import io.perigee.protocol.ServiceNames;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -30,6 +32,8 @@ public record ServiceSetup(
     Function<Subscription, Subscriber> subscribers)
 {
     private static final int MAX_NAME_LENGTH = 64;
+    /** The ticks take one topic of the subscription. */
+    private static final int MAX_INPUT_TOPICS = FilterLimits.MAX_LOG_ORDER_TOPICS - 1;
 
     public ServiceSetup
     {
@@ -38,6 +42,19 @@ public record ServiceSetup(
         {
             throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "the name of a service has 1 to " +
                 MAX_NAME_LENGTH + " letters, digits, '-' and '_', and cannot be '" + names.service() + "'");
+        }
+        if (inputs.topics().size() > MAX_INPUT_TOPICS)
+        {
+            throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "service '" + names.service() + "' has " +
+                inputs.topics().size() + " input topics: name at most " + MAX_INPUT_TOPICS);
+        }
+        for (final TopicFilter topic : inputs.topics())
+        {
+            if (List.of(names.progress(), names.snapshots(), names.ticks()).contains(topic.name()))
+            {
+                throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "service '" + names.service() +
+                    "' writes " + topic.name() + " itself: remove that topic from its inputs");
+            }
         }
         // Refuses the options that log order cannot have. Nothing is sent before a poll.
         subscribers.apply(inputs.inLogOrder()).closeNow();

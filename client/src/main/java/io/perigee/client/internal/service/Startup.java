@@ -229,7 +229,20 @@ final class Startup implements AutoCloseable
             queueCount + "' once")));
 
         return TopicCalls.describe(name).handle((known) ->
-            null != founder && ErrorCode.TOPIC_NOT_FOUND == known.status() ? creation : readOf(name, known));
+            null != founder && ErrorCode.TOPIC_NOT_FOUND == known.status() ? creation : readOf(name, known))
+            .map((topic) -> withQueues(topic, queueCount));
+    }
+
+    private TopicInfo withQueues(final TopicInfo topic, final int queueCount)
+    {
+        final int usableCount = Math.min(topic.readQueueCount(), topic.writeQueueCount());
+        if (usableCount < queueCount)
+        {
+            throw setup.failure(ErrorCode.QUEUE_NOT_FOUND, "needs " + queueCount + " queues in " + topic.name() +
+                ", which has " + usableCount + "; run 'perigee topics alter " + topic.name() + " --queues " +
+                queueCount + "'", null);
+        }
+        return topic;
     }
 
     private Call<QueueOffsets> range(final TopicInfo topic, final int queueId)
