@@ -7,6 +7,7 @@ import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.PullLogDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.SendDecoder;
 import io.perigee.protocol.ServiceNames;
@@ -386,6 +387,20 @@ class ServiceTest extends ClientFixture
             () -> client.addService("a", inputs().topic("a%progress"), service));
         broker.admin().createTopic(NAMES.progress(), 1);
         assertStops(ErrorCode.QUEUE_NOT_FOUND, "needs 2 queues", () -> start(service));
+    }
+
+    @Test
+    void shouldReloadWhenItsInputsReportAnotherLog()
+    {
+        final CountingService service = new CountingService();
+        start(service);
+        apply("a");
+        // The second restore of one backup gives a log that does not descend from that of the bookmark.
+        edit(PullLogDecoder.TEMPLATE_ID, 1, (frame) -> frame.putLong(PullLogDecoder.logIdEncodingOffset(), 7));
+        cutAll();
+        apply("b");
+        assertEquals(2, service.loadCount);
+        assertEquals(List.of("1a", "2b"), fills());
     }
 
     @Test

@@ -230,7 +230,7 @@ public final class BrokerService implements ServiceInstance
     {
         final boolean mayHelp = switch (replica.interruption().code())
         {
-            case BOOKMARK_LOST, BOOKMARK_EXPIRED, LOG_DAMAGED, PROGRESS_INVALID -> true;
+            case BOOKMARK_LOST, BOOKMARK_OF_OTHER_LOG, BOOKMARK_EXPIRED, LOG_DAMAGED, PROGRESS_INVALID -> true;
             case SERVICE_DIVERGED -> !replica.divergence().isCertain();
             default -> false;
         };

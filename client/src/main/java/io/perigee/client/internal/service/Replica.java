@@ -29,6 +29,7 @@ final class Replica implements AutoCloseable
     private final Subscriber inputs;
     private final ProgressReader records;
     private final Manifest loaded;
+    private final Term loadedTerm;
     private final long startEnd;
     private final String ticksTopic;
     private MessageHandler tickHandler = (tick) -> {};
@@ -72,6 +73,7 @@ final class Replica implements AutoCloseable
         state = new StateMachine(setup).load(snapshot.bytes());
         outputs = state.outputs();
         loaded = snapshot.manifest();
+        loadedTerm = new Term(snapshot.nextManifest().logId(), snapshot.nextManifest().term());
         newest = loaded;
         // Only this age depends on the clocks of two hosts, so a wrong clock causes at most one snapshot.
         final long ageMs = Math.max(0, setup.context().epochClock().time() - snapshot.manifestTimeMs());
@@ -142,7 +144,8 @@ final class Replica implements AutoCloseable
     /** Whether another life has ended at the same place for the same reason, so that a further one would too. */
     boolean hasEndedLike(final Replica other)
     {
-        return loaded.equals(other.loaded) && interruption.getMessage().equals(other.interruption.getMessage());
+        return loaded.equals(other.loaded) && loadedTerm.equals(other.loadedTerm) &&
+            interruption.getMessage().equals(other.interruption.getMessage());
     }
 
     /** Whether it has checked the outputs that were stored at its start. */
