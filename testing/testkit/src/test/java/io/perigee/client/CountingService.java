@@ -18,6 +18,9 @@ class CountingService implements Service
     int callCount;
     int loadCount;
     int paddingLength;
+    int saveCount;
+    Runnable onSave = () -> {};
+    Runnable onLoad = () -> {};
 
     @Override
     public void onMessage(final RecordView message, final Outputs out)
@@ -36,6 +39,8 @@ class CountingService implements Service
     @Override
     public void save(final OutputStream state) throws IOException
     {
+        saveCount++;
+        onSave.run();
         state.write(new byte[paddingLength]);
         new DataOutputStream(state).writeInt(count);
     }
@@ -43,6 +48,7 @@ class CountingService implements Service
     @Override
     public void load(final InputStream state) throws IOException
     {
+        onLoad.run();
         state.skipNBytes(paddingLength);
         count = new DataInputStream(state).readInt();
         loadCount++;

@@ -38,6 +38,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ServiceTest extends ClientFixture
 {
     private static final ServiceNames NAMES = new ServiceNames("counter");
+    /** Longer than a session lasts without a poll. */
+    private static final int SLOW_MS = 12_000;
 
     private final PerigeeClient client = client();
     private final List<ServiceInstance> running = new ArrayList<>();
@@ -401,6 +403,34 @@ class ServiceTest extends ClientFixture
         apply("b");
         assertEquals(2, service.loadCount);
         assertEquals(List.of("1a", "2b"), fills());
+    }
+
+    @Test
+    void shouldStoreEachSaveThatOutlastsTheSessions()
+    {
+        context.set(ClientContext.SERVICE_SNAPSHOT_INTERVAL, SECONDS.toNanos(1));
+        final CountingService service = new CountingService();
+        service.onLoad = () -> passMs(SLOW_MS);
+        service.onSave = () ->
+        {
+            assertTrue(service.saveCount <= 3, "a save was repeated");
+            passMs(SLOW_MS);
+        };
+        final ServiceInstance instance = start(service);
+        apply("a");
+        awaitSnapshot(instance);
+        assertEquals(service.saveCount, broker.admin().queueOffsets(NAMES.progress(), 1).maxOffset());
+    }
+
+    @Test
+    void shouldStopAtAnErrorInSave()
+    {
+        final CountingService service = new CountingService();
+        service.onSave = () ->
+        {
+            throw new StackOverflowError();
+        };
+        assertStops(ErrorCode.SERVICE_FAILED, "cannot save", () -> start(service));
     }
 
     @Test

@@ -78,6 +78,6 @@ record Manifest(
     private boolean isPlausible()
     {
         return progressEnd >= 0 && firstChunk >= 0 && lastChunk >= firstChunk &&
-            length > 0 && length <= StateMachine.MAX_SNAPSHOT_LENGTH;
+            length > 0 && length <= SavedState.MAX_LENGTH;
     }
 }

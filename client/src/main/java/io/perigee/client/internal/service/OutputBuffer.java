@@ -93,10 +93,11 @@ final class OutputBuffer
         }
     }
 
-    /** Drop the entries from an address on. Nothing may be added afterwards. */
-    void truncate(final long address)
+    /** Drop the entries from an address on, and the topics that they have added. Nothing may be added afterwards. */
+    void truncate(final long address, final int topicCount)
     {
         tail = address;
+        topics.subList(topicCount, topics.size()).clear();
     }
 
     long head()

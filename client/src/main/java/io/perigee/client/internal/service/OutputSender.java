@@ -128,7 +128,7 @@ final class OutputSender
         {
             final PublishedTopic topic = topics.get(outputs.topicIndex(address));
             final OutgoingMessage message = outputs.message(address);
-            if (!publisher.canSend(topic, message))
+            if (!publisher.canSend(topic, message, outputs.position(address)))
             {
                 return false;
             }

@@ -8,9 +8,8 @@ import io.perigee.client.Publisher;
 import io.perigee.client.Step;
 import io.perigee.protocol.ErrorCode;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.LongConsumer;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /**
  * The one publisher of an instance, for steps, ticks and snapshots. It repeats nothing: after any failure its users
@@ -23,20 +22,29 @@ final class ServicePublisher implements AckHandler, AutoCloseable
     final PublishedTopic ticks;
 
     private final Step step = new Step();
-    private final List<PublishedTopic> topics = new ArrayList<>();
+    private final Set<PublishedTopic> topics = new LinkedHashSet<>();
     private final ServiceSetup setup;
     private final Publisher publisher;
     private ErrorCode lastStatus = ErrorCode.OK;
     private PerigeeException refusal;
-    private LongConsumer listener;
+    private Listener listener;
     private long awaitedSequence;
     private long lastSequence;
     /** Was looked up again, because it lacked the queue of an output. */
     private PublishedTopic refreshed;
+    /** Of the input whose output was checked last; negative after its step was offered. */
+    private long inputPosition = -1;
     private int session;
     private int breakCount;
     private boolean isBroken;
     private boolean wasConnected;
+
+    /** Gets the answer to one send. */
+    interface Listener
+    {
+        /** @param queueOffset valid if the status is OK. */
+        void onAnswer(ErrorCode status, long queueOffset);
+    }
 
     ServicePublisher(final ServiceSetup setup, final Publisher publisher)
     {
@@ -75,7 +83,7 @@ final class ServicePublisher implements AckHandler, AutoCloseable
         }
         if (null != listener && awaitedSequence >= sequence && awaitedSequence < sequence + count)
         {
-            listener.accept(isStored ? queueOffset + awaitedSequence - sequence : -1);
+            listener.onAnswer(isStored ? ErrorCode.OK : code, queueOffset + awaitedSequence - sequence);
             listener = null;
         }
     }
@@ -89,10 +97,7 @@ final class ServicePublisher implements AckHandler, AutoCloseable
     PublishedTopic addTopic(final String name)
     {
         final PublishedTopic topic = publisher.addTopic(name);
-        if (!topics.contains(topic))
-        {
-            topics.add(topic);
-        }
+        topics.add(topic);
         return topic;
     }
 
@@ -151,8 +156,9 @@ final class ServicePublisher implements AckHandler, AutoCloseable
     }
 
     /** Returns false while the topic of an output is looked up. */
-    boolean canSend(final PublishedTopic topic, final OutgoingMessage output)
+    boolean canSend(final PublishedTopic topic, final OutgoingMessage output, final long position)
     {
+        inputPosition = position;
         final boolean hasQueue = topic.isResolved() && output.queueId() >= 0 && output.queueId() < topic.queueCount();
         if (!hasQueue && topic != refreshed)
         {
@@ -163,7 +169,7 @@ final class ServicePublisher implements AckHandler, AutoCloseable
         else if (!hasQueue && isResolved(topic))
         {
             throw setup.failure(ErrorCode.QUEUE_NOT_FOUND, "sends to queue " + output.queueId() + " of " +
-                topic.name() + ", which has " + topic.queueCount(), null);
+                topic.name() + ", which has " + topic.queueCount() + input(), null);
         }
         return hasQueue;
     }
@@ -186,8 +192,8 @@ final class ServicePublisher implements AckHandler, AutoCloseable
         return onOffered(publisher.offer(message));
     }
 
-    /** Report the queue offset of the last send, or -1 if it fails. One send at a time. */
-    void await(final LongConsumer newListener)
+    /** Report the answer to the last send. One send at a time. */
+    void await(final Listener newListener)
     {
         listener = newListener;
         awaitedSequence = lastSequence;
@@ -211,7 +217,7 @@ final class ServicePublisher implements AckHandler, AutoCloseable
         if (ErrorCode.TOPIC_NOT_FOUND == topic.fault() || ErrorCode.TOPIC_NAME_INVALID == topic.fault())
         {
             throw setup.failure(topic.fault(), "sends to " + topic.name() + ", which must exist at broker " +
-                publisher.broker().name() + ", the broker of its inputs", null);
+                publisher.broker().name() + ", the broker of its inputs" + input(), null);
         }
         return false;
     }
@@ -221,7 +227,8 @@ final class ServicePublisher implements AckHandler, AutoCloseable
         if (Publisher.MESSAGE_TOO_LARGE == result)
         {
             throw setup.failure(ErrorCode.MESSAGE_TOO_LARGE, "has an output that does not fit a step of " +
-                maxLength() + " bytes, with " + publisher.maxAttributesLengthBytes() + " of keys and properties", null);
+                maxLength() + " bytes, with " + publisher.maxAttributesLengthBytes() + " of keys and properties" +
+                input(), null);
         }
         if (Publisher.QUEUE_NOT_FOUND == result || Publisher.STEPS_UNSUPPORTED == result)
         {
@@ -229,7 +236,13 @@ final class ServicePublisher implements AckHandler, AutoCloseable
                 Publisher.QUEUE_NOT_FOUND == result ? ErrorCode.QUEUE_NOT_FOUND : ErrorCode.VERSION_UNSUPPORTED);
         }
         lastSequence = result;
+        inputPosition = -1;
         return result > 0;
+    }
+
+    private String input()
+    {
+        return inputPosition < 0 ? "" : ", for the input at position " + inputPosition;
     }
 
     private PerigeeException refusal(final ErrorCode code)

@@ -79,7 +79,7 @@ final class SnapshotReader implements SubscriptionListener, AutoCloseable
         }
         if (null != manifest && null == bytes)
         {
-            bytes = new byte[manifest.length()];
+            bytes = allocate(manifest.length());
             nextManifest =
                 subscriber.position(subscriber.topicId(setup.names().progress()), ServiceNames.MANIFEST_QUEUE);
             subscriber.closeNow();
@@ -119,6 +119,19 @@ final class SnapshotReader implements SubscriptionListener, AutoCloseable
     byte[] bytes()
     {
         return bytes;
+    }
+
+    private byte[] allocate(final int byteCount)
+    {
+        try
+        {
+            return new byte[byteCount];
+        }
+        catch (final OutOfMemoryError ex)
+        {
+            throw setup.failure(
+                ErrorCode.SERVICE_FAILED, "has no heap for its snapshot of " + byteCount + " bytes: raise -Xmx", ex);
+        }
     }
 
     private void subscribe(final String topic, final int queueId, final long queueOffset)

@@ -4,16 +4,20 @@ import io.perigee.client.Bookmark;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Step;
 import io.perigee.client.Subscriber;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ServiceNames;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 /**
- * Saves the state, and publishes it one chunk at a time, so that outputs do not queue behind it. The manifest follows
- * once all outputs before the snapshot are stored. A refusal, a new session or a newer snapshot abandons it.
+ * Publishes a saved state one chunk at a time, so that outputs do not queue behind it. The manifest follows once all
+ * outputs before the snapshot are stored. A new term or a newer snapshot abandons it. After other failures the same
+ * bytes are sent again, because another slow {@code save} would lose the session in the same way.
  */
 final class SnapshotWriter
 {
-    private static final int CHUNK_LENGTH = 64 * 1024;
+    private static final long RETRY_NS = MILLISECONDS.toNanos(500);
 
     private final OutgoingMessage message = new OutgoingMessage();
     private final ServiceSetup setup;
@@ -22,15 +26,16 @@ final class SnapshotWriter
     private final Replica replica;
     private final Bookmark bookmark;
     private final Term term;
-    private final UnsafeBuffer bytes;
+    private final SavedState bytes;
     private final long position;
-    private final int id;
     private final int crc;
-    private final int session;
+    private int id;
+    private int session;
+    private long retryNs;
+    private boolean isRepeated;
     private int sentLength;
-    private long firstChunk = -1;
+    private long firstChunk;
     private long lastChunk;
-    private boolean isManifestSent;
     private boolean isEnded;
 
     private SnapshotWriter(
@@ -38,30 +43,31 @@ final class SnapshotWriter
         final ServicePublisher publisher,
         final Replica replica,
         final Bookmark bookmark,
-        final Term term)
+        final Term term,
+        final SavedState bytes)
     {
-        final StateMachine state = null == replica ? new StateMachine(setup) : replica.state();
         this.setup = setup;
         this.publisher = publisher;
         this.replica = replica;
         this.bookmark = bookmark;
         this.term = term;
-        bytes = new UnsafeBuffer(state.save());
-        crc = Manifest.crcOf(bytes.byteArray(), bytes.capacity());
-        position = state.position();
-        id = setup.context().random().nextInt();
-        session = publisher.session();
+        this.bytes = bytes;
+        crc = bytes.crc();
+        position = null == replica ? 0 : replica.state().position();
+        retryNs = setup.context().nanoClock().nanoTime();
+        beginChunks();
     }
 
     /** The initial state. Only one instance succeeds, and so decides the first input for all. */
-    static SnapshotWriter first(final ServiceSetup setup, final ServicePublisher publisher, final Subscriber inputs)
+    static SnapshotWriter first(
+        final ServiceSetup setup, final ServicePublisher publisher, final Subscriber inputs, final SavedState bytes)
     {
-        return new SnapshotWriter(setup, publisher, null, inputs.bookmark(), Term.of(inputs));
+        return new SnapshotWriter(setup, publisher, null, inputs.bookmark(), Term.of(inputs), bytes);
     }
 
     static SnapshotWriter of(final ServiceSetup setup, final ServicePublisher publisher, final Replica replica)
     {
-        return new SnapshotWriter(setup, publisher, replica, replica.mark(), replica.term());
+        return new SnapshotWriter(setup, publisher, replica, replica.mark(), replica.term(), replica.state().save());
     }
 
     /** Whether it is stored or abandoned. */
@@ -70,38 +76,70 @@ final class SnapshotWriter
         return isEnded;
     }
 
-    int poll()
+    /** Whether it has lost a session, and has had to start again. */
+    boolean isRepeated()
     {
-        isEnded |= session != publisher.session() ||
-            null != replica && replica.newestSnapshot().bookmark().position() >= bookmark.position();
-        if (isEnded || !publisher.isReady() || publisher.isAwaiting())
+        return isRepeated;
+    }
+
+    /** Whether it needs only polls to advance: it waits neither for outputs, nor after a refusal. */
+    boolean isSending(final long nowNs)
+    {
+        return nowNs - retryNs >= 0 && (sentLength < bytes.length() || isConfirmed());
+    }
+
+    int poll(final long nowNs)
+    {
+        isEnded |= null != replica && replica.newestSnapshot().bookmark().position() >= bookmark.position();
+        if (isEnded || !publisher.isReady() || publisher.isAwaiting() || nowNs - retryNs < 0)
         {
             return 0;
         }
-        if (sentLength < bytes.capacity())
+        if (session != publisher.session())
+        {
+            // The chunks may have gone to a former leader.
+            isRepeated = true;
+            beginChunks();
+        }
+        if (sentLength < bytes.length())
         {
             return sendChunk();
         }
-        return null == replica || replica.confirmedPosition() >= position ? sendManifest() : 0;
+        return isConfirmed() ? sendManifest() : 0;
+    }
+
+    private boolean isConfirmed()
+    {
+        return null == replica || replica.confirmedPosition() >= position;
+    }
+
+    /** Readers pass the chunks of an earlier attempt, which have another id. */
+    private void beginChunks()
+    {
+        id = setup.context().random().nextInt();
+        session = publisher.session();
+        sentLength = 0;
+        firstChunk = -1;
     }
 
     private int sendChunk()
     {
-        final int length = Math.min(bytes.capacity() - sentLength, Math.min(CHUNK_LENGTH, publisher.maxLength()));
-        message.topic(publisher.snapshots).userFlag(id).body(bytes, sentLength, length);
+        final UnsafeBuffer page = bytes.from(sentLength);
+        final int length = Math.min(page.capacity(), publisher.maxLength());
+        message.topic(publisher.snapshots).userFlag(id).body(page, 0, length);
         if (!publisher.send(message))
         {
             return 0;
         }
         sentLength += length;
-        publisher.await(this::onAnswer);
+        publisher.await(this::onChunkAnswer);
         return 1;
     }
 
     private int sendManifest()
     {
         final UnsafeBuffer body = new Manifest(bookmark, null == replica ? 0 : replica.markedProgressEnd(),
-            firstChunk, lastChunk, id, bytes.capacity(), crc, setup.topicsHash()).encode();
+            firstChunk, lastChunk, id, bytes.length(), crc, setup.topicsHash()).encode();
         final Step step = publisher.newStep(term);
         if (null == replica)
         {
@@ -112,15 +150,36 @@ final class SnapshotWriter
         {
             return 0;
         }
-        isManifestSent = true;
-        publisher.await(this::onAnswer);
+        publisher.await(this::onManifestAnswer);
         return 1;
     }
 
-    private void onAnswer(final long queueOffset)
+    private void onChunkAnswer(final ErrorCode status, final long queueOffset)
     {
-        isEnded |= isManifestSent || queueOffset < 0;
-        firstChunk = firstChunk < 0 ? queueOffset : firstChunk;
-        lastChunk = queueOffset;
+        if (ErrorCode.OK == status)
+        {
+            firstChunk = firstChunk < 0 ? queueOffset : firstChunk;
+            lastChunk = queueOffset;
+        }
+        else
+        {
+            beginChunks();
+            pauseAfter(status);
+        }
+    }
+
+    private void onManifestAnswer(final ErrorCode status, final long queueOffset)
+    {
+        switch (status)
+        {
+            case OK, CONDITION_FAILED, TERM_CHANGED, LOG_CHANGED -> isEnded = true;
+            default -> pauseAfter(status);
+        }
+    }
+
+    /** The connection has its own pause after the loss of a session. */
+    private void pauseAfter(final ErrorCode status)
+    {
+        retryNs = setup.context().nanoClock().nanoTime() + (ErrorCode.OUTCOME_UNKNOWN == status ? 0 : RETRY_NS);
     }
 }

@@ -41,7 +41,7 @@ final class Snapshots
             writer = SnapshotWriter.of(setup, publisher, replica);
         }
 
-        final int workCount = writer.poll();
+        final int workCount = writer.poll(nowNs);
         if (writer.isEnded())
         {
             writer = null;

@@ -40,6 +40,7 @@ final class Startup implements AutoCloseable
     private PendingCall<Queues> query;
     private Queues queues;
     private ServicePublisher publisher;
+    private SavedState initialState;
     private SnapshotWriter writer;
     private SnapshotReader reader;
     private Replica replica;
@@ -200,11 +201,14 @@ final class Startup implements AutoCloseable
         damagedCount = 0;
         if (null != founder && 0 == queues.manifests.maxOffset())
         {
+            // The start of the inputs is chosen afterwards, so that it cannot expire during a slow save.
+            initialState = null == initialState ? new StateMachine(setup).save() : initialState;
             publisher = founder.apply(broker);
             enter(Stage.FOUNDING);
         }
         else
         {
+            initialState = null;
             choose(oldestOffset < 0 ?
                 queues.manifests.maxOffset() - 1 : Math.max(oldestOffset, queues.manifests.minOffset()));
         }
@@ -264,10 +268,10 @@ final class Startup implements AutoCloseable
             {
                 return 0;
             }
-            writer = SnapshotWriter.first(setup, publisher, probe);
+            writer = SnapshotWriter.first(setup, publisher, probe, initialState);
         }
 
-        final int workCount = writer.poll();
+        final int workCount = writer.poll(nowNs);
         if (writer.isEnded())
         {
             retryNs = ErrorCode.OK == publisher.fault() ? nowNs : nowNs + RETRY_NS;

@@ -9,10 +9,8 @@ import io.perigee.protocol.ErrorCode;
 import org.agrona.DirectBuffer;
 
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.IOException;
 
 /**
  * The deterministic part of an instance: the application's service with its time, timers and outputs. Its snapshot, in
@@ -23,8 +21,6 @@ import java.io.IOException;
  */
 final class StateMachine implements Outputs
 {
-    static final int MAX_SNAPSHOT_LENGTH = 1024 * 1024 * 1024;
-
     /** Of the buffered outputs of one input. */
     private static final int MAX_OUTPUTS_LENGTH = 16 * 1024 * 1024;
 
@@ -102,6 +98,7 @@ final class StateMachine implements Outputs
         position = input.position();
         timeMs = Math.max(timeMs, input.storeTimestampMs());
         firstAddress = outputs.tail();
+        final int topicCount = outputs.topics().size();
         inputTopic = null;
         isApplying = true;
         try
@@ -119,8 +116,10 @@ final class StateMachine implements Outputs
         catch (final Throwable ex)
         {
             // An Error too: the state is half changed, and the subscriber would deliver the input again.
-            failure = setup.failure(ErrorCode.SERVICE_FAILED, "at position " + position + " threw " + ex, ex);
-            outputs.truncate(firstAddress);
+            failure = setup.failure(ErrorCode.SERVICE_FAILED, "at position " + position + " threw " + ex + ", in " +
+                (null == inputTopic ? "onTime" : "onMessage for offset " + input.queueOffset() + " of queue " +
+                input.queueId() + " of " + topic), ex);
+            outputs.truncate(firstAddress, topicCount);
             position = positionBefore;
         }
         isApplying = false;
@@ -148,9 +147,9 @@ final class StateMachine implements Outputs
         return outputs;
     }
 
-    byte[] save()
+    SavedState save()
     {
-        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        final SavedState bytes = new SavedState(Runtime.getRuntime().maxMemory());
         try (DataOutputStream out = new DataOutputStream(bytes))
         {
             out.writeLong(position);
@@ -159,14 +158,13 @@ final class StateMachine implements Outputs
             out.writeLong(outputs.lastHash());
             timers.save(out);
             setup.service().save(bytes);
-            if (bytes.size() > MAX_SNAPSHOT_LENGTH)
-            {
-                throw new IOException(bytes.size() + " bytes are more than the limit of " + MAX_SNAPSHOT_LENGTH);
-            }
-            return bytes.toByteArray();
+            // The service may have caught the exception of the limit.
+            bytes.checkRoom(0);
+            return bytes;
         }
-        catch (final IOException | RuntimeException ex)
+        catch (final Throwable ex)
         {
+            bytes.discard();
             throw setup.failure(ErrorCode.SERVICE_FAILED, "cannot save at position " + position + ": " + ex, ex);
         }
     }
@@ -183,7 +181,7 @@ final class StateMachine implements Outputs
             setup.service().load(in);
             return this;
         }
-        catch (final IOException | RuntimeException ex)
+        catch (final Throwable ex)
         {
             throw setup.failure(
                 ErrorCode.SERVICE_FAILED, "cannot load the snapshot of position " + position + ": " + ex, ex);
