@@ -1,12 +1,15 @@
 package io.perigee.client;
 
 import com.sun.management.ThreadMXBean;
+import io.perigee.broker.ServiceMonitor;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.ServiceInstance.Role;
+import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.OffsetQueryDecoder;
 import io.perigee.protocol.PullLogDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.SendDecoder;
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -32,6 +36,7 @@ import java.util.stream.Stream;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Services at a lone broker. An instance is frozen while it is not in {@link #running}. */
@@ -242,9 +247,7 @@ class ServiceTest extends ClientFixture
     @Test
     void shouldOutliveRetentionOnlyWhileItRuns()
     {
-        broker.restart((ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, 50_000_000L)
-            .journal().set(JournalContext.RETENTION_LENGTH, 8L * MAX_MESSAGE_LENGTH));
-        broker.admin().createTopic("other", 1);
+        shortenRetention();
         context.set(ClientContext.SERVICE_SNAPSHOT_DISTANCE, 4_096L);
         final ServiceInstance first = start(new CountingService());
         apply("a");
@@ -257,14 +260,15 @@ class ServiceTest extends ClientFixture
 
         second.close();
         flood();
+        assertTrue(monitored().isExpired() && monitored().snapshotAgeMs() > 4_000 &&
+            monitored().progressAgeMs() > 4_000 && monitored().replayBytes() > 3_000_000, monitored().toString());
         assertStops(ErrorCode.SNAPSHOT_MISSING, "removed by retention", () -> start(new CountingService()));
     }
 
     @Test
     void shouldAwaitAnInputThatIsTheFirstRecordOfTheLog()
     {
-        broker.restart((ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, 50_000_000L)
-            .journal().set(JournalContext.RETENTION_LENGTH, 8L * MAX_MESSAGE_LENGTH));
+        shortenRetention();
         final String text = "x".repeat(200_000);
         for (int i = 0; i < 16; i++)
         {
@@ -434,6 +438,86 @@ class ServiceTest extends ClientFixture
     }
 
     @Test
+    void shouldTakeASnapshotBeforeRetentionReachesTheLastOne()
+    {
+        shortenRetention();
+        flood();
+        start(new CountingService());
+        apply("a");
+        passMs(1_500, this::poll);
+        for (int i = 0; i < 30; i++)
+        {
+            broker.store("other", message(0, "x".repeat(100_000)));
+            passMs(400, () ->
+            {
+                poll();
+                assertFalse(monitored().isExpired());
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void shouldReplaceASnapshotThatRetentionHasRemoved(final boolean isBrokerOld)
+    {
+        edit(OffsetQueryDecoder.TEMPLATE_ID, isBrokerOld ? ALWAYS : 0, (frame) ->
+        {
+            final int kind = frame.getInt(OffsetQueryDecoder.kindEncodingOffset());
+            frame.putInt(OffsetQueryDecoder.kindEncodingOffset(), RequestProxy.LOG_START == kind ? 99 : kind);
+        });
+        shortenRetention();
+        final ServiceInstance first = start(new CountingService());
+        apply("a");
+        while (0 == broker.admin().queueOffsets(NAMES.snapshots(), 0).minOffset())
+        {
+            broker.store("other", message(0, "x".repeat(200_000)));
+            passMs(100, this::poll);
+        }
+        await(() -> ErrorCode.SNAPSHOT_MISSING == first.fault());
+
+        start(new CountingService());
+        assertEquals(ErrorCode.OK, first.fault());
+        first.close();
+        apply("b");
+        assertEquals(List.of("2b"), fills());
+    }
+
+    @Test
+    void shouldRestartAYoungServiceAfterOtherTopicsHaveExpired()
+    {
+        shortenRetention();
+        flood();
+        start(new CountingService()).close();
+        while (!monitored().isExpired())
+        {
+            broker.store("other", message(0, "x".repeat(200_000)));
+            passMs(300);
+        }
+        start(new CountingService());
+        apply("a");
+        assertEquals(List.of("1a"), fills());
+    }
+
+    @Test
+    void shouldNotSaveAtTheActiveInstanceWhileAStandbyStoresALargeSnapshot()
+    {
+        context.set(ClientContext.SERVICE_SNAPSHOT_DISTANCE, 65_536L);
+        final CountingService active = new CountingService();
+        final CountingService standby = new CountingService();
+        final ServiceInstance first = start(active);
+        apply("a");
+        start(standby);
+        standby.paddingLength = 3_000_000;
+        broker.store("fills", message(0, "x".repeat(70_000)), message(0, "x"));
+        await(() ->
+        {
+            passMs(10);
+            return first.snapshotPosition() >= first.position();
+        });
+        assertEquals(List.of(1, 1), List.of(active.saveCount, standby.saveCount));
+    }
+
+    @Test
     void shouldRefuseBadArguments()
     {
         final Service service = new CountingService();
@@ -527,6 +611,18 @@ class ServiceTest extends ClientFixture
     private void damageNextSend()
     {
         edit(SendDecoder.TEMPLATE_ID, 1, (frame) -> frame.putByte(frame.capacity() - 1, (byte)99));
+    }
+
+    private void shortenRetention()
+    {
+        broker.restart((ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, 50_000_000L)
+            .journal().set(JournalContext.RETENTION_LENGTH, 8L * MAX_MESSAGE_LENGTH));
+        broker.admin().createTopic("other", 1);
+    }
+
+    private ServiceMonitor.State monitored()
+    {
+        return broker.broker().monitor().services().get(0);
     }
 
     private void flood()

@@ -119,7 +119,12 @@ public final class BrokerService implements ServiceInstance
     public ErrorCode fault()
     {
         final ErrorCode fault = null != failure ? failure.code() : null == replica ? startup.fault() : replica.fault();
-        return ErrorCode.OK == fault && null != publisher ? publisher.fault() : fault;
+        if (ErrorCode.OK != fault || null == publisher)
+        {
+            return fault;
+        }
+        return ErrorCode.OK == publisher.fault() && null != snapshots && snapshots.isExpired() ?
+            ErrorCode.SNAPSHOT_MISSING : publisher.fault();
     }
 
     @Override
@@ -220,8 +225,8 @@ public final class BrokerService implements ServiceInstance
     {
         sender = new OutputSender(setup.context(), publisher, replica);
         ticks = new Ticks(setup.context(), publisher, replica.state(), nowNs);
-        snapshots = new Snapshots(setup, publisher, replica, nowNs);
         presence = new Presence(setup, replica.broker, nowNs);
+        snapshots = new Snapshots(setup, publisher, replica, presence.connection(), nowNs);
         replica.tickHandler(ticks);
         return 1;
     }

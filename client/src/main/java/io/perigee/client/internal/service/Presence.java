@@ -3,6 +3,7 @@ package io.perigee.client.internal.service;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.ConnectionHandler;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.OffsetReplyDecoder;
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
 
@@ -26,6 +27,12 @@ final class Presence implements ConnectionHandler, AutoCloseable
         group = setup.names().instances();
         memberId = setup.context().random().nextLong(1, Long.MAX_VALUE);
         polledNs = nowNs;
+    }
+
+    /** Also carries the queries of the {@link SnapshotWatch}. */
+    Connection connection()
+    {
+        return connection;
     }
 
     void poll(final long nowNs)
@@ -54,7 +61,8 @@ final class Presence implements ConnectionHandler, AutoCloseable
     @Override
     public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
     {
-        return FrameAction.CONTINUE;
+        return OffsetReplyDecoder.TEMPLATE_ID == templateId ?
+            connection.calls().onFrame(templateId, buffer, offset) : FrameAction.CONTINUE;
     }
 
     @Override

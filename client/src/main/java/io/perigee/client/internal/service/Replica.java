@@ -19,6 +19,7 @@ final class Replica implements AutoCloseable
     static final int POLL_LIMIT = 64;
 
     final String broker;
+    final int chunksTopicId;
 
     private final MessageHandler inputHandler = this::onInput;
     private final MessageHandler recordHandler = this::onRecord;
@@ -70,6 +71,7 @@ final class Replica implements AutoCloseable
         this.setup = setup;
         this.broker = broker;
         this.startEnd = startEnd;
+        chunksTopicId = snapshot.chunksTopicId();
         state = new StateMachine(setup).load(snapshot.bytes());
         outputs = state.outputs();
         loaded = snapshot.manifest();

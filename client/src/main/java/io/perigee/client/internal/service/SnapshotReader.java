@@ -116,6 +116,11 @@ final class SnapshotReader implements SubscriptionListener, AutoCloseable
         return nextManifest;
     }
 
+    int chunksTopicId()
+    {
+        return subscriber.topicId(setup.names().snapshots());
+    }
+
     byte[] bytes()
     {
         return bytes;

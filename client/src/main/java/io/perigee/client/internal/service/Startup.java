@@ -26,6 +26,8 @@ final class Startup implements AutoCloseable
 {
     private static final MessageHandler NO_HANDLER = (message) -> {};
     private static final long RETRY_NS = MILLISECONDS.toNanos(100);
+    /** A running instance replaces a snapshot that retention has removed, so a start queries again so often. */
+    private static final int MAX_REMOVED_RETRIES = 20;
 
     private final ServiceSetup setup;
     private final ServiceNames names;
@@ -47,6 +49,7 @@ final class Startup implements AutoCloseable
     private long manifestOffset;
     private long retryNs;
     private int damagedCount;
+    private int removedRetries;
     private ErrorCode refusal = ErrorCode.OK;
 
     private enum Stage
@@ -303,12 +306,20 @@ final class Startup implements AutoCloseable
     private void choose(final long offset)
     {
         final long count = queues.manifests.maxOffset();
-        if (offset < queues.manifests.minOffset() || offset >= count)
+        if (offset >= queues.manifests.minOffset() && offset < count)
+        {
+            manifestOffset = offset;
+            enter(Stage.READING);
+        }
+        else if (oldestOffset < 0 && 0 == damagedCount && removedRetries++ < MAX_REMOVED_RETRIES)
+        {
+            retryNs = setup.context().nanoClock().nanoTime() + RETRY_NS;
+            enter(Stage.QUERYING);
+        }
+        else
         {
             throw setup.failure(ErrorCode.SNAPSHOT_MISSING, "has taken " + count + " at broker " + broker + ": " +
                 damagedCount + " damaged, " + (count - damagedCount) + " removed by retention", null);
         }
-        manifestOffset = offset;
-        enter(Stage.READING);
     }
 }
