@@ -517,6 +517,48 @@ class ServiceTest extends ClientFixture
         assertEquals(List.of(1, 1), List.of(active.saveCount, standby.saveCount));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = { 1_500, SLOW_MS })
+    void shouldStoreOutputsAndSnapshotsBetweenSlowCalls(final int handlerMs)
+    {
+        context.set(ClientContext.SERVICE_SNAPSHOT_INTERVAL, SECONDS.toNanos(1));
+        final CountingService slow = CountingService.with("slow", (service, out) ->
+        {
+            assertEquals(service.count - 1, broker.admin().queueOffsets("fills", 0).maxOffset());
+            passMs(handlerMs);
+            service.send(out, "");
+        });
+        slow.paddingLength = 1_000_000;
+        final ServiceInstance instance = start(slow);
+        broker.store(0, Stream.generate(() -> "slow").limit(20).toArray(String[]::new));
+        await(() -> slow.count > 0);
+        awaitSnapshot(instance);
+        assertTrue(slow.count < 10, slow.count + " inputs");
+    }
+
+    @Test
+    void shouldNotPileUpTicksBeforeASlowTimer()
+    {
+        final Supplier<Service> build = () -> new CountingService()
+        {
+            @Override
+            public void onTime(final long timeMs, final Outputs out)
+            {
+                passMs(400);
+                out.wakeAt(timeMs);
+                send(out, "time");
+            }
+        };
+        start(build.get());
+        start(build.get());
+        apply("wake");
+        final Admin admin = broker.admin();
+        await(() -> admin.queueOffsets("fills", 0).maxOffset() >= 20);
+        broker.store(0, "a");
+        await(() -> admin.queueOffsets("fills", 0).maxOffset() >= 26);
+        assertTrue(fills().contains("2a"), fills().toString());
+    }
+
     @Test
     void shouldRefuseBadArguments()
     {

@@ -16,6 +16,9 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 /**
  * An instance of a service at the broker of its inputs. When its replica cannot continue, as after a lost tail, it
  * loads the newest snapshot. It stops if the next replica ends in the same way.
+ * <p>
+ * Sessions expire during a slow call of the service, and need many polls to open again. After such a call the inputs
+ * therefore wait until its outputs are stored, and for at most the time of the call until the other work is done.
  */
 public final class BrokerService implements ServiceInstance
 {
@@ -23,6 +26,10 @@ public final class BrokerService implements ServiceInstance
     private static final long DRAIN_NS = SECONDS.toNanos(1);
     /** The inputs of one poll should take less. */
     private static final long SLICE_NS = MILLISECONDS.toNanos(5);
+    /** After a poll whose inputs have taken longer, further inputs wait. */
+    private static final long SLOW_NS = MILLISECONDS.toNanos(50);
+    /** Starts in a row that retention may pass. A slow {@code load} would otherwise be repeated for ever. */
+    private static final int MAX_EXPIRED_STARTS = 5;
     /** Most inputs between two readings of the clock, for a service whose calls become slow at once. */
     private static final int MAX_PIECE = 8;
 
@@ -40,6 +47,10 @@ public final class BrokerService implements ServiceInstance
     private Presence presence;
     private PerigeeException failure;
     private long healthyNs;
+    /** Whether inputs wait after a slow call, and when they will have waited as long as it took. */
+    private boolean isYielding;
+    private long yieldEndNs;
+    private int expiredStarts;
     private int inputLimit = 1;
     private int damagedSnapshots;
     private boolean isPolling;
@@ -172,23 +183,18 @@ public final class BrokerService implements ServiceInstance
         return workCount;
     }
 
-    private int run(final long nowNs)
+    private int run(final long startNs)
     {
+        final boolean wasHealthy = null == replica.state().failure();
+        isYielding = isYielding && mustYield(startNs);
         // Outputs leave before anything else is polled.
-        int workCount = pollInputs(nowNs);
+        int workCount = isYielding ? replica.pollInputs(0) : pollInputs(startNs);
+        final long nowNs = isYielding ? setup.context().nanoClock().nanoTime() : startNs;
         workCount += null == sender ? 0 : sender.send(nowNs);
         workCount += publisher.poll() + replica.pollProgress();
 
-        final PerigeeException thrown = replica.state().failure();
-        if (null == thrown)
-        {
-            healthyNs = nowNs;
-        }
-        else if (replica.isConfirmed() || null != replica.interruption() || nowNs - healthyNs > DRAIN_NS)
-        {
-            throw thrown;
-        }
-
+        healthyNs = wasHealthy ? nowNs : healthyNs;
+        throwOnceDrained(nowNs);
         if (null != replica.interruption())
         {
             reload();
@@ -201,8 +207,34 @@ public final class BrokerService implements ServiceInstance
 
         sender.review(nowNs);
         presence.poll(nowNs);
-        return workCount + sender.send(nowNs) +
-            (null == thrown ? ticks.poll(nowNs, sender.isActive()) + snapshots.poll(nowNs, sender.isActive()) : 0);
+        workCount += sender.send(nowNs);
+        if (null == replica.state().failure())
+        {
+            workCount += isYielding ? 0 : ticks.poll(nowNs, sender.isActive());
+            workCount += snapshots.poll(nowNs, sender.isActive());
+        }
+        return workCount;
+    }
+
+    private void throwOnceDrained(final long nowNs)
+    {
+        final PerigeeException thrown = replica.state().failure();
+        if (null != thrown && (replica.isConfirmed() || null != replica.interruption() || nowNs - healthyNs > DRAIN_NS))
+        {
+            throw thrown;
+        }
+    }
+
+    private boolean mustYield(final long nowNs)
+    {
+        // A stored step that is held needs further inputs.
+        if (!replica.isConfirmed() && !replica.isHolding())
+        {
+            return true;
+        }
+        final boolean hasHadShare = nowNs - yieldEndNs >= 0;
+        return !hasHadShare && (!publisher.isReady() || null == replica.term()) ||
+            null != snapshots && snapshots.needsPolls(nowNs, hasHadShare);
     }
 
     /** A slow service gets few inputs at a time. Otherwise its sessions would expire before it can send. */
@@ -213,7 +245,10 @@ public final class BrokerService implements ServiceInstance
         while (hasMore && total < Replica.POLL_LIMIT)
         {
             final int count = replica.pollInputs(inputLimit);
-            final boolean isSlow = count > 0 && setup.context().nanoClock().nanoTime() - nowNs > SLICE_NS;
+            final long takenNs = count > 0 ? setup.context().nanoClock().nanoTime() - nowNs : 0;
+            final boolean isSlow = takenNs > SLICE_NS;
+            isYielding = takenNs > SLOW_NS;
+            yieldEndNs = nowNs + 2 * takenNs;
             hasMore = count == inputLimit && !isSlow;
             inputLimit = isSlow ? 1 : hasMore ? Math.min(2 * inputLimit, MAX_PIECE) : inputLimit;
             total += count;
@@ -242,6 +277,14 @@ public final class BrokerService implements ServiceInstance
         if (!mayHelp || null != interrupted && replica.hasEndedLike(interrupted))
         {
             throw replica.interruption();
+        }
+
+        final boolean hasExpiredAtStart = null == sender && ErrorCode.BOOKMARK_EXPIRED == replica.interruption().code();
+        expiredStarts = hasExpiredAtStart ? expiredStarts + 1 : 0;
+        if (MAX_EXPIRED_STARTS == expiredStarts)
+        {
+            throw setup.failure(ErrorCode.BOOKMARK_EXPIRED, "has loaded " + expiredStarts + " snapshots, and " +
+                "retention has passed each before the replay had ended", replica.interruption());
         }
 
         CloseHelper.closeAll(replica, presence);

@@ -52,6 +52,20 @@ final class Snapshots
         return watch.isExpired(replica.newestSnapshot());
     }
 
+    /**
+     * Whether slow inputs are to wait for further polls.
+     *
+     * @param hasHadShare whether they have waited as long as they took. A snapshot that they have broken gets more.
+     */
+    boolean needsPolls(final long nowNs, final boolean hasHadShare)
+    {
+        if (null != writer && writer.isSending(nowNs))
+        {
+            return !hasHadShare || writer.isRepeated();
+        }
+        return !hasHadShare && (watch.isStale(nowNs) || null == writer && isExpired() && nowNs - pauseEndNs >= 0);
+    }
+
     int poll(final long nowNs, final boolean isActive)
     {
         final boolean isDue = null == writer && isDue(nowNs, isActive ? 2 : 1);
