@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -366,7 +367,8 @@ class ServiceTest extends ClientFixture
     {
         start(CountingService.with(
             "a", (service, out) -> out.send(topic, queueId, new UnsafeBuffer(new byte[length]), 0, length)));
-        assertStops(code, cause, () -> apply("a"));
+        final String text = assertStops(code, cause, () -> apply("a"));
+        assertTrue(text.contains("position " + broker.stored("orders").get(0).record().position()), text);
         assertEquals(List.of(), fills());
     }
 
@@ -478,6 +480,33 @@ class ServiceTest extends ClientFixture
         start(new CountingService());
         assertEquals(ErrorCode.OK, first.fault());
         first.close();
+        apply("b");
+        assertEquals(List.of("2b"), fills());
+    }
+
+    @Test
+    void shouldOutliveAFullDiskWhoseRemovalsAreLogged()
+    {
+        final List<String> notices = new ArrayList<>();
+        broker.restart((ctx) -> ctx.noticeHandler(notices::add).errorHandler((full) -> {})
+            .set(BrokerContext.CHECKPOINT_INTERVAL, 50_000_000L)
+            .journal().set(JournalContext.RETENTION_INTERVAL, 50_000_000L));
+        broker.admin().createTopic("other", 1);
+        final ServiceInstance first = start(new CountingService());
+        apply("a");
+        flood();
+        passMs(3_000, () ->
+        {
+            broker.disk.capacityBytes(broker.disk.usedSpaceBytes(Path.of("")) + 50_000);
+            poll();
+        });
+        assertTrue(broker.broker().monitor().earlyRemovedSegments() > 0);
+        assertEquals(1, notices.stream().filter((notice) -> notice.contains("early, because the disk")).count());
+
+        broker.disk.capacityBytes(Long.MAX_VALUE);
+        passMs(2_000, this::poll);
+        first.close();
+        start(new CountingService());
         apply("b");
         assertEquals(List.of("2b"), fills());
     }
