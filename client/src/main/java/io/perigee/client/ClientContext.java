@@ -1,6 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.client.internal.ClientMonitor;
 import io.perigee.client.internal.NameServerAddresses;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
@@ -115,6 +116,9 @@ public class ClientContext extends Settings<ClientContext>
     /** Whether brokers may pause between their polls for this client, which saves them a core. */
     @Internal
     public static final Setting<Boolean> IS_PATIENT = internal(false);
+    /** False for a client whose owner reports all errors and slow calls itself, as the classic API does. */
+    @Internal
+    public static final Setting<Boolean> LOGS_FAULTS = internal(true);
     /** Of the topics and groups of a producer or consumer; empty for none. */
     @Internal
     public static final Setting<String> NAMESPACE = internal("");
@@ -123,6 +127,7 @@ public class ClientContext extends Settings<ClientContext>
     private static final String ID_RANDOM = "SecureRandom";
     private static final int MAX_CLIENT_ID_LENGTH = 255;
 
+    private ClientMonitor monitor = new ClientMonitor();
     private List<InetSocketAddress> nameServerAddresses;
     private int clientIdLength;
     private ClientTransport transport;
@@ -204,6 +209,19 @@ public class ClientContext extends Settings<ClientContext>
         {
             transport.close();
         }
+    }
+
+    /** Supervises the objects that use the transport of this context. */
+    @Internal
+    public ClientMonitor monitor()
+    {
+        return monitor;
+    }
+
+    ClientContext monitor(final ClientMonitor ofOwner)
+    {
+        monitor = ofOwner;
+        return this;
     }
 
     /** Bytes of the client's id in a frame. */

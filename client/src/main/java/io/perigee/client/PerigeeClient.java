@@ -2,6 +2,7 @@ package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
 import io.perigee.client.internal.BorrowedTransport;
+import io.perigee.client.internal.FaultReporter;
 import io.perigee.client.internal.Names;
 import io.perigee.client.internal.RecordCaches;
 import io.perigee.client.internal.StepSubscriber;
@@ -22,6 +23,8 @@ import io.perigee.client.internal.session.RouteQueries;
 import io.perigee.client.internal.subscribe.BrokerProcessor;
 import io.perigee.client.internal.subscribe.BrokerSubscriber;
 import io.perigee.client.internal.subscribe.LogSubscriber;
+import io.perigee.client.internal.subscribe.PolledSubscriber;
+import io.perigee.client.internal.subscribe.ReportingListener;
 import io.perigee.client.internal.testing.ClientObserver;
 import io.perigee.client.internal.thread.AdminAgent;
 import io.perigee.client.internal.thread.ClientRuntime;
@@ -100,6 +103,10 @@ public final class PerigeeClient implements AutoCloseable
 
         final PerigeeClient client = new PerigeeClient(context);
         client.onClose(() -> runtime.onClose(context.nanoClock()));
+        if (context.get(ClientContext.LOGS_FAULTS))
+        {
+            client.onClose(runtime.startMonitor(context.nanoClock(), context.monitor()));
+        }
         ClientObserver.ALL.forEach((observer) -> observer.onStarted(client, context, () -> !client.isClosed));
 
         return client;
@@ -151,8 +158,7 @@ public final class PerigeeClient implements AutoCloseable
      */
     public Publisher addPublisher(final String topic, final String brokerName, final int queueId)
     {
-        return new BrokerPublisher(
-            context, topic.isEmpty() ? "" : Names.checkTopic(topic), brokerName, queueId, false);
+        return newPublisher(topic, brokerName, queueId, false).reporter(reporter("publisher", topic));
     }
 
     /**
@@ -167,8 +173,7 @@ public final class PerigeeClient implements AutoCloseable
      */
     public Publisher addIdempotentPublisher(final String topic, final String brokerName, final int queueId)
     {
-        return new BrokerPublisher(
-            context, topic.isEmpty() ? "" : Names.checkTopic(topic), brokerName, queueId, true);
+        return newPublisher(topic, brokerName, queueId, true).reporter(reporter("publisher", topic));
     }
 
     /**
@@ -178,9 +183,7 @@ public final class PerigeeClient implements AutoCloseable
      */
     public Subscriber addSubscriber(final Subscription subscription)
     {
-        subscription.check();
-        return subscription.isInLogOrder() ?
-            new LogSubscriber(context, subscription) : new BrokerSubscriber(context, subscription);
+        return newSubscriber(subscription, reporter("subscriber", subscription));
     }
 
     /**
@@ -206,7 +209,12 @@ public final class PerigeeClient implements AutoCloseable
             throw new PerigeeException(
                 ErrorCode.CONFIGURATION_INVALID, "a processor keeps no messages: remove returnsCredit");
         }
-        return new BrokerProcessor(context, subscription, Objects.requireNonNull(listener, "the listener is null"));
+        final FaultReporter reporter = reporter("processor", subscription);
+        final BrokerProcessor processor = new BrokerProcessor(context, ReportingListener.wrap(subscription, reporter),
+            Objects.requireNonNull(listener, "the listener is null"));
+        ((PolledSubscriber)processor.subscriber()).guard()
+            .reporter(reporter.sample(processor::fault, processor::faultDetail));
+        return processor;
     }
 
     /** A processor whose outputs are computed by other threads. */
@@ -230,8 +238,8 @@ public final class PerigeeClient implements AutoCloseable
     {
         Names.checkGroup(group);
         Objects.requireNonNull(handler, "the handler is null");
-        return new BrokerTransactionPublisher(
-            context, addIdempotentPublisher(Names.checkTopic(topic), brokerName, 0), group, handler);
+        return new BrokerTransactionPublisher(context, newPublisher(Names.checkTopic(topic), brokerName, 0, true),
+            group, handler, reporter("transaction publisher", topic));
     }
 
     /**
@@ -249,9 +257,9 @@ public final class PerigeeClient implements AutoCloseable
             throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "the timeout of requests must be more than 0");
         }
         final PerigeeClient replies = auxiliary();
-        return new BrokerRequester(context, addIdempotentPublisher(Names.checkTopic(topic), brokerName, 0),
+        return new BrokerRequester(context, newPublisher(Names.checkTopic(topic), brokerName, 0, true),
             (broker, tag) -> new ReplyInbox(broker, tag, replies::addSubscriber, replies::admin, context.nanoClock()),
-            timeout);
+            timeout, reporter("requester", topic));
     }
 
     /**
@@ -261,8 +269,10 @@ public final class PerigeeClient implements AutoCloseable
      */
     public Responder addResponder(final Subscription subscription)
     {
-        return new BrokerResponder(context, addSubscriber(subscription),
-            (broker) -> addIdempotentPublisher(Replies.TOPIC, broker, Replies.QUEUE_ID),
+        final PolledSubscriber subscriber = newSubscriber(subscription, reporter("responder", subscription));
+        final FaultReporter ofReplies = reporter("responder", subscription);
+        return new BrokerResponder(context, subscriber, subscriber.guard(),
+            (broker) -> newPublisher(Replies.TOPIC, broker, Replies.QUEUE_ID, true).reporter(ofReplies),
             new TopicCreation(Replies.TOPIC, this::admin, context.nanoClock()));
     }
 
@@ -281,8 +291,8 @@ public final class PerigeeClient implements AutoCloseable
     public ServiceInstance addService(final String name, final Subscription inputs, final Service service)
     {
         return new BrokerService(
-            new ServiceSetup(context, new ServiceNames(name), inputs, service, this::addSubscriber),
-            (broker) -> addPublisher("", broker, 0));
+            new ServiceSetup(context, new ServiceNames(name), inputs, service, this::newSubscriber),
+            (broker) -> newPublisher("", broker, 0, false));
     }
 
     /**
@@ -369,7 +379,7 @@ public final class PerigeeClient implements AutoCloseable
      */
     public Admin admin(final String brokerName)
     {
-        return new BrokerAdmin(context, brokerName, Connection.ANY_REPLICA, this::addSubscriber);
+        return new BrokerAdmin(context, brokerName, Connection.ANY_REPLICA, this::newSubscriber);
     }
 
     /**
@@ -379,7 +389,7 @@ public final class PerigeeClient implements AutoCloseable
      */
     public Admin admin(final BrokerInfo replica)
     {
-        return new BrokerAdmin(context, replica.name(), replica.replicaId(), this::addSubscriber);
+        return new BrokerAdmin(context, replica.name(), replica.replicaId(), this::newSubscriber);
     }
 
     /**
@@ -404,7 +414,8 @@ public final class PerigeeClient implements AutoCloseable
         return new PerigeeClient(new ClientContext().setAll(context).maxMessageLengthBytes(LONGEST_MESSAGE_BYTES)
             .transport(new BorrowedTransport(context.transport(), () -> {})).datagrams(context.datagrams())
             .nanoClock(context.nanoClock()).epochClock(context.epochClock()).random(context.random())
-            .idleStrategy(context.idleStrategy()).conclude());
+            .idleStrategy(context.idleStrategy()).monitor(context.monitor()).set(ClientContext.LOGS_FAULTS, false)
+            .conclude());
     }
 
     /** The one object of a class that belongs to this client. The first call creates it. */
@@ -430,8 +441,9 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Release the transport, with the memory that messages are written to and read from: no publisher or subscriber of
-     * this client may be in use, and no claim may be open. Idempotent.
+     * End all publishers, subscribers and other objects of this client, without their last commits, and release the
+     * transport. Any thread may call it. It waits up to {@code perigee.client.close.timeout} for their running calls;
+     * a longer call or an open claim releases the transport when it ends. Idempotent.
      */
     @Override
     public void close()
@@ -447,9 +459,44 @@ public final class PerigeeClient implements AutoCloseable
         }
         finally
         {
-            context.release();
+            context.monitor().close(context::release, context.closeTimeoutNs());
             RecordCaches.clear();
         }
+    }
+
+    /** Without a reporter, the object that it is a part of reports its errors. */
+    private BrokerPublisher newPublisher(
+        final String topic, final String brokerName, final int queueId, final boolean isIdempotent)
+    {
+        return new BrokerPublisher(
+            context, topic.isEmpty() ? "" : Names.checkTopic(topic), brokerName, queueId, isIdempotent);
+    }
+
+    private Subscriber newSubscriber(final Subscription subscription)
+    {
+        subscription.check();
+        return newSubscriber(subscription, FaultReporter.NONE);
+    }
+
+    private PolledSubscriber newSubscriber(final Subscription subscription, final FaultReporter reporter)
+    {
+        final Subscription reported = ReportingListener.wrap(subscription, reporter);
+        final PolledSubscriber subscriber = subscription.isInLogOrder() ?
+            new LogSubscriber(context, reported) : new BrokerSubscriber(context, reported);
+        subscriber.guard().reporter(reporter.sample(subscriber::fault, subscriber::faultDetail));
+        return subscriber;
+    }
+
+    private FaultReporter reporter(final String kind, final String topic)
+    {
+        return FaultReporter.of(context, topic.isEmpty() ? kind : kind + " of '" + topic + "'");
+    }
+
+    private FaultReporter reporter(final String kind, final Subscription subscription)
+    {
+        subscription.check();
+        return FaultReporter.of(context, kind + " of '" + subscription.topics().get(0).name() + "'" +
+            (subscription.hasGroup() ? " in group '" + subscription.group() + "'" : ""));
     }
 
     /**

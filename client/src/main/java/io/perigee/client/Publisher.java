@@ -27,7 +27,7 @@ public interface Publisher extends AutoCloseable
     long NOT_CONNECTED = TransportResult.NOT_CONNECTED;
     /** Too many sends wait for answers, or the transport has no room: poll and try again. */
     long BACK_PRESSURED = TransportResult.BACK_PRESSURED;
-    /** The publisher is closed. */
+    /** The publisher or its client is closed. */
     long CLOSED = TransportResult.CLOSED;
     /** The message, or its keys and properties, are longer than the client or the broker allows. */
     long MESSAGE_TOO_LARGE = -10;
@@ -49,7 +49,7 @@ public interface Publisher extends AutoCloseable
     /**
      * Set the receiver of the results.
      *
-     * @param ackHandler called by {@link #poll()}; null for none.
+     * @param ackHandler called by {@link #poll()}; null for none, which logs each cause of a failed send once.
      * @return this.
      */
     Publisher ackHandler(AckHandler ackHandler);
@@ -69,7 +69,7 @@ public interface Publisher extends AutoCloseable
     PublishedTopic topic();
 
     /**
-     * The queue of offers that do not name one.
+     * The queue of offers and claims of a bare body. An {@link OutgoingMessage} names its own.
      */
     int queueId();
 
@@ -214,7 +214,7 @@ public interface Publisher extends AutoCloseable
     boolean isConnected();
 
     /**
-     * Whether {@link #close()} was called.
+     * Whether it or its client was closed.
      */
     boolean isClosed();
 
@@ -289,7 +289,7 @@ public interface Publisher extends AutoCloseable
     void awaitConnected(Duration timeout);
 
     /**
-     * Poll until all sends are answered.
+     * Poll until all sends are answered. A refusal is an answer too: see {@link AckHandler}.
      *
      * @return false if a send still waits for its answer after the timeout.
      */

@@ -53,6 +53,12 @@ public interface Requester extends AutoCloseable
     /** Whether requests can be sent and replies received. */
     boolean isConnected();
 
+    /** Whether it or its client was closed. */
+    default boolean isClosed()
+    {
+        return ErrorCode.CLIENT_CLOSED == fault();
+    }
+
     /** The last error; OK while none is known. */
     ErrorCode fault();
 

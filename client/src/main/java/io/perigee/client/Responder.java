@@ -44,6 +44,12 @@ public interface Responder extends AutoCloseable
     /** Number of replies that the broker has not answered yet. Poll until it is 0 before a close. */
     int pending();
 
+    /** Whether it or its client was closed. */
+    default boolean isClosed()
+    {
+        return subscriber().isClosed();
+    }
+
     /** The subscriber of the requests, for its commits and offsets. Only this responder may poll it. */
     Subscriber subscriber();
 

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * new Subscription().group("billing").topic("orders").tags("new", "changed").topic("refunds").fromLatest()
  * }</pre>
  */
-public final class Subscription
+public final class Subscription implements Cloneable
 {
     /** Begins the name of the topic that has the messages which a group gets again. */
     public static final String RETRY_TOPIC_PREFIX = MessageConst.RETRY_TOPIC_PREFIX;
@@ -558,6 +558,20 @@ public final class Subscription
         if (commitsDelivered && !hasGroup())
         {
             throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "commitsDelivered needs a group");
+        }
+    }
+
+    /** An equal subscription, which shares the filters of the topics with this one. */
+    @Internal
+    public Subscription copy()
+    {
+        try
+        {
+            return (Subscription)clone();
+        }
+        catch (final CloneNotSupportedException ex)
+        {
+            throw new IllegalStateException(ex);
         }
     }
 

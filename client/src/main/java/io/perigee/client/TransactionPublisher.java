@@ -61,6 +61,12 @@ public interface TransactionPublisher extends AutoCloseable
     /** Whether half messages and ends can be sent. */
     boolean isConnected();
 
+    /** Whether it or its client was closed. */
+    default boolean isClosed()
+    {
+        return ErrorCode.CLIENT_CLOSED == fault();
+    }
+
     /** The last error; OK while none is known. */
     ErrorCode fault();
 

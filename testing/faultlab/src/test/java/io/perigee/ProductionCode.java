@@ -84,9 +84,9 @@ final class ProductionCode
      * DefaultMQProducer, DefaultMQPullConsumer, DefaultMQPushConsumer, MessageSender, QueueChangeMonitor,
      * RunningConsumer, TaskThreads, TransactionMQProducer, CheckCalls;</li>
      * <li>the user's threads meet ours there: InFlightLimit, OrderlyDispatcher, PendingRequest, PollDispatcher,
-     * QueueWindow, ReplyAgent, SendOperation, TopicRoute, MessageReturn;</li>
+     * QueueWindow, ReplyAgent, SendOperation, TopicRoute, MessageReturn, ClientMonitor;</li>
      * <li>the clients of a process share them: ClientThreads, IoThreads, AdminAgent, SharedRunner,
-     * SharedTable, SharedTransport, and the runtimes;</li>
+     * SharedTable, SharedTransport, MonitorThread, and the runtimes;</li>
      * <li>its static methods look as RocketMQ's do: MessageClientIDSetter.</li>
      * </ul>
      */
@@ -97,6 +97,8 @@ final class ProductionCode
         "io.perigee.client.internal.testing.SimulatorThread",
         "io.perigee.client.internal.thread.ClientThreads",
         "io.perigee.client.internal.thread.IoThreads",
+        "io.perigee.client.internal.thread.MonitorThread",
+        "io.perigee.client.internal.ClientMonitor",
         "io.perigee.client.internal.thread.AdminAgent",
         "io.perigee.client.internal.thread.SharedRunner",
         "io.perigee.client.internal.thread.SharedTable",

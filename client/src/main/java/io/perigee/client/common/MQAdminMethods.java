@@ -256,7 +256,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         {
             final ClientContext context = settings.apply(new ClientContext()
                 .credentials(getCredentials()).transportLauncher(() -> SharedTransport.lease(getCredentials())));
-            context.set(ClientContext.NAMESPACE, checkedNamespace().name());
+            context.set(ClientContext.NAMESPACE, checkedNamespace().name()).set(ClientContext.LOGS_FAULTS, false);
             final int intervalMs = getPollNameServerInterval();
             if (intervalMs > 0 && intervalMs != new ClientConfig().getPollNameServerInterval())
             {

@@ -144,7 +144,7 @@ final class ClientProcess
     {
         lives++;
         host = network.host(address, actor);
-        final ClientContext context = new ClientContext()
+        final ClientContext context = new ClientContext().set(ClientContext.LOGS_FAULTS, false)
             .nameServers(SimulatedNameServer.ADDRESSES)
             .clientId(name + '-' + lives)
             .maxInFlight(random.nextInt(1, 100))

@@ -96,7 +96,7 @@ public abstract class SimulatedSet
     {
         final SimulatedHost host = network.host("10.0.3.1", nameServers.get(0).actor().id(), () -> {});
 
-        return PerigeeClient.connect(new ClientContext()
+        return PerigeeClient.connect(new ClientContext().set(ClientContext.LOGS_FAULTS, false)
             .nameServers(SimulatedNameServer.ADDRESSES).clientId("operator")
             .set(ClientContext.ADMIN_TOKEN, "token")
             .set(ClientContext.RECONNECT_MAX, TimeUnit.MILLISECONDS.toNanos(200))

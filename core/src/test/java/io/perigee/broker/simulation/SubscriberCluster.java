@@ -90,7 +90,7 @@ abstract class SubscriberCluster
     {
         final SimulatedClock clock = newClock();
         final SimulatedHost host = network.host("10.0.1." + hostCount, actor);
-        return new ClientContext()
+        return new ClientContext().set(ClientContext.LOGS_FAULTS, false)
             .nameServers(SimulatedNameServer.ADDRESSES).clientId("client" + hostCount).maxMessageLengthBytes(2048)
             .set(ClientContext.RECONNECT_MAX, TimeUnit.MILLISECONDS.toNanos(100))
             .set(ClientContext.KEEP_ALIVE_INTERVAL, TimeUnit.MILLISECONDS.toNanos(100))

@@ -166,7 +166,8 @@ final class ClientOptions
 
     static ClientContext context(final String nameServers)
     {
-        final ClientContext context = new ClientContext().nameServers(nameServers);
+        final ClientContext context = new ClientContext().set(ClientContext.LOGS_FAULTS, false)
+            .nameServers(nameServers);
         return NAMESERVER_TIMEOUT.isConfigured() ? context : context.set(NAMESERVER_TIMEOUT, NAMESERVER_TIMEOUT_NS);
     }
 

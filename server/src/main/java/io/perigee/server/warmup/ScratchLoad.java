@@ -53,7 +53,8 @@ final class ScratchLoad implements AutoCloseable
             new AeronClientContext().ignoreProperties().set(AeronClientContext.CHANNEL, channel);
         transport.driver().ignoreProperties()
             .set(MediaDriverContext.DIRECTORY, servers.directory().resolve("driver-client").toString());
-        client = PerigeeClient.connect(new ClientContext().ignoreProperties()
+        client = PerigeeClient.connect(new ClientContext().set(ClientContext.LOGS_FAULTS, false)
+            .ignoreProperties()
             .nameServers(servers.nameServer()).credentials(servers.clientCredentials()).aeronContext(transport));
         plain = client.addPublisher(ScratchServers.TOPIC, 0);
         idempotent = client.addIdempotentPublisher(ScratchServers.TOPIC, "", 0);

@@ -139,6 +139,22 @@ final class SimulatedClient implements SimulatedProcess, IdleStrategy
     }
 
     @Override
+    public void schedule(final long delayNs, final Runnable task)
+    {
+        time.simulation.queue().schedule(delayNs, () ->
+        {
+            if (node.isRunning())
+            {
+                task.run();
+            }
+            else if (!actor.isStopped())
+            {
+                schedule(delayNs, task);
+            }
+        });
+    }
+
+    @Override
     public void onTimer(final long delayNs)
     {
         time.keepBusy(delayNs + VirtualTime.QUIET_NS);

@@ -2,6 +2,7 @@ package io.perigee.client.internal.admin;
 
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
+import io.perigee.client.internal.CallGuard;
 import io.perigee.client.internal.Guard;
 import io.perigee.client.internal.session.Call;
 import io.perigee.client.internal.session.Connection;
@@ -9,6 +10,7 @@ import io.perigee.client.internal.session.Deadline;
 import io.perigee.client.internal.session.PendingCall;
 import io.perigee.client.internal.session.Result;
 import io.perigee.client.internal.session.Retry;
+import io.perigee.protocol.ErrorCode;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -24,17 +26,19 @@ final class BlockingCalls
     private static final int DONE = -1;
 
     final Connection connection;
+    final CallGuard use;
     Duration timeout = Admin.TIMEOUT_DEFAULT;
 
     private final ClientContext context;
     private final CallSession session;
     private final Guard guard;
 
-    BlockingCalls(final ClientContext context, final CallSession session, final Guard guard)
+    BlockingCalls(final ClientContext context, final CallSession session, final CallGuard use, final Guard guard)
     {
         this.context = context;
         this.session = session;
         this.connection = session.connection();
+        this.use = use;
         this.guard = guard;
     }
 
@@ -83,9 +87,45 @@ final class BlockingCalls
         }
     }
 
+    int poll()
+    {
+        final long outer = use.enter();
+        try
+        {
+            if (use.isClientClosed() || connection.isClosed())
+            {
+                close();
+                return 0;
+            }
+            return session.poll(context.nanoClock().nanoTime());
+        }
+        finally
+        {
+            use.leave(outer);
+        }
+    }
+
+    void close()
+    {
+        final long outer = use.enter();
+        try
+        {
+            if (!connection.isClosed())
+            {
+                connection.close();
+                use.close();
+            }
+            connection.calls().failAll(ErrorCode.CLIENT_CLOSED, use.isClientClosed() ? "" : "the admin was closed");
+        }
+        finally
+        {
+            use.leave(outer);
+        }
+    }
+
     private Deadline beginWait()
     {
-        if (connection.isClosed())
+        if (connection.isClosed() && !use.isClientClosed())
         {
             throw new IllegalStateException("the admin is closed");
         }
@@ -99,7 +139,7 @@ final class BlockingCalls
 
     private int step(final BooleanSupplier isDone, final Deadline deadline)
     {
-        final int workCount = session.poll(context.nanoClock().nanoTime());
+        final int workCount = poll();
         if (isDone.getAsBoolean())
         {
             return DONE;

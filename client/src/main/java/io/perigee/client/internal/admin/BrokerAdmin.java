@@ -17,6 +17,7 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.TopicInfo;
 import io.perigee.client.TransactionInfo;
+import io.perigee.client.internal.CallGuard;
 import io.perigee.client.internal.Guard;
 import io.perigee.client.internal.session.BrokerQuery;
 import io.perigee.client.internal.session.Call;
@@ -75,23 +76,27 @@ public final class BrokerAdmin implements Admin
         final Function<Subscription, Subscriber> subscribers)
     {
         this(context, new CallSession(context, brokerName, brokerId, () -> {}, BrokerAdmin::onSessionEnded),
-            new MessageSearches(context, brokerName, subscribers), Guard.NONE);
+            new MessageSearches(context, brokerName, subscribers), new CallGuard(context.monitor()), Guard.NONE);
     }
 
     private BrokerAdmin(
-        final ClientContext context, final CallSession session, final MessageSearches searches, final Guard guard)
+        final ClientContext context,
+        final CallSession session,
+        final MessageSearches searches,
+        final CallGuard use,
+        final Guard guard)
     {
         this.context = context;
         this.session = session;
         this.searches = searches;
         this.connection = session.connection();
-        this.calls = new BlockingCalls(context, session, guard);
+        this.calls = new BlockingCalls(context, session, use, guard);
     }
 
     @Override
     public Admin share(final Guard guard)
     {
-        return new BrokerAdmin(context, session, searches, guard);
+        return new BrokerAdmin(context, session, searches, calls.use, guard);
     }
 
     @Override
@@ -437,19 +442,19 @@ public final class BrokerAdmin implements Admin
     @Override
     public boolean isConnected()
     {
-        return connection.session().hasHeardWithin(CONNECTED_SILENCE_NS);
+        return !calls.use.isClientClosed() && connection.session().hasHeardWithin(CONNECTED_SILENCE_NS);
     }
 
     @Override
     public int poll()
     {
-        return session.poll(context.nanoClock().nanoTime());
+        return calls.poll();
     }
 
     @Override
     public void close()
     {
-        connection.close();
+        calls.close();
     }
 
     private LastValueInfo lastValues(final String topic, final int maxKeys, final int maxLengthBytes)

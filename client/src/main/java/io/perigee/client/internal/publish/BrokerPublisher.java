@@ -9,6 +9,8 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.Step;
+import io.perigee.client.internal.CallGuard;
+import io.perigee.client.internal.FaultReporter;
 import io.perigee.client.internal.Names;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.Deadline;
@@ -31,6 +33,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     private static final long SENDABLE = 0;
 
     private final ClientContext context;
+    private final CallGuard guard;
     private final PublisherSessions sessions;
     private final Connection connection;
     private final BrokerSession session;
@@ -44,7 +47,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     private final OutgoingMessage bodyOnly = new OutgoingMessage();
     private final OutgoingMessage recall = new OutgoingMessage();
     private boolean isPolling;
-    private boolean isClosed;
+    private volatile boolean isClosed;
 
     /**
      * @param topicName    of the publisher's own topic; empty for none.
@@ -60,6 +63,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         final boolean isIdempotent)
     {
         this.context = context;
+        this.guard = new CallGuard(context.monitor());
         this.copies = isIdempotent ? new SendCopies() : null;
         this.sessions = new PublisherSessions(context, topicName, brokerName, copies);
         this.connection = sessions.connection;
@@ -70,12 +74,21 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         this.stepResolver = new StepResolver(session, topics, sends);
         this.topic = topicName.isEmpty() ? null : topics.add(topicName);
         this.queueId = queueId;
+        ackHandler(null);
+    }
+
+    /** Log lasting faults, slow calls, and the failed sends that no ack handler takes. */
+    public BrokerPublisher reporter(final FaultReporter reporter)
+    {
+        guard.reporter(reporter.sample(this::fault, this::faultDetail));
+        return this;
     }
 
     @Override
     public Publisher ackHandler(final AckHandler handler)
     {
-        inFlight.ackHandler(handler);
+        inFlight.ackHandler(null != handler ? handler :
+            (sequence, count, status, queue, queueOffset, position, length) -> onUnhandledAck(sequence, status));
         return this;
     }
 
@@ -100,11 +113,32 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     @Override
     public long offer(final int toQueueId, final DirectBuffer buffer, final int offset, final int length)
     {
-        return offer(bodyOnly.queueId(toQueueId).body(buffer, offset, length));
+        final long outer = guard.enter();
+        try
+        {
+            return send(bodyOnly.queueId(toQueueId).body(buffer, offset, length));
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     @Override
     public long offer(final OutgoingMessage message)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            return send(message);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private long send(final OutgoingMessage message)
     {
         final TopicLookup target = own(null == message.topic() ? topic : message.topic());
         message.chooseQueue(target);
@@ -123,12 +157,25 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     @Override
     public long offer(final Step step)
     {
+        final long outer = guard.enter();
+        try
+        {
+            return send(step);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private long send(final Step step)
+    {
         if (0 == step.messageCount() || step.inputCount() > 0)
         {
             throw new IllegalArgumentException("the step of a publisher must have a message, and no inputs");
         }
         final StepEpoch epoch = inFlight.stepEpoch();
-        final long result = isClosed ? CLOSED : epoch.hasFailed() ? REWIND_NEEDED : stepResolver.resolve(step, 0, 0);
+        final long result = isClosed() ? CLOSED : epoch.hasFailed() ? REWIND_NEEDED : stepResolver.resolve(step, 0, 0);
         if (SENDABLE != result)
         {
             return result;
@@ -158,31 +205,60 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     @Override
     public long recall(final PublishedTopic target, final long dueTime, final long position)
     {
-        final int topicId = null == target ? 0 : own(target).topicId();
-        final boolean isLookingUp = null != target && 0 == topicId && ErrorCode.OK == target.fault();
-        if (isClosed || !session.isOpen() || isLookingUp)
+        final long outer = guard.enter();
+        try
         {
-            return isClosed ? CLOSED : connection.isRefused() ? REFUSED : NOT_CONNECTED;
-        }
+            final int topicId = null == target ? 0 : own(target).topicId();
+            final boolean isLookingUp = null != target && 0 == topicId && ErrorCode.OK == target.fault();
+            if (isClosed() || !session.isOpen() || isLookingUp)
+            {
+                return isClosed() ? CLOSED : connection.isRefused() ? REFUSED : NOT_CONNECTED;
+            }
 
-        return offerDelayed(topicId, recall.delay(Delay.RECALL, dueTime).tagHash(position));
+            return offerDelayed(topicId, recall.delay(Delay.RECALL, dueTime).tagHash(position));
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     @Override
     public long offerBatch(final PublishedTopic target, final int toQueueId, final MessageBatch batch)
     {
-        if (0 == batch.messageCount())
+        final long outer = guard.enter();
+        try
         {
-            throw new IllegalArgumentException("the batch is empty");
-        }
-        final TopicLookup known = own(target);
-        final long result = check(known, toQueueId, batch.lengthBytes(), batch.longestAttributesLength());
+            if (0 == batch.messageCount())
+            {
+                throw new IllegalArgumentException("the batch is empty");
+            }
+            final TopicLookup known = own(target);
+            final long result = check(known, toQueueId, batch.lengthBytes(), batch.longestAttributesLength());
 
-        return SENDABLE == result ? onSent(sends.sendBatch(known.topicId(), toQueueId, batch)) : result;
+            return SENDABLE == result ? onSent(sends.sendBatch(known.topicId(), toQueueId, batch)) : result;
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     @Override
     public long tryClaim(final int toQueueId, final int length, final MessageClaim claim)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            return claim(toQueueId, length, claim);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private long claim(final int toQueueId, final int length, final MessageClaim claim)
     {
         if (claim.isOpen())
         {
@@ -204,6 +280,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         {
             final int offset = session.offset();
             claim.wrap(this, session.buffer(), offset, offset + SendProxy.SEND_OVERHEAD, length, sequence);
+            guard.isClaimed(true);
             return inFlight.publicSequence(sequence);
         }
 
@@ -213,19 +290,41 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     @Override
     public long commitClaim(final long sequence)
     {
-        if (!sends.isClaimed())
+        final long outer = guard.enter();
+        try
         {
-            return CLOSED;
-        }
+            guard.isClaimed(false);
+            if (isClosed())
+            {
+                sends.abortClaim();
+            }
+            if (!sends.isClaimed())
+            {
+                return CLOSED;
+            }
 
-        sends.commitClaim();
-        return onSent(sequence);
+            sends.commitClaim();
+            return onSent(sequence);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     @Override
     public void abortClaim()
     {
-        sends.abortClaim();
+        final long outer = guard.enter();
+        try
+        {
+            guard.isClaimed(false);
+            sends.abortClaim();
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     @Override
@@ -275,26 +374,36 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     @Override
     public int poll()
     {
-        if (isPolling)
+        final long outer = guard.enter();
+        try
         {
-            throw new IllegalStateException("an ack handler must not poll its publisher");
+            if (isPolling)
+            {
+                throw guard.misuse(outer, "an ack handler must not poll its publisher");
+            }
+            return sends.isClaimed() ? 0 : pollSessions();
         }
-        if (isClosed || sends.isClaimed())
+        finally
         {
-            return 0;
+            guard.leave(outer);
         }
+    }
 
+    private int pollSessions()
+    {
+        guard.reporter().poll();
         isPolling = true;
         try
         {
-            return CompileBoundary.call((it) -> it.sessions.poll(it.context.nanoClock().nanoTime()), this);
+            return isClosed() ?
+                0 : CompileBoundary.call((it) -> it.sessions.poll(it.context.nanoClock().nanoTime()), this);
         }
         finally
         {
             isPolling = false;
-            if (isClosed)
+            if (isClosed())
             {
-                sessions.close();
+                closeSessions();
             }
         }
     }
@@ -302,18 +411,22 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     @Override
     public boolean isConnected()
     {
-        return !isClosed && session.isOpen() && (null == topic || topic.isResolved());
+        return !isClosed() && session.isOpen() && (null == topic || topic.isResolved());
     }
 
     @Override
     public boolean isClosed()
     {
-        return isClosed;
+        return isClosed || guard.isClientClosed();
     }
 
     @Override
     public ErrorCode fault()
     {
+        if (guard.isClientClosed())
+        {
+            return ErrorCode.CLIENT_CLOSED;
+        }
         return null != topic && ErrorCode.OK != topic.fault() ? topic.fault() : connection.fault();
     }
 
@@ -368,7 +481,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     @Override
     public void awaitConnected(final Duration timeout)
     {
-        if (isClosed)
+        if (isClosed())
         {
             throw new IllegalStateException("the publisher is closed");
         }
@@ -382,7 +495,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
             {
                 if (null != topic && ErrorCode.OK != topic.fault())
                 {
-                    deadline.check(fault(), ErrorCode.ACCESS_DENIED == fault() ? topic.explanation() : topic.name());
+                    deadline.check(fault(), faultDetail());
                 }
                 else
                 {
@@ -404,6 +517,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         {
             deadline.idle(poll());
         }
+        guard.reporter().flush();
 
         return 0 == inFlight.size();
     }
@@ -411,14 +525,48 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     @Override
     public void close()
     {
-        if (!isClosed)
+        isClosed = true;
+        sessions.stopRepeating();
+        // Otherwise a poll of the owner closes the sessions.
+        if (!isPolling && !guard.isUsedByOtherThread())
         {
-            isClosed = true;
-            sessions.stopRepeating();
-            if (!isPolling)
+            closeSessions();
+        }
+    }
+
+    private void closeSessions()
+    {
+        final long outer = guard.enter();
+        try
+        {
+            if (!connection.isClosed())
             {
+                sessions.stopRepeating();
                 sessions.close();
+                guard.close();
             }
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private String faultDetail()
+    {
+        if (null == topic || ErrorCode.OK == topic.fault())
+        {
+            return connection.explanation();
+        }
+        return ErrorCode.ACCESS_DENIED == topic.fault() ? topic.explanation() : topic.name();
+    }
+
+    private void onUnhandledAck(final long sequence, final int status)
+    {
+        if (ErrorCode.OK.status() != status && guard.reporter().isNew(ErrorCode.of(status), "send"))
+        {
+            guard.reporter().log(ErrorCode.of(status),
+                "this is the result of send " + sequence + ", and no ack handler is set for it or for later ones");
         }
     }
 
@@ -438,7 +586,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
 
     private long check(final TopicLookup target, final int toQueueId, final int length, final long attributesLength)
     {
-        if (isClosed)
+        if (isClosed())
         {
             return CLOSED;
         }

@@ -92,7 +92,7 @@ final class InFlightSends
 
     void ackHandler(final AckHandler handler)
     {
-        ackHandler = null == handler ? NO_HANDLER : handler;
+        ackHandler = handler;
     }
 
     /** The sequence that callers get for a frame sequence. */

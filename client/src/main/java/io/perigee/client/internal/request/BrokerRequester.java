@@ -8,6 +8,8 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
 import io.perigee.client.ReplyHandler;
 import io.perigee.client.Requester;
+import io.perigee.client.internal.CallGuard;
+import io.perigee.client.internal.FaultReporter;
 import io.perigee.client.internal.reply.Replies;
 import io.perigee.client.internal.reply.ReplyInbox;
 import io.perigee.client.internal.session.Deadline;
@@ -37,6 +39,7 @@ public final class BrokerRequester implements Requester
     private final StringBuilder idText = new StringBuilder();
     private final MessageHandler onReply = this::onReply;
     private final ClientContext context;
+    private final CallGuard guard;
     private final NanoClock clock;
     private final Publisher publisher;
     private final BiFunction<String, String, ReplyInbox> inboxes;
@@ -63,7 +66,8 @@ public final class BrokerRequester implements Requester
         final ClientContext context,
         final Publisher publisher,
         final BiFunction<String, String, ReplyInbox> inboxes,
-        final Duration timeout)
+        final Duration timeout,
+        final FaultReporter reporter)
     {
         this.context = context;
         this.clock = context.nanoClock();
@@ -74,16 +78,40 @@ public final class BrokerRequester implements Requester
         this.timeoutNs = Deadline.nanos(timeout);
         this.ttl = Long.toString(Duration.ofNanos(timeoutNs).toMillis());
         this.startNs = clock.nanoTime();
+        this.guard = new CallGuard(context.monitor());
+        guard.topics((topicId) -> Replies.TOPIC);
+        guard.reporter(reporter.sample(this::fault, this::faultDetail));
     }
 
     @Override
     public long request(final int queueId, final DirectBuffer buffer, final int offset, final int length)
     {
-        return request(bodyOnly.queueId(queueId).body(buffer, offset, length));
+        final long outer = guard.enter();
+        try
+        {
+            return send(bodyOnly.queueId(queueId).body(buffer, offset, length));
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     @Override
     public long request(final OutgoingMessage message)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            return send(message);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private long send(final OutgoingMessage message)
     {
         if (publisher.isClosed())
         {
@@ -120,9 +148,18 @@ public final class BrokerRequester implements Requester
     @Override
     public int poll(final ReplyHandler replyHandler, final int limit)
     {
-        handler = replyHandler;
-        final int workCount = pollSessions(limit);
-        return publisher.isClosed() ? 0 : workCount + reportRefused() + reportExpired();
+        final long outer = guard.enter();
+        try
+        {
+            handler = replyHandler;
+            guard.reporter().poll();
+            final int workCount = pollSessions(limit);
+            return publisher.isClosed() && !guard.isClientClosed() ? 0 : workCount + reportRefused() + reportExpired();
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     @Override
@@ -156,6 +193,12 @@ public final class BrokerRequester implements Requester
     }
 
     @Override
+    public boolean isClosed()
+    {
+        return publisher.isClosed();
+    }
+
+    @Override
     public ErrorCode fault()
     {
         return ErrorCode.OK != publisher.fault() || null == inbox ? publisher.fault() : inbox.fault();
@@ -182,6 +225,12 @@ public final class BrokerRequester implements Requester
     public void close()
     {
         CloseHelper.closeAll(inbox, publisher);
+        guard.close();
+    }
+
+    private String faultDetail()
+    {
+        return ErrorCode.OK != publisher.fault() ? publisher.topic().explanation() : inbox.failure().getMessage();
     }
 
     private int pollSessions(final int limit)
@@ -206,7 +255,9 @@ public final class BrokerRequester implements Requester
         }
         else
         {
+            guard.beginCallback("onReply", reply.topicId(), reply.queueId(), reply.queueOffset());
             handler.onReply(id, reply);
+            guard.endCallback();
         }
     }
 
@@ -253,12 +304,13 @@ public final class BrokerRequester implements Requester
             final long deadlineNs = deadlinesNs.get(oldestId);
             if (MISSING != deadlineNs)
             {
-                if (clock.nanoTime() - startNs < deadlineNs)
+                final boolean isClientClosed = guard.isClientClosed();
+                if (!isClientClosed && clock.nanoTime() - startNs < deadlineNs)
                 {
                     break;
                 }
                 deadlinesNs.remove(oldestId);
-                handler.onFailure(oldestId, ErrorCode.NO_REPLY);
+                handler.onFailure(oldestId, isClientClosed ? ErrorCode.CLIENT_CLOSED : ErrorCode.NO_REPLY);
                 count++;
             }
         }

@@ -8,6 +8,7 @@ import io.perigee.client.Publisher;
 import io.perigee.client.Responder;
 import io.perigee.client.Subscriber;
 import io.perigee.client.internal.AccessRefusals;
+import io.perigee.client.internal.CallGuard;
 import io.perigee.client.internal.TopicCreation;
 import io.perigee.client.internal.reply.Replies;
 import io.perigee.client.internal.session.Deadline;
@@ -41,22 +42,26 @@ public final class BrokerResponder implements Responder
     private final AsciiSequenceView text = new AsciiSequenceView();
     private final ClientContext context;
     private final Subscriber subscriber;
+    private final CallGuard guard;
     private final Function<String, Publisher> publishers;
     private final TopicCreation creation;
     private Publisher publisher;
     private boolean isHolding;
 
     /**
+     * @param guard      of the subscriber.
      * @param publishers opens one for the replies at the broker of a name.
      */
     public BrokerResponder(
         final ClientContext context,
         final Subscriber subscriber,
+        final CallGuard guard,
         final Function<String, Publisher> publishers,
         final TopicCreation creation)
     {
         this.context = context;
         this.subscriber = subscriber;
+        this.guard = guard;
         this.publishers = publishers;
         this.creation = creation;
     }
@@ -64,9 +69,22 @@ public final class BrokerResponder implements Responder
     @Override
     public int poll(final MessageHandler handler, final int limit)
     {
+        final long outer = guard.enter();
+        try
+        {
+            return pollSessions(handler, limit);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private int pollSessions(final MessageHandler handler, final int limit)
+    {
         if (isHolding)
         {
-            isHolding = isTemporary(publisher.offer(held));
+            offerHeld();
         }
         // One at a time, because each reply may be the one that finds no room.
         int count = 0;
@@ -81,10 +99,10 @@ public final class BrokerResponder implements Responder
         {
             publisher = publishers.apply(subscriber.broker().name());
         }
-        if (null != publisher && !publisher.isClosed())
+        if (null != publisher)
         {
             publisher.poll();
-            final boolean isMissing = ErrorCode.TOPIC_NOT_FOUND == publisher.topic().fault();
+            final boolean isMissing = !publisher.isClosed() && ErrorCode.TOPIC_NOT_FOUND == publisher.topic().fault();
             if (creation.poll(isMissing ? publisher.broker().name() : null))
             {
                 publisher.topic().refresh();
@@ -96,15 +114,40 @@ public final class BrokerResponder implements Responder
     @Override
     public long reply(final RecordView request, final DirectBuffer buffer, final int offset, final int length)
     {
-        return reply(request, bodyOnly.body(buffer, offset, length));
+        final long outer = guard.enter();
+        try
+        {
+            return send(request, bodyOnly.body(buffer, offset, length));
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     @Override
     public long reply(final RecordView request, final OutgoingMessage message)
     {
+        final long outer = guard.enter();
+        try
+        {
+            return send(request, message);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private long send(final RecordView request, final OutgoingMessage message)
+    {
         if (!find(request, Replies.REPLY_TO, tag) || !find(request, Replies.CORRELATION_ID, id))
         {
             return NOT_A_REQUEST;
+        }
+        if (isClosed())
+        {
+            return Publisher.CLOSED;
         }
         if (null == publisher || isHolding)
         {
@@ -173,6 +216,16 @@ public final class BrokerResponder implements Responder
     public void close()
     {
         CloseHelper.closeAll(creation, subscriber, publisher);
+    }
+
+    private void offerHeld()
+    {
+        final long result = publisher.offer(held);
+        isHolding = isTemporary(result);
+        if (Publisher.MESSAGE_TOO_LARGE == result && guard.reporter().isNew(ErrorCode.MESSAGE_TOO_LARGE, Replies.TOPIC))
+        {
+            guard.reporter().log(ErrorCode.MESSAGE_TOO_LARGE, "a reply that has waited for a session is dropped");
+        }
     }
 
     private void hold(final OutgoingMessage message)

@@ -60,6 +60,10 @@ public final class BrokerQuery
         }
         final List<BrokerInfo> found = found();
         queries.forEach(NameServerQuery::close);
+        if (context.monitor().isClosed())
+        {
+            throw new PerigeeException(ErrorCode.CLIENT_CLOSED, "");
+        }
         if (ErrorCode.OK != status)
         {
             throw new PerigeeException(status, ErrorCode.TOPIC_NOT_FOUND == status ? topic : "asked " +

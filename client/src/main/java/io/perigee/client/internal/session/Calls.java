@@ -138,6 +138,13 @@ public final class Calls
         }
     }
 
+    /** Fail all calls, because no session follows. */
+    public void failAll(final ErrorCode code, final String explanation)
+    {
+        restart();
+        failWaiting(code, explanation);
+    }
+
     /** A frame that is no answer ends the session. */
     public FrameAction onFrame(final int templateId, final DirectBuffer buffer, final int offset)
     {

@@ -30,9 +30,10 @@ public final class Deadline
         this.deadlineNs = context.nanoClock().nanoTime() + timeoutNs;
     }
 
+    /** The close of the client ends each wait. */
     public boolean isOver()
     {
-        return context.nanoClock().nanoTime() - deadlineNs >= 0;
+        return context.nanoClock().nanoTime() - deadlineNs >= 0 || context.monitor().isClosed();
     }
 
     public void idle(final int workCount)
@@ -54,9 +55,13 @@ public final class Deadline
         }
     }
 
-    /** Throw if the thread is interrupted. Its flag stays set. */
+    /** Throw if the client is closed, or the thread is interrupted. Its flag stays set. */
     public void checkInterrupt()
     {
+        if (context.monitor().isClosed())
+        {
+            throw new PerigeeException(ErrorCode.CLIENT_CLOSED, "");
+        }
         if (Thread.currentThread().isInterrupted())
         {
             throw new PerigeeException(ErrorCode.INTERRUPTED, "", new InterruptedException());

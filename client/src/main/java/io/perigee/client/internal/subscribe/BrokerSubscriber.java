@@ -46,6 +46,7 @@ public final class BrokerSubscriber extends PolledSubscriber
 
     BrokerSubscriber(final ClientContext context, final Subscription subscription, final SubscriberSessions sessions)
     {
+        super(context);
         this.context = context;
         this.subscription = subscription;
         this.sessions = sessions;
@@ -65,7 +66,7 @@ public final class BrokerSubscriber extends PolledSubscriber
     @Override
     public boolean isConnected()
     {
-        return sessions.isConnected();
+        return sessions.isConnected() && !isClosed();
     }
 
     @Override
@@ -84,13 +85,29 @@ public final class BrokerSubscriber extends PolledSubscriber
     @Override
     public void watch(final String topic, final String... patterns)
     {
-        changeableKeys(topic).watch(patterns);
+        final long outer = guard.enter();
+        try
+        {
+            changeableKeys(topic).watch(patterns);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     @Override
     public void unwatch(final String topic, final String... patterns)
     {
-        changeableKeys(topic).unwatch(patterns);
+        final long outer = guard.enter();
+        try
+        {
+            changeableKeys(topic).unwatch(patterns);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     @Override
@@ -109,6 +126,10 @@ public final class BrokerSubscriber extends PolledSubscriber
     @Override
     public ErrorCode fault()
     {
+        if (guard.isClientClosed())
+        {
+            return ErrorCode.CLIENT_CLOSED;
+        }
         return hasSessionFault() ? connection.fault() : sessions.refusals.fault();
     }
 
@@ -203,14 +224,22 @@ public final class BrokerSubscriber extends PolledSubscriber
     @Override
     public boolean seek(final int topicId, final int queueId, final Position position)
     {
-        final QueueSubscription queue = queue(topicId, queueId);
-        if (null == queue || isClosed || position.queueOffset() < 0)
+        final long outer = guard.enter();
+        try
         {
-            return false;
-        }
+            final QueueSubscription queue = queue(topicId, queueId);
+            if (null == queue || isClosed() || position.queueOffset() < 0)
+            {
+                return false;
+            }
 
-        delivery.pulls().seek(queue, position);
-        return true;
+            delivery.pulls().seek(queue, position);
+            return true;
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     @Override
@@ -224,19 +253,35 @@ public final class BrokerSubscriber extends PolledSubscriber
     public boolean sendBack(
         final int topicId, final int queueId, final long position, final int delayLevel, final int maxReconsumeCount)
     {
-        final QueueSubscription queue = queue(topicId, queueId);
-        return null != queue && sessions.sentBack.send(queue, position, delayLevel, maxReconsumeCount);
+        final long outer = guard.enter();
+        try
+        {
+            final QueueSubscription queue = queue(topicId, queueId);
+            return null != queue && sessions.sentBack.send(queue, position, delayLevel, maxReconsumeCount);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     @Override
     public void returnCredit(final int topicId, final int queueId, final int recordLengthBytes)
     {
-        final TopicSubscription topic = topics.topic(topicId);
-        final QueueSubscription queue = null == topic ? null : topic.knownQueue(queueId);
-        if (null != queue && subscription.returnsCredit())
+        final long outer = guard.enter();
+        try
         {
-            queue.pull().onReturned(recordLengthBytes);
-            delivery.pulls().giveCredit(queue);
+            final TopicSubscription topic = topics.topic(topicId);
+            final QueueSubscription queue = null == topic ? null : topic.knownQueue(queueId);
+            if (null != queue && subscription.returnsCredit())
+            {
+                queue.pull().onReturned(recordLengthBytes);
+                delivery.pulls().giveCredit(queue);
+            }
+        }
+        finally
+        {
+            guard.leave(outer);
         }
     }
 
@@ -277,7 +322,7 @@ public final class BrokerSubscriber extends PolledSubscriber
     @Override
     public void awaitConnected(final Duration timeout)
     {
-        if (isClosed)
+        if (isClosed())
         {
             throw new IllegalStateException("the subscriber is closed");
         }
@@ -307,7 +352,7 @@ public final class BrokerSubscriber extends PolledSubscriber
     @Override
     public boolean leaveGroup()
     {
-        return sessions.leaveGroup();
+        return guard.run(sessions::leaveGroup);
     }
 
     @Override
@@ -335,20 +380,15 @@ public final class BrokerSubscriber extends PolledSubscriber
     }
 
     @Override
-    public void closeNow()
+    void closeSessions()
     {
-        checkNotPolling();
-        if (!isClosed)
-        {
-            isClosed = true;
-            sessions.close();
-        }
+        sessions.close();
     }
 
     @Override
     public boolean tryRelease()
     {
-        return sessions.tryRelease();
+        return guard.run(sessions::tryRelease);
     }
 
     @Override
@@ -361,7 +401,7 @@ public final class BrokerSubscriber extends PolledSubscriber
 
     private WatchedKeys changeableKeys(final String topic)
     {
-        if (isClosed)
+        if (isClosed())
         {
             throw new IllegalStateException("the subscriber is closed");
         }
@@ -398,14 +438,22 @@ public final class BrokerSubscriber extends PolledSubscriber
 
     private boolean commit(final QueueSubscription queue, final long nextOffset)
     {
-        if (null == queue || isClosed || !subscription.hasGroup() || nextOffset < 0 ||
-            !membership.mayCommit(queue.lease()))
+        final long outer = guard.enter();
+        try
         {
-            return false;
-        }
+            if (null == queue || isClosed() || !subscription.hasGroup() || nextOffset < 0 ||
+                !membership.mayCommit(queue.lease()))
+            {
+                return false;
+            }
 
-        commits.commit(queue, nextOffset);
-        return true;
+            commits.commit(queue, nextOffset);
+            return true;
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     private QueueSubscription queue(final int topicId, final int queueId)

@@ -30,6 +30,7 @@ public final class LogSubscriber extends PolledSubscriber
     /** @throws PerigeeException if the subscription has an option that log order excludes. */
     public LogSubscriber(final ClientContext context, final Subscription subscription)
     {
+        super(context);
         check(subscription);
         this.context = context;
         this.sessions = new LogSessions(context, subscription);
@@ -80,13 +81,13 @@ public final class LogSubscriber extends PolledSubscriber
     @Override
     public boolean isConnected()
     {
-        return sessions.isConnected();
+        return sessions.isConnected() && !isClosed();
     }
 
     @Override
     public ErrorCode fault()
     {
-        return sessions.fault();
+        return guard.isClientClosed() ? ErrorCode.CLIENT_CLOSED : sessions.fault();
     }
 
     @Override
@@ -138,7 +139,7 @@ public final class LogSubscriber extends PolledSubscriber
     @Override
     public void awaitConnected(final Duration timeout)
     {
-        if (isClosed)
+        if (isClosed())
         {
             throw new IllegalStateException("the subscriber is closed");
         }
@@ -159,8 +160,12 @@ public final class LogSubscriber extends PolledSubscriber
     @Override
     public void close()
     {
-        checkNotPolling();
-        isClosed = true;
+        closeNow();
+    }
+
+    @Override
+    void closeSessions()
+    {
         sessions.close();
     }
 

@@ -1,27 +1,107 @@
 package io.perigee.client.internal.subscribe;
 
+import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscriber;
+import io.perigee.client.internal.CallGuard;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
 
-/** Keeps a handler from polling or closing the subscriber that has called it. */
-abstract class PolledSubscriber implements Subscriber
+/**
+ * Guards the polls and the close of a subscriber against its own handler, other threads, and the close of its client.
+ */
+public abstract class PolledSubscriber implements Subscriber
 {
+    final CallGuard guard;
     boolean isClosed;
 
+    private final MessageHandler onMessage = this::onMessage;
+    private MessageHandler handler;
     private boolean isPolling;
 
-    @Override
-    public int poll(final MessageHandler handler, final int limit)
+    PolledSubscriber(final ClientContext context)
     {
-        if (isPolling)
-        {
-            throw new IllegalStateException("a message handler must not poll its subscriber");
-        }
+        guard = new CallGuard(context.monitor());
+        guard.topics(this::topic);
+    }
 
+    public final CallGuard guard()
+    {
+        return guard;
+    }
+
+    @Override
+    public int poll(final MessageHandler messageHandler, final int limit)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            if (isPolling)
+            {
+                throw guard.misuse(outer, "a message handler must not poll its subscriber");
+            }
+            if (!isClosed && guard.isClientClosed())
+            {
+                guard.reporter().log(ErrorCode.CLIENT_CLOSED, "polls deliver no more messages");
+                closeNow();
+            }
+            return isClosed ? 0 : pollOpen(messageHandler, limit);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    @Override
+    public boolean isClosed()
+    {
+        return isClosed || guard.isClientClosed();
+    }
+
+    @Override
+    public void closeNow()
+    {
+        checkNotPolling();
+        final long outer = guard.enter();
+        try
+        {
+            if (!isClosed)
+            {
+                isClosed = true;
+                closeSessions();
+            }
+        }
+        finally
+        {
+            guard.close();
+            guard.leave(outer);
+        }
+    }
+
+    abstract int pollSessions(MessageHandler messageHandler, int limit);
+
+    abstract void closeSessions();
+
+    final void checkNotPolling()
+    {
+        final long outer = guard.enter();
+        final boolean isInHandler = isPolling;
+        guard.leave(outer);
+        if (isInHandler)
+        {
+            throw guard.misuse(outer, "a message handler must not close its subscriber");
+        }
+    }
+
+    private int pollOpen(final MessageHandler messageHandler, final int limit)
+    {
+        guard.reporter().poll();
+        handler = messageHandler;
         isPolling = true;
         try
         {
-            return isClosed ? 0 : pollSessions(handler, limit);
+            return pollSessions(onMessage, limit);
         }
         finally
         {
@@ -29,19 +109,10 @@ abstract class PolledSubscriber implements Subscriber
         }
     }
 
-    @Override
-    public boolean isClosed()
+    private void onMessage(final RecordView message)
     {
-        return isClosed;
-    }
-
-    abstract int pollSessions(MessageHandler handler, int limit);
-
-    final void checkNotPolling()
-    {
-        if (isPolling)
-        {
-            throw new IllegalStateException("a message handler must not close its subscriber");
-        }
+        guard.beginCallback("the handler", message.topicId(), message.queueId(), message.queueOffset());
+        handler.onMessage(message);
+        guard.endCallback();
     }
 }

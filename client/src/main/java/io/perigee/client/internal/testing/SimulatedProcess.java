@@ -18,6 +18,9 @@ public interface SimulatedProcess extends NanoClock
     /** Run a task soon, outside the cycles of the agents. */
     void execute(Runnable task);
 
+    /** Run a task after a time and after a pause of the process, even while an agent or duty waits. */
+    void schedule(long delayNs, Runnable task);
+
     /** Whether the next task of a pool may start while an earlier one waits, as with several threads. */
     default boolean overlapsTasks()
     {

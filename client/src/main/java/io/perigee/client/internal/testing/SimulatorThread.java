@@ -1,6 +1,7 @@
 package io.perigee.client.internal.testing;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.internal.ClientMonitor;
 import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.thread.SharedRunner;
 import io.perigee.client.internal.thread.TaskThreads;
@@ -93,6 +94,16 @@ public abstract class SimulatorThread extends Thread implements ClientRuntime
     }
 
     @Override
+    public Runnable startMonitor(final NanoClock clock, final ClientMonitor monitor)
+    {
+        if (clock instanceof SimulatedProcess process)
+        {
+            checkLater(process, monitor);
+        }
+        return () -> {};
+    }
+
+    @Override
     public void startWorker(final NanoClock clock, final TaskThreads threads)
     {
         final SimulatedProcess process = (SimulatedProcess)clock;
@@ -171,6 +182,18 @@ public abstract class SimulatorThread extends Thread implements ClientRuntime
 
     /** Run the simulation until a condition holds, or throw. */
     protected abstract void await(BooleanSupplier isDone);
+
+    private static void checkLater(final SimulatedProcess process, final ClientMonitor monitor)
+    {
+        process.schedule(ClientMonitor.CHECK_INTERVAL_NS, () ->
+        {
+            if (!monitor.isClosed())
+            {
+                monitor.check();
+                checkLater(process, monitor);
+            }
+        });
+    }
 
     private long parkInterruptibly(final long timeoutNs) throws InterruptedException
     {

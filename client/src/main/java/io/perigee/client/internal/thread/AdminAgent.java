@@ -122,7 +122,7 @@ public final class AdminAgent implements Agent
     {
         if (isClosed)
         {
-            throw new PerigeeException(ErrorCode.BROKER_UNREACHABLE, "the client was shut down");
+            throw new PerigeeException(ErrorCode.CLIENT_CLOSED, "");
         }
         sessions.removeIf((open) -> brokerName.equals(open.brokerName) && open.pollUnused());
         final List<Session> ofBroker = sessions.stream().filter((open) -> brokerName.equals(open.brokerName)).toList();

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.thread;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.internal.ClientMonitor;
 import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.NanoClock;
 
@@ -71,6 +72,9 @@ public interface ClientRuntime
 
     /** Step an agent until it closes. */
     void startAgent(NanoClock clock, SharedRunner agent);
+
+    /** Check a monitor regularly, also while the threads of the application block. The result ends the checks. */
+    Runnable startMonitor(NanoClock clock, ClientMonitor monitor);
 
     /** Add a worker to the threads of callbacks or listeners. */
     void startWorker(NanoClock clock, TaskThreads threads);

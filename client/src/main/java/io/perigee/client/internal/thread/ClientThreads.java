@@ -14,8 +14,18 @@ final class ClientThreads
     /** Start a thread that keeps the JVM alive. It may outlive its creator's application, so it inherits nothing. */
     static Thread start(final String name, final Runnable task)
     {
+        return start(name, task, false);
+    }
+
+    static Thread startDaemon(final String name, final Runnable task)
+    {
+        return start(name, task, true);
+    }
+
+    private static Thread start(final String name, final Runnable task, final boolean isDaemon)
+    {
         final Thread thread = new Thread(null, task, name, 0, false);
-        thread.setDaemon(false);
+        thread.setDaemon(isDaemon);
         thread.setPriority(Thread.NORM_PRIORITY);
         thread.setContextClassLoader(ClientThreads.class.getClassLoader());
         thread.start();

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.thread;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.internal.ClientMonitor;
 import io.perigee.transport.host.CpuBudget;
 import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
@@ -33,6 +34,7 @@ final class SystemRuntime implements ClientRuntime
     final AtomicInteger keptThreadCount = new AtomicInteger();
 
     private final SharedTable<Object> instances = new SharedTable<>();
+    private final MonitorThread monitorThread = new MonitorThread();
     private final IoThreads ioThreads =
         new IoThreads(Math.max(1, Math.min(MAX_IO_THREADS, CpuBudget.ofProcess().cores() / 2)));
 
@@ -113,6 +115,13 @@ final class SystemRuntime implements ClientRuntime
     public void startAgent(final NanoClock clock, final SharedRunner agent)
     {
         ioThreads.add(agent);
+    }
+
+    @Override
+    public Runnable startMonitor(final NanoClock clock, final ClientMonitor monitor)
+    {
+        monitorThread.add(monitor);
+        return () -> monitorThread.remove(monitor);
     }
 
     @Override

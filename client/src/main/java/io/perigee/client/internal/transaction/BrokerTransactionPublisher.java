@@ -9,6 +9,8 @@ import io.perigee.client.TransactionDecision;
 import io.perigee.client.TransactionHandler;
 import io.perigee.client.TransactionInfo;
 import io.perigee.client.TransactionPublisher;
+import io.perigee.client.internal.CallGuard;
+import io.perigee.client.internal.FaultReporter;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.TransactionSession;
 import io.perigee.client.internal.session.Deadline;
@@ -26,15 +28,21 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
 {
     private final OutgoingMessage bodyOnly = new OutgoingMessage();
     private final ClientContext context;
+    private final CallGuard guard;
     private final Publisher publisher;
     private final String group;
     private final TransactionHandler handler;
     /** Null until the publisher has connected. */
     private TransactionSession session;
     private Throwable handlerFailure;
+    private boolean hasClosedSessions;
 
     public BrokerTransactionPublisher(
-        final ClientContext context, final Publisher publisher, final String group, final TransactionHandler handler)
+        final ClientContext context,
+        final Publisher publisher,
+        final String group,
+        final TransactionHandler handler,
+        final FaultReporter reporter)
     {
         this.context = context;
         this.group = Namespace.of(context).qualify(group);
@@ -46,16 +54,39 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
                 onAck(sequence + i, ErrorCode.of(status), queueOffset + i);
             }
         });
+        this.guard = new CallGuard(context.monitor());
+        guard.reporter(reporter.sample(this::fault, this::faultDetail));
     }
 
     @Override
     public long prepare(final int queueId, final DirectBuffer buffer, final int offset, final int length)
     {
-        return prepare(bodyOnly.queueId(queueId).body(buffer, offset, length));
+        final long outer = guard.enter();
+        try
+        {
+            return send(bodyOnly.queueId(queueId).body(buffer, offset, length));
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     @Override
     public long prepare(final OutgoingMessage message)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            return send(message);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private long send(final OutgoingMessage message)
     {
         if (Delay.NONE != message.delayKind())
         {
@@ -63,7 +94,7 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
         }
         if (null == session && publisher.isConnected() || null != session && roomForChecks() <= 0)
         {
-            return Publisher.BACK_PRESSURED;
+            return isClosed() ? Publisher.CLOSED : Publisher.BACK_PRESSURED;
         }
 
         message.chooseQueue(publisher.topic());
@@ -99,20 +130,30 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
     @Override
     public int poll()
     {
-        if (publisher.isClosed())
+        final long outer = guard.enter();
+        try
         {
-            return 0;
-        }
+            if (publisher.isClosed())
+            {
+                close();
+                return 0;
+            }
+            guard.reporter().poll();
 
-        int workCount = publisher.poll();
-        if (null == session && publisher.isConnected())
+            int workCount = publisher.poll();
+            if (null == session && publisher.isConnected())
+            {
+                session = new BrokerTransactionSession(context, publisher.broker().name(), group, this);
+            }
+            workCount += null == session ? 0 : session.poll();
+            rethrowFailure();
+
+            return workCount;
+        }
+        finally
         {
-            session = new BrokerTransactionSession(context, publisher.broker().name(), group, this);
+            guard.leave(outer);
         }
-        workCount += null == session ? 0 : session.poll();
-        rethrowFailure();
-
-        return workCount;
     }
 
     @Override
@@ -137,6 +178,12 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
     public boolean isConnected()
     {
         return publisher.isConnected() && null != session && session.isConnected() && ErrorCode.OK == session.fault();
+    }
+
+    @Override
+    public boolean isClosed()
+    {
+        return publisher.isClosed();
     }
 
     @Override
@@ -172,6 +219,7 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
         {
             deadline.idle(poll());
         }
+        guard.reporter().flush();
 
         return 0 == inFlight();
     }
@@ -179,12 +227,25 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
     @Override
     public void close()
     {
-        publisher.close();
-        if (null != session)
+        final long outer = guard.enter();
+        try
         {
-            session.close();
+            if (!hasClosedSessions)
+            {
+                hasClosedSessions = true;
+                publisher.close();
+                if (null != session)
+                {
+                    session.close();
+                }
+                guard.close();
+                rethrowFailure();
+            }
         }
-        rethrowFailure();
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     @Override
@@ -196,6 +257,7 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
     @Override
     public void onCheck(final TransactionInfo transaction, final RecordView message)
     {
+        guard.beginCallback("onCheck");
         TransactionDecision decision = TransactionDecision.UNKNOWN;
         try
         {
@@ -214,6 +276,12 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
     @Override
     public void onEnded(final long id, final boolean isCommit, final ErrorCode status)
     {
+        if (ErrorCode.OK != status && guard.reporter().isNew(status, "onEnded") &&
+            FaultReporter.ignores(TransactionHandler.class, handler, "onEnded"))
+        {
+            guard.reporter().log(status, (isCommit ? "the commit" : "the rollback") + " of transaction " + id);
+        }
+        guard.beginCallback("onEnded");
         try
         {
             handler.onEnded(id, isCommit, status);
@@ -226,6 +294,7 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
 
     private void onAck(final long sequence, final ErrorCode status, final long id)
     {
+        guard.beginCallback(ErrorCode.OK == status ? "onPrepared" : "onFailure");
         try
         {
             if (ErrorCode.OK == status)
@@ -246,6 +315,11 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
         }
     }
 
+    private String faultDetail()
+    {
+        return ErrorCode.OK != publisher.fault() ? publisher.topic().explanation() : session.explanation();
+    }
+
     /** Returns false if the transaction stays open. */
     private boolean decide(final long id, final TransactionDecision decision)
     {
@@ -260,17 +334,25 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
 
     private boolean end(final long id, final boolean isCommit)
     {
-        if (id < 1 || id > HalfSend.MAX_ID)
+        final long outer = guard.enter();
+        try
         {
-            throw new IllegalArgumentException("no transaction has the id " + id);
-        }
-        final boolean hasRoom = null != session && !publisher.isClosed() && session.pendingEnds() < MAX_PENDING_ENDS;
-        if (hasRoom)
-        {
-            session.end(id, isCommit);
-        }
+            if (id < 1 || id > HalfSend.MAX_ID)
+            {
+                throw new IllegalArgumentException("no transaction has the id " + id);
+            }
+            final boolean hasRoom = null != session && !isClosed() && session.pendingEnds() < MAX_PENDING_ENDS;
+            if (hasRoom)
+            {
+                session.end(id, isCommit);
+            }
 
-        return hasRoom;
+            return hasRoom;
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     /** The other answers of a poll must not be lost. */

@@ -147,7 +147,8 @@ final class GroupRig implements AutoCloseable
     /** For a further client over UDP. */
     ClientContext newContext(final Kind kind, final AeronClientContext aeron)
     {
-        return new ClientContext().nameServers(nameServers()).credentials(credentials(kind))
+        return new ClientContext().set(ClientContext.LOGS_FAULTS, false)
+            .nameServers(nameServers()).credentials(credentials(kind))
             .aeronContext(aeron.set(AeronClientContext.CHANNEL, ChannelPreference.UDP));
     }
 

@@ -80,7 +80,7 @@ final class MemoryCluster
             .brokerName("b0")
             .incarnation(nowNs)
             .errorHandler(server.errors::add));
-        client = PerigeeClient.connect(new ClientContext()
+        client = PerigeeClient.connect(new ClientContext().set(ClientContext.LOGS_FAULTS, false)
             .nameServers(HOST + ':' + PORT)
             .transport(host.clientTransport())
             .datagrams(datagrams)

@@ -130,7 +130,7 @@ public final class BrokerSettings
     {
         final AeronClientContext aeronContext = new AeronClientContext().set(CHANNEL, channel);
         aeronContext.driver().set(IDLE_STRATEGY, "backoff");
-        return PerigeeClient.connect(new ClientContext()
+        return PerigeeClient.connect(new ClientContext().set(ClientContext.LOGS_FAULTS, false)
             .nameServers(nameServer())
             .clientId("faultlab-" + ProcessHandle.current().pid() + "-" + channel)
             .maxInFlight(MAX_IN_FLIGHT)
