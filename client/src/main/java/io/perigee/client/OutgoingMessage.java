@@ -21,6 +21,7 @@ public final class OutgoingMessage
     private MutableDirectBuffer ownProperties;
     private PublishedTopic topic;
     private int queueId;
+    private boolean hasQueueId;
     private boolean isByKey;
     private int userFlag;
     private long tagHash;
@@ -44,6 +45,7 @@ public final class OutgoingMessage
     {
         topic = null;
         queueId = 0;
+        hasQueueId = false;
         isByKey = false;
         userFlag = 0;
         hasTagHash = false;
@@ -74,7 +76,7 @@ public final class OutgoingMessage
     }
 
     /**
-     * Queue to send to, until {@link #clear()}. The default is queue 0.
+     * Queue to send to, until {@link #clear()}. The default is queue 0, not {@link Publisher#queueId()}.
      *
      * @param queueId from 0 to the topic's queue count less one.
      * @return this.
@@ -82,6 +84,7 @@ public final class OutgoingMessage
     public OutgoingMessage queueId(final int queueId)
     {
         this.queueId = queueId;
+        hasQueueId = true;
         isByKey = false;
         return this;
     }
@@ -106,6 +109,13 @@ public final class OutgoingMessage
     {
         isByKey = true;
         return this;
+    }
+
+    /** False if the message goes to queue 0 by default. */
+    @Internal
+    public boolean namesQueue()
+    {
+        return hasQueueId || isByKey;
     }
 
     /** Whether {@link #queueByKey()} is in force. */

@@ -138,7 +138,7 @@ public final class PerigeeClient implements AutoCloseable
      * Send to a topic, at one of its brokers. Returns at once; {@link Publisher#poll()} connects.
      *
      * @param topic   to send to.
-     * @param queueId that offers without a queue go to.
+     * @param queueId of offers and claims of a bare body. An {@link OutgoingMessage} names its own.
      * @return the publisher, owned by the thread that uses it.
      * @throws PerigeeException if the topic's name is empty or much too long.
      */
@@ -152,7 +152,7 @@ public final class PerigeeClient implements AutoCloseable
      *
      * @param topic      to send to; empty if {@link Publisher#addTopic(String)} names the topics.
      * @param brokerName that has the queues.
-     * @param queueId    that offers without a queue go to.
+     * @param queueId    of offers and claims of a bare body. An {@link OutgoingMessage} names its own.
      * @return the publisher, owned by the thread that uses it.
      * @throws PerigeeException if the topic's name is much too long.
      */
@@ -167,7 +167,7 @@ public final class PerigeeClient implements AutoCloseable
      *
      * @param topic      to send to; empty if {@link Publisher#addTopic(String)} names the topics.
      * @param brokerName that has the queues; empty for the first one that is found.
-     * @param queueId    that offers without a queue go to.
+     * @param queueId    of offers and claims of a bare body. An {@link OutgoingMessage} names its own.
      * @return the publisher, owned by the thread that uses it. It has at most 4096 sends in flight.
      * @throws PerigeeException if the topic's name is much too long.
      */

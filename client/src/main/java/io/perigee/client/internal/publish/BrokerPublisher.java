@@ -130,6 +130,10 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         final long outer = guard.enter();
         try
         {
+            if (0 != queueId && !message.namesQueue())
+            {
+                warnOfDefaultQueue(message);
+            }
             return send(message);
         }
         finally
@@ -559,6 +563,16 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
             return connection.explanation();
         }
         return ErrorCode.ACCESS_DENIED == topic.fault() ? topic.explanation() : topic.name();
+    }
+
+    /** Released programs rely on queue 0, so the message cannot inherit the publisher's queue. */
+    private void warnOfDefaultQueue(final OutgoingMessage message)
+    {
+        if ((null == message.topic() || topic == message.topic()) && guard.reporter().isNew(ErrorCode.OK, "queue"))
+        {
+            guard.reporter().warn("an OutgoingMessage without a queue goes to queue 0, not to the publisher's queue " +
+                queueId + ". Call queueId(publisher.queueId()), queueId(0) or queueByKey() on the message.");
+        }
     }
 
     private void onUnhandledAck(final long sequence, final int status)
