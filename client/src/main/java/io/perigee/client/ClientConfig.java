@@ -1,11 +1,13 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.client.internal.SharedDefaults;
 import io.perigee.client.internal.message.HostAddress;
 import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.settings.Setting;
 
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -14,17 +16,17 @@ import java.util.concurrent.TimeUnit;
 public class ClientConfig
 {
     /** System property for {@link #setNamesrvAddr(String)}. */
-    public static final String NAMESRV_ADDR_PROPERTY = "perigee.namesrv.addr";
+    public static final String NAMESRV_ADDR_PROPERTY = SharedDefaults.NAMESRV_ADDR_PROPERTY;
     /** Environment variable for {@link #setNamesrvAddr(String)}, used when the property is not set. */
-    public static final String NAMESRV_ADDR_ENV = "NAMESRV_ADDR";
+    public static final String NAMESRV_ADDR_ENV = SharedDefaults.NAMESRV_ADDR_ENV;
     /** System property for {@link #setInstanceName(String)}. */
-    public static final String INSTANCE_NAME_PROPERTY = "perigee.client.name";
+    public static final String INSTANCE_NAME_PROPERTY = SharedDefaults.INSTANCE_NAME_PROPERTY;
     /** Instance name of a client that was not given one. */
     public static final String DEFAULT_INSTANCE_NAME = "DEFAULT";
 
-    private String namesrvAddr = System.getProperty(NAMESRV_ADDR_PROPERTY, System.getenv(NAMESRV_ADDR_ENV));
+    private String namesrvAddr = defaultNamesrvAddr();
     private String clientIP = HostAddress.text();
-    private String instanceName = System.getProperty(INSTANCE_NAME_PROPERTY, DEFAULT_INSTANCE_NAME);
+    private String instanceName = Objects.requireNonNullElse(SharedDefaults.instanceName(), DEFAULT_INSTANCE_NAME);
     private Path credentials;
     private String unitName;
     private String namespace;
@@ -33,7 +35,8 @@ public class ClientConfig
     private int persistConsumerOffsetInterval = 5_000;
     private int mqClientApiTimeout = 3_000;
     private boolean isVipChannelEnabled;
-    private int pollNameServerInterval = defaultPollIntervalMs();
+    private int pollNameServerInterval =
+        (int)TimeUnit.NANOSECONDS.toMillis(configured(ClientContext.ROUTE_INTERVAL, 0L));
     private int heartbeatBrokerInterval = 30_000;
     private long pullTimeDelayMillsWhenException = 1_000;
     private boolean isUnitMode;
@@ -459,17 +462,28 @@ public class ClientConfig
         }
     }
 
-    private static int defaultPollIntervalMs()
+    /**
+     * The system property or default of a setting, as the default of a setter.
+     *
+     * @param ifInvalid makes the start report the setting.
+     */
+    @Internal
+    protected static <T> T configured(final Setting<T> setting, final T ifInvalid)
     {
-        final Setting<Long> setting = ClientContext.ROUTE_INTERVAL;
         try
         {
-            return (int)TimeUnit.NANOSECONDS.toMillis(
-                setting.parse(System.getProperty(setting.name(), setting.defaultText())));
+            return setting.parse(System.getProperty(setting.name(), setting.defaultText()));
         }
         catch (final IllegalArgumentException ex)
         {
-            return 0; // the start reports the setting
+            return ifInvalid;
         }
+    }
+
+    private static String defaultNamesrvAddr()
+    {
+        final String shared = SharedDefaults.nameServers();
+        return null == shared || shared.isBlank() ?
+            System.getProperty(ClientContext.NAMESERVERS.name(), shared) : shared;
     }
 }

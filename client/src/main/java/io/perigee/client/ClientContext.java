@@ -3,6 +3,7 @@ package io.perigee.client;
 import io.perigee.client.annotation.Internal;
 import io.perigee.client.internal.ClientMonitor;
 import io.perigee.client.internal.NameServerAddresses;
+import io.perigee.client.internal.SharedDefaults;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.ClientTransport;
@@ -46,9 +47,11 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 public class ClientContext extends Settings<ClientContext>
 {
     public static final Setting<String> NAMESERVERS = list(
-        "perigee.client.nameservers", "127.0.0.1:9876", "NameServers as HOST:PORT, separated by commas.");
+        "perigee.client.nameservers", "127.0.0.1:9876", "NameServers as HOST:PORT, separated by commas.")
+        .inheriting(SharedDefaults::nameServers);
     public static final Setting<String> CLIENT_ID = text(
-        "perigee.client.id", "", "Name of the client in sessions; made from the process id if it is not set.");
+        "perigee.client.id", "", "Name of the client in sessions; made from the process id if it is not set.")
+        .inheriting(SharedDefaults::instanceName);
     public static final Setting<Integer> MAX_IN_FLIGHT = count(
         "perigee.client.max.in.flight", 4096, 1, 65_536, "Messages of a publisher that may wait for responses.");
     public static final Setting<Integer> MAX_MESSAGE_LENGTH = size(
@@ -236,7 +239,7 @@ public class ClientContext extends Settings<ClientContext>
         return nameServerAddresses;
     }
 
-    /** NameServers, as HOST:PORT with ';' or ',' between them. */
+    /** NameServers, as HOST:PORT with ';' or ',' between them. Without any setting, NAMESRV_ADDR applies. */
     public ClientContext nameServers(final String nameServers)
     {
         return set(NAMESERVERS, nameServers);

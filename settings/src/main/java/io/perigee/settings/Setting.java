@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -51,6 +52,7 @@ public final class Setting<T>
     private Unit unit = Unit.ONE;
     private Setting<T> former;
     private Setting<T> fallback;
+    private Supplier<String> inheritedText = () -> null;
 
     private Setting(
         final String name,
@@ -250,6 +252,14 @@ public final class Setting<T>
         return special.in(unit);
     }
 
+    /** The same setting, whose default is a text from elsewhere, such as a variable, unless that is null or blank. */
+    public Setting<T> inheriting(final Supplier<String> text)
+    {
+        final Setting<T> heir = new Setting<>(name, defaultValue, meaning, expected, isValid, parser, printer);
+        heir.inheritedText = text;
+        return heir.in(unit);
+    }
+
     /** The name that it had in version 0.1; null if it had no other. */
     public String formerName()
     {
@@ -347,7 +357,12 @@ public final class Setting<T>
     T configuredValue()
     {
         final String text = null == name ? null : System.getProperty(name);
-        return null != text ? parse(text) : isConfigured() ? fallback.configuredValue() : defaultValue;
+        if (isConfigured())
+        {
+            return null != text ? parse(text) : fallback.configuredValue();
+        }
+        final String inherited = inheritedText.get();
+        return null == inherited || inherited.isBlank() ? defaultValue : parse(inherited);
     }
 
     /** The setting by which an operator can set this one; null if there is none. */

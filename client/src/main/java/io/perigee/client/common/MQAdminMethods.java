@@ -23,6 +23,7 @@ import io.perigee.common.message.MessageId;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.protocol.ResponseCode;
+import io.perigee.settings.Setting;
 
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -265,6 +266,9 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
             }
             final PerigeeClient client =
                 PerigeeClient.connect(context.nameServers(nameServers).clientId(buildMQClientId()));
+            noteReplaced(ClientContext.CLIENT_ID, "setInstanceName");
+            noteReplaced(ClientContext.CREDIT, "setPullThresholdSizeForQueue");
+            noteReplaced(ClientContext.COMMIT_INTERVAL, "setPersistConsumerOffsetInterval");
             onConnected(client);
             return client;
         }
@@ -448,5 +452,15 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         final MessageReader reader = new MessageReader();
         return found.stream().<MessageExt>map(
             (stored) -> reader.read(stored.record(), stored.topic(), stored.broker())).toList();
+    }
+
+    /** This is no warning, because the setting may be meant for low-latency clients of the same process. */
+    private static void noteReplaced(final Setting<?> setting, final String setter)
+    {
+        if (setting.isConfigured())
+        {
+            LOGGER.log(System.Logger.Level.INFO,
+                setting + " applies to the low-latency API only; the classic API has " + setter);
+        }
     }
 }

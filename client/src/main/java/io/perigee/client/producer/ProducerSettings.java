@@ -1,5 +1,6 @@
 package io.perigee.client.producer;
 
+import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Validators;
 import io.perigee.client.common.MQAdminMethods;
@@ -27,7 +28,7 @@ abstract class ProducerSettings extends MQAdminMethods
     private int sendMsgMaxTimeoutPerRequest = -1;
     private int retryTimesWhenSendFailed = 2;
     private int retryTimesWhenSendAsyncFailed = 2;
-    private int maxMessageSize = 4 * 1024 * 1024;
+    private int maxMessageSize = configured(ClientContext.MAX_MESSAGE_LENGTH, 0);
     private int backPressureForAsyncSendNum = 10_000;
     private int backPressureForAsyncSendSize = 100 * 1024 * 1024;
     private int compressMsgBodyOverHowmuch = Integer.MAX_VALUE;
