@@ -3,11 +3,12 @@ package io.perigee.client;
 import io.perigee.protocol.ErrorCode;
 
 /**
- * Receives the events of a {@link Subscriber} besides messages. Called by its poll only; it must not throw.
+ * Receives the events of a {@link Subscriber} besides messages. Called by its poll only; it must not throw. An
+ * error whose method is not overridden is logged, once for each cause.
  */
 public interface SubscriptionListener
 {
-    /** Ignores everything. */
+    /** Overrides nothing. */
     SubscriptionListener NONE = new SubscriptionListener()
     {
     };
