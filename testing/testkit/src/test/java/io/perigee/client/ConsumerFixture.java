@@ -37,7 +37,9 @@ abstract class ConsumerFixture
     @BeforeEach
     void start(final SimulatedCluster simulated) throws MQClientException
     {
-        logger.setFilter((record) -> !logged.add(record.getMessage()));
+        // The monitor's thread may still write lines of an earlier test.
+        final Thread own = Thread.currentThread();
+        logger.setFilter((record) -> own != Thread.currentThread() || !logged.add(record.getMessage()));
         cluster = simulated;
         producer = new DefaultMQProducer("producers");
         producer.setNamesrvAddr(cluster.nameServer());

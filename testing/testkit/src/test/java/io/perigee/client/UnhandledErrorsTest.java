@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.testkit.PerigeeSimulation;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -122,6 +123,21 @@ class UnhandledErrorsTest extends ConsumerFixture
             subscriber.poll(handler, 8);
         }
         assertOneLine("the handler for offset 1 of queue 1 of 'orders'", ErrorCode.LISTENER_SLOW.label());
+    }
+
+    @Test
+    void shouldNameTheInputOfAStuckStepListener() throws Exception
+    {
+        send(SECOND, "a");
+        final DefaultMQPushConsumer consumer = member("a", calls::add);
+        consumer.registerStepListener((messages, step) ->
+        {
+            cluster.await(() -> logged.toString().contains(ErrorCode.LISTENER_SLOW.label()));
+            calls.add("reported");
+        });
+        consumer.start();
+        awaitCall("reported");
+        assertTrue(logged.toString().contains("10 s at offset 0 of queue 1 of 'orders'"), logged::toString);
     }
 
     @Test

@@ -171,6 +171,7 @@ public final class ConcurrentDispatcher implements MessageDispatcher
     {
         try
         {
+            threads.onCall(messages);
             final ConsumeConcurrentlyStatus status =
                 listener.consumeMessage(forListener(messages, threads.timeMs()), context);
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS == status ?

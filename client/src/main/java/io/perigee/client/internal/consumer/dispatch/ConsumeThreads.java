@@ -4,9 +4,11 @@ import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.thread.PollingTurn;
 import io.perigee.client.internal.thread.TaskThreads;
+import io.perigee.common.message.MessageExt;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
+import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -241,6 +243,12 @@ public final class ConsumeThreads implements AutoCloseable
         threads.pollWith(turn);
     }
 
+    /** Called by a task before each call of the listener, so that a warning can name the input. */
+    void onCall(final List<CachedMessage> messages)
+    {
+        ownCalls().input = messages.get(0).message();
+    }
+
     /** Called by a task that calls the listener several times, after each call. The next has the whole timeout. */
     void onCallEnded()
     {
@@ -380,7 +388,8 @@ public final class ConsumeThreads implements AutoCloseable
                 final Throwable stack = new Throwable("the stack of " + ofThread.thread.getName());
                 stack.setStackTrace(ofThread.thread.getStackTrace());
                 LOGGER.log(System.Logger.Level.WARNING, "group " + group + " has waited for " +
-                    TimeUnit.NANOSECONDS.toSeconds(durationNs) + " s: " + SLOW_CALL, stack);
+                    TimeUnit.NANOSECONDS.toSeconds(durationNs) + " s" + ofThread.describeInput() + ": " + SLOW_CALL,
+                    stack);
             }
         }
     }
@@ -413,6 +422,7 @@ public final class ConsumeThreads implements AutoCloseable
         private long number;
         private long startNs;
         private Runnable whenSlow;
+        private MessageExt input;
 
         Calls(final Thread thread)
         {
@@ -441,6 +451,14 @@ public final class ConsumeThreads implements AutoCloseable
         {
             leave(number, IDLE);
             whenSlow = null;
+            input = null;
+        }
+
+        String describeInput()
+        {
+            final MessageExt first = input;
+            return null == first ? "" : " at offset " + first.getQueueOffset() + " of queue " + first.getQueueId() +
+                " of '" + first.getTopic() + "'";
         }
 
         private void leave(final long call, final long next)

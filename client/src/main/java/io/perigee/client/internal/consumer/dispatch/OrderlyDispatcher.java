@@ -263,6 +263,7 @@ public final class OrderlyDispatcher implements MessageDispatcher
         ConsumeOrderlyStatus status = null;
         try
         {
+            threads.onCall(batch);
             status = listener.consumeMessage(ConcurrentDispatcher.forListener(batch, threads.timeMs()), context);
         }
         catch (final Throwable ex)
