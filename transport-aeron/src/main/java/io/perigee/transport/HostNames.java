@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
  */
 public final class HostNames
 {
-    /** Uses the name service of the JVM, with its cache. */
+    /** Uses the name service of the JVM, without its cache. */
     public static final HostNames SYSTEM =
-        new HostNames(InetAddress::getByName, HostNames::startThread, SystemNanoClock.INSTANCE);
+        new HostNames(HostNames::currentAddress, HostNames::startThread, SystemNanoClock.INSTANCE);
     /** Cause and fix for a name that stays unresolved. */
     public static final String NO_ANSWER = "DNS does not answer: repair it, or use an IP address";
 
@@ -168,6 +168,12 @@ public final class HostNames
             name.start(nowNs);
         }
         return name;
+    }
+
+    static InetAddress currentAddress(final String host) throws UnknownHostException
+    {
+        JvmAddressCache.evict(host);
+        return InetAddress.getByName(host);
     }
 
     private static void startThread(final Runnable task)

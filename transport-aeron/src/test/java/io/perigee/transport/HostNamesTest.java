@@ -4,13 +4,16 @@ import org.junit.jupiter.api.Test;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class HostNamesTest
@@ -23,6 +26,15 @@ class HostNamesTest
     private InetAddress answer;
     private long nowNs;
     private final HostNames names = new HostNames((host) -> answer, lookups::add, () -> nowNs);
+
+    @Test
+    void shouldNotTakeAnAddressFromTheCacheOfTheJvm() throws UnknownHostException
+    {
+        final InetAddress cached = HostNames.currentAddress("localhost");
+
+        assertSame(cached, InetAddress.getByName("localhost"));
+        assertNotSame(cached, HostNames.currentAddress("localhost"));
+    }
 
     @Test
     void shouldNeedNoLookupForAddresses()

@@ -91,7 +91,7 @@ class MovedHostSystemTest
     {
         final ChildCommand child = ChildCommand.start(
             Files.createDirectory(directory.resolve("child-" + children.size())),
-            List.of("jdk.net.hosts.file=" + directory.resolve("hosts"), "sun.net.inetaddr.ttl=1",
+            List.of("jdk.net.hosts.file=" + directory.resolve("hosts"),
                 "perigee.client.transport=udp", "perigee.journal.segment.length=8m",
                 "perigee.broker.idle.strategy=backoff"),
             Stream.concat(Stream.of(args), Stream.of("-n", nameServer.address())).toArray(String[]::new));
