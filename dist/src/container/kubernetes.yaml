@@ -40,6 +40,8 @@ data:
     perigee.security.credentials = /etc/credentials/broker.pem
     perigee.journal.directory = /var/lib/perigee/broker
     perigee.transport.bind.host = ${POD_IP}
+    # Routes name the address, because the cluster's DNS can keep that of the former pod for 30 s.
+    perigee.transport.advertised.host = ${POD_IP}
     perigee.raft.members = "1=perigee-broker-0.perigee-broker:10911,2=perigee-broker-1.perigee-broker:10911,3=perigee-broker-2.perigee-broker:10911"
 ---
 apiVersion: apps/v1
@@ -50,8 +52,8 @@ spec:
   serviceName: perigee-nameserver
   replicas: 2
   podManagementPolicy: Parallel
-  # A restarted NameServer lacks each broker until its next heartbeat.
-  minReadySeconds: 45
+  # A restarted NameServer lacks each broker until its next heartbeat, and DNS can keep its former address for 30 s. Its
+  # probe therefore starts late; older versions of Kubernetes ignore minReadySeconds for parallel pods.
   selector:
     matchLabels: {app: perigee-nameserver}
   template:
@@ -80,6 +82,7 @@ spec:
             capabilities: {drop: [ALL]}
           readinessProbe:
             httpGet: {path: /health, port: 9876}
+            initialDelaySeconds: 45
             periodSeconds: 2
           args: [nameserver, --bind, $(POD_IP), --http, "0.0.0.0:9876", --credentials, /etc/credentials/nameserver.pem]
           env:
@@ -140,6 +143,8 @@ spec:
             capabilities: {drop: [ALL]}
           readinessProbe:
             httpGet: {path: /health, port: 10911}
+            # The other members need the new address from DNS before the next one stops.
+            initialDelaySeconds: 35
             periodSeconds: 2
           command:
             - bash
@@ -188,6 +193,15 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {app: perigee-broker}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: perigee-nameserver
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: perigee-nameserver}
 ---
 # Only for routes: they name the address of the pod.
 apiVersion: v1
