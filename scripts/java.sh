@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034 # other scripts use the variables
-# Sourced by the other scripts: finds Java, and on Debian installs packages for a build.
+# Sourced by the other scripts: finds Java, merges JVM options, and on Debian installs packages for a build.
 # Sets JAVA (the command), JAVA_HOME_USED and JAVA_RELEASE (such as 17.0.15).
 
 readonly JAVA_FLOOR=17
@@ -108,6 +108,104 @@ find_java()
     JAVA_HOME_USED="$home"
 }
 
+# options_in DEPTH TEXT: adds the JVM options of a text, and of the files that they name, to given_options.
+options_in()
+{
+    local words word file
+    read -r -d '' -a words <<< "${2//[\"\'$'\r']/}" || true
+    for word in "${words[@]}"
+    do
+        case "$word" in
+            @*) file="${word#@}" ;;
+            -XX:VMOptionsFile=*) file="${word#*=}" ;;
+            *) file="" given_options+=("$word") ;;
+        esac
+        if [[ "$1" -lt 2 && -f "$file" && -r "$file" ]]
+        then
+            options_in $(($1 + 1)) "$(head -c 65536 < "$file" | LC_ALL=C tr -d '\0' | LC_ALL=C sed 's/#.*//')"
+        fi
+    done
+}
+
+# Sets given_options to all JVM options of the user, the weakest first; user_flags to those for the command line; and
+# given_collector to the chosen collector, if there is one.
+read_jvm_options()
+{
+    local option
+    given_options=()
+    given_collector=""
+    read -r -d '' -a user_flags <<< "${PERIGEE_JVM_OPTS:-}" || true
+    options_in 0 "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${PERIGEE_JVM_OPTS:-} ${_JAVA_OPTIONS:-}"
+    for option in "${given_options[@]}"
+    do
+        if [[ "$option" =~ ^-XX:\+(Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC)$ ]]
+        then
+            # The JVM does not start with two collectors, so the later one replaces the earlier one.
+            [[ -z "$given_collector" ]] || user_flags+=("-XX:-$given_collector" "$option")
+            given_collector="${BASH_REMATCH[1]}"
+        fi
+    done
+}
+
+# is_given PATTERN: whether an option of the user starts with a regular expression.
+is_given()
+{
+    local -r pattern=" ($1)"
+    [[ " ${given_options[*]} " =~ $pattern ]]
+}
+
+# is_replaced FLAG: whether an option of the user takes the place of a default.
+is_replaced()
+{
+    case "$1" in
+        -Xmx*) is_given '-Xmx|-XX:Max(HeapSize|RAMPercentage|RAMFraction)=' ;;
+        # An initial size would also raise a maximum that is given as a share of the memory.
+        -Xms*) is_given '-Xms|-XX:(Initial|Min)HeapSize=|-XX:(Initial|Max)RAM(Percentage|Fraction)=' ;;
+        -XX:MaxNewSize=*) is_given '-Xmn|-XX:(MaxNewSize|NewSize|NewRatio)=' ;;
+        -XX:+Use*GC) [[ -n "$given_collector" ]] || is_given "-XX:-${1:5} |-XX:[+]AggressiveHeap " ;;
+        -XX:+Unlock*) false ;;
+        -XX:[+-]*) is_given "-XX:[+-]${1:5} " ;;
+        -XX:*) is_given "${1%%=*}=" ;;
+        *) false ;;
+    esac
+}
+
+# heap_bytes PATTERN FLAGS...: the size in the last flag that starts with the pattern, or 0.
+heap_bytes()
+{
+    local -r pattern="^($1)([0-9]+)([kK]?)([mM]?)([gG]?)$"
+    local flag bytes=0
+    for flag in "${@:2}"
+    do
+        if [[ "$flag" =~ $pattern ]]
+        then
+            bytes=$((10#${BASH_REMATCH[2]} << 10 * ${#BASH_REMATCH[3]} + 20 * ${#BASH_REMATCH[4]} +
+                30 * ${#BASH_REMATCH[5]}))
+        fi
+    done
+    printf '%s' "$bytes"
+}
+
+# merge_jvm_options DEFAULTS...: sets jvm_flags for the command line, after read_jvm_options. The command line overrides
+# two of the JVM's variables, so replaced defaults are left out.
+merge_jvm_options()
+{
+    local flag initial maximum
+    # The JVM does not start with an initial heap above the maximum, so the size that a user sets moves the other one.
+    initial="$(heap_bytes '-Xms|-XX:InitialHeapSize=|-XX:MinHeapSize=' "$@" "${given_options[@]}")"
+    maximum="$(heap_bytes '-Xmx|-XX:MaxHeapSize=' "$@" "${given_options[@]}")"
+    if (( maximum > 0 && initial > maximum ))
+    then
+        set -- "$@" "-Xms$maximum" "-Xmx$initial"
+    fi
+    jvm_flags=()
+    for flag
+    do
+        is_replaced "$flag" || jvm_flags+=("$flag")
+    done
+    jvm_flags+=("${user_flags[@]}")
+}
+
 # A build also needs a compiler and Maven.
 find_build_tools()
 {
@@ -120,4 +218,9 @@ find_build_tools()
     fi
     command -v mvn > /dev/null || install_or_name "Maven" maven
     export JAVA_HOME="$JAVA_HOME_USED"
+    # A collector in the JVM's variables replaces that of .mvn/jvm.config.
+    if (PERIGEE_JVM_OPTS="" read_jvm_options; [[ "${given_collector:-UseSerialGC}" != UseSerialGC ]])
+    then
+        export MAVEN_OPTS="-XX:-UseSerialGC ${MAVEN_OPTS:-}"
+    fi
 }

@@ -93,6 +93,8 @@ final class Keytool
             "-startdate", START, "-alias", SUBJECT,
             "-keystore", file.toString(), "-storetype", "PKCS12", "-storepass:env", PASSWORD_VARIABLE);
         builder.command().addAll(options);
+        // A second collector, or an agent whose port this process has taken, would stop keytool.
+        builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "_JAVA_OPTIONS"));
         builder.environment().put(PASSWORD_VARIABLE, new String(password));
         await(builder.redirectErrorStream(true).start());
 

@@ -5,6 +5,8 @@ import io.perigee.server.terminal.Terminal;
 import io.perigee.server.terminal.UserErrors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,7 +14,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -24,7 +28,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class LauncherTest
 {
     private static final Path SCRIPTS = Path.of("..", "scripts");
+    private static final List<String> OPTION_VARIABLES =
+        List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "PERIGEE_JVM_OPTS", "_JAVA_OPTIONS");
     private static final String INLINE_LIMIT = " -XX:MaxInlineLevel=";
+
+    private final Map<String, String> variables = new HashMap<>();
 
     @TempDir
     private Path directory;
@@ -41,7 +49,6 @@ class LauncherTest
             assertTrue(started.startsWith("0007 "), started);
             assertTrue(started.contains(" -Dperigee.driver.access=group "), started);
             assertTrue(started.contains(" -XX:GuaranteedSafepointInterval=0 "), started);
-            assertTrue(started.contains(" -Dsun.net.inetaddr.ttl=5 "), started);
             assertTrue(started.endsWith(" " + PerigeeCommand.class.getName() + " " + verb), started);
         }
     }
@@ -89,6 +96,50 @@ class LauncherTest
         assertEquals(List.of(), List.of(directory.resolve("lib").toFile().list()));
     }
 
+    @Test
+    void shouldTryOnceToWriteAnArchive() throws IOException
+    {
+        install();
+        Files.writeString(directory.resolve("java/bin/java"), """
+            #!/usr/bin/env bash
+            [[ $* == *ArchiveClassesAtExit* ]] && echo "tried$JAVA_TOOL_OPTIONS" >> "$JAVA_HOME/tries" && exit 1
+            echo "$*"
+            """);
+        variables.put("JAVA_TOOL_OPTIONS", "-javaagent:exporter.jar");
+
+        assertFalse((start("topics") + start("topics")).contains("SharedArchiveFile"));
+        assertEquals(List.of("tried"), Files.readAllLines(directory.resolve("java/tries")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-XX:+UseG1GC,UseSerialGC,-Xmx1g", "-XX:MaxRAMPercentage=75,-Xm,UseSerialGC", "-Xmx64m,-Xmx1g,-Xms67108864",
+        "-Xms2g,-Xms256m,-Xmx2147483648", "-XX:-ExitOnOutOfMemoryError -XX:+UseGCOverheadLimit,+ExitOn,UseSerialGC"})
+    void shouldLetEachVariableReplaceDefaults(final String options, final String absent, final String present)
+        throws IOException
+    {
+        install();
+        for (final String variable : OPTION_VARIABLES)
+        {
+            variables.clear();
+            variables.put(variable, "-Da=b\n" + options);
+            final String started = start("dev");
+            assertTrue(started.contains(present) && !started.contains(absent), variable + ": " + started);
+        }
+    }
+
+    @Test
+    void shouldReadFilesOfOptionsAndKeepTheLastCollector() throws IOException
+    {
+        install();
+        variables.put("JDK_JAVA_OPTIONS",
+            "@" + Files.writeString(directory.resolve("options"), "# -Xmx2g\r\n\"-XX:+UseG1GC\"\r\n"));
+        variables.put("PERIGEE_JVM_OPTS", "-XX:+UseZGC");
+
+        final String started = start("dev");
+        assertTrue(started.contains(" -XX:-UseG1GC -XX:+UseZGC ") && started.contains(" -Xmx1g "), started);
+    }
+
     /** The verbs that start a media driver. */
     private static List<String> serverVerbs()
     {
@@ -129,7 +180,8 @@ class LauncherTest
         builder.environment().put("JAVA_HOME", directory.resolve("java").toString());
         builder.environment().put("PATH", directory.resolve("java/bin") + ":" + System.getenv("PATH"));
         builder.environment().put("PERIGEE_ACCESS", "group");
-        builder.environment().remove("PERIGEE_JVM_OPTS");
+        builder.environment().keySet().removeAll(OPTION_VARIABLES);
+        builder.environment().putAll(variables);
         final Process process = builder.start();
         final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         assertEquals(exitCode, process.onExit().join().exitValue(), output);

@@ -3,12 +3,16 @@ package io.perigee.testkit.process;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * Command lines of JVMs with the class path of this one.
  */
 public final class JavaCommand
 {
+    private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+(Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC)");
+
     private JavaCommand()
     {
     }
@@ -35,9 +39,22 @@ public final class JavaCommand
             "--enable-native-access=ALL-UNNAMED",
             "-Djava.net.preferIPv4Stack=true"));
         command.addAll(flags);
+        command.addAll(replacedCollectors(flags, System.getenv()));
         command.addAll(List.of("-cp", classPath, mainClass));
         command.addAll(arguments);
 
         return command;
+    }
+
+    /** A JVM does not start with two collectors. These flags turn off all but the one that it reads last. */
+    static List<String> replacedCollectors(final List<String> flags, final Map<String, String> variables)
+    {
+        final String options = String.join(" ", variables.getOrDefault("JAVA_TOOL_OPTIONS", ""),
+            variables.getOrDefault("JDK_JAVA_OPTIONS", ""), String.join(" ", flags),
+            variables.getOrDefault("_JAVA_OPTIONS", ""));
+        final List<String> names = COLLECTOR.matcher(options).results().map((flag) -> flag.group(1)).toList();
+
+        return names.stream().filter((name) -> !name.equals(names.get(names.size() - 1)))
+            .map((name) -> "-XX:-" + name).distinct().toList();
     }
 }

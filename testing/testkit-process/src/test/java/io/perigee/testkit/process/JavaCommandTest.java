@@ -1,0 +1,22 @@
+package io.perigee.testkit.process;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.Map;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class JavaCommandTest
+{
+    @ParameterizedTest
+    @CsvSource({
+        "JAVA_TOOL_OPTIONS,-XX:+UseG1GC,-XX:-UseG1GC", "JDK_JAVA_OPTIONS,-Xmx1g -XX:+UseZGC,-XX:-UseZGC",
+        "_JAVA_OPTIONS,-XX:+UseG1GC,-XX:-UseSerialGC", "JAVA_TOOL_OPTIONS,-XX:+UseSerialGC,''"})
+    void shouldLeaveOneCollector(final String variable, final String options, final String added)
+    {
+        assertEquals(added, String.join(" ",
+            JavaCommand.replacedCollectors(List.of("-XX:+UseSerialGC"), Map.of(variable, options))));
+    }
+}
