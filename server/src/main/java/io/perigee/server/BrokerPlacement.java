@@ -26,9 +26,7 @@ import static io.perigee.server.PerigeeServerContext.CORES;
 public final class BrokerPlacement implements ThreadFactory, AutoCloseable
 {
     private static final String FLUSHER = "perigee-flusher";
-    private static final int DEDICATED_HOT_THREADS = 5;
-    /** The media driver spins, too, and must leave a core to the compilers and the disk. */
-    private static final int MIN_OTHER_CORES_TO_SPIN = 2;
+    private static final int DEDICATED_DRIVER_THREADS = 3;
 
     private final List<ThreadPlacement> placements = new CopyOnWriteArrayList<>();
     private final CoreLayout layout;
@@ -50,7 +48,7 @@ public final class BrokerPlacement implements ThreadFactory, AutoCloseable
         }
         if (mustYield(context, layout))
         {
-            warnings.accept(yieldText(layout));
+            warnings.accept(yieldText(layout) + "; " + spinFix(context));
             context.set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.YIELD);
         }
     }
@@ -104,13 +102,34 @@ public final class BrokerPlacement implements ThreadFactory, AutoCloseable
         }
     }
 
-    /** Whether threads are set to spin, but would share a core. With auto, the clients' threads count, too. */
+    /** Whether threads are set to spin, but would share a core with each other or with clients. */
     public static boolean mustYield(final PerigeeServerContext context, final CoreLayout layout)
     {
-        final int hotThreads = (ThreadingMode.DEDICATED == context.get(BrokerContext.THREADING) ?
-            DEDICATED_HOT_THREADS : 1) + (CoreLayout.isAuto(context.get(CORES)) ? 1 : 0);
         return IdleStrategyKind.SPIN == context.get(BrokerContext.IDLE_STRATEGY) &&
-            (layout.hot().count() < hotThreads || layout.others().count() < MIN_OTHER_CORES_TO_SPIN);
+            (layout.hot().count() < hotCoresToSpin(context) || layout.others().count() < otherCoresToSpin(context));
+    }
+
+    public static String spinFix(final PerigeeServerContext context)
+    {
+        return "name at least " + hotCoresToSpin(context) + " cores in " + CORES + ", and leave " +
+            otherCoresToSpin(context) + " to the other threads";
+    }
+
+    /** One for each hot thread, and one for the clients. */
+    private static int hotCoresToSpin(final PerigeeServerContext context)
+    {
+        return (isDedicated(context) ? CoreLayout.MAX_BROKER_THREADS : 1) + 1;
+    }
+
+    /** The media driver spins, too, and must leave a core to the compilers and the disk. */
+    private static int otherCoresToSpin(final PerigeeServerContext context)
+    {
+        return (isDedicated(context) ? DEDICATED_DRIVER_THREADS : 1) + 1;
+    }
+
+    private static boolean isDedicated(final PerigeeServerContext context)
+    {
+        return ThreadingMode.DEDICATED == context.get(BrokerContext.THREADING);
     }
 
     public static String text(final CoreLayout layout)

@@ -41,11 +41,24 @@ public record FlusherPlacement(Cores cores, String flaw, String fix)
             return new FlusherPlacement(best, "", "");
         }
 
-        final boolean canSwap = !hasSpareCores && interrupts.reach(layout.others());
         return new FlusherPlacement(layout.others(),
             "the disk's interrupt arrives at " + interrupts.cores().text() + " instead of " + best.text() +
-            ", which can lengthen the tail of sync flush",
-            (canSwap ? "use " + PlacementSettings.CORES + "=" + layout.others() + " at broker and clients, or " : "") +
-            "write " + best + " to /proc/irq/N/smp_affinity_list for N = " + String.join(", ", interrupts.numbers()));
+            ", which can lengthen the tail of sync flush", fix(layout, interrupts, best));
+    }
+
+    private static String fix(final CoreLayout layout, final DiskInterrupts interrupts, final Cores best)
+    {
+        if (interrupts.reach(layout.others()))
+        {
+            return "use " + PlacementSettings.CORES + "=" + layout.others() + " at broker and clients";
+        }
+        if (!interrupts.movable().isEmpty())
+        {
+            return "write " + best + " to /proc/irq/N/smp_affinity_list for N = " +
+                String.join(", ", interrupts.movable()) + ", and keep irqbalance from changing it";
+        }
+
+        return "give the process " + interrupts.cores().text() + ", and name other cores in " +
+            PlacementSettings.CORES + " at broker and clients: Linux does not let this interrupt move";
     }
 }

@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
+import io.perigee.transport.TransportException;
 import io.perigee.transport.host.CpuBudget;
 import io.perigee.transport.thread.CoreLayout;
 import io.perigee.transport.thread.Cores;
@@ -14,16 +15,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class BrokerPlacementTest
 {
     @ParameterizedTest
     @CsvSource({
-        "auto,0-1,SHARED,true", "1,0-1,SHARED,true", "auto,0-2,SHARED,true", "2,0-2,SHARED,false",
-        "auto,0-3,SHARED,false", "auto,0-15,DEDICATED,true", "11-15,0-15,DEDICATED,false"})
+        "auto,0-1,SHARED,true", "1,0-1,SHARED,true", "auto,0-2,SHARED,true", "2,0-2,SHARED,true",
+        "auto,0-3,SHARED,false", "auto,0-15,DEDICATED,true", "11-15,0-15,DEDICATED,true", "10-15,0-15,DEDICATED,false",
+        "2-7,0-7,DEDICATED,true", "56-63,0-63,DEDICATED,false"})
     void shouldSpinOnlyOnCoresThatAreNotShared(
         final String choice, final String allowed, final ThreadingMode mode, final boolean mustYield)
     {
@@ -33,6 +38,47 @@ class BrokerPlacementTest
             .set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.SPIN);
 
         assertEquals(mustYield, BrokerPlacement.mustYield(context, CoreLayout.of(choice, Cores.tryParse(allowed))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SHARED,1,2", "DEDICATED,5,4"})
+    void shouldSpinWhereverEachThreadHasACoreOnUpTo128Cores(
+        final ThreadingMode mode, final int threadCount, final int minOtherCores)
+    {
+        final PerigeeServerContext context = new PerigeeServerContext()
+            .set(BrokerContext.THREADING, mode).set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.SPIN);
+        assertThrows(TransportException.class, () -> CoreLayout.of("auto", Cores.tryParse("0")));
+
+        for (int last = 1; last < 128; last++)
+        {
+            final Cores machine = Cores.tryParse("0-" + last);
+            for (int first = 0; first <= last; first++)
+            {
+                final CoreLayout layout = CoreLayout.of(0 == first ? "auto" : first + "-" + last, machine);
+                final List<Cores> parts = new ArrayList<>(List.of(layout.others(), layout.clientCores()));
+                IntStream.range(0, threadCount).mapToObj(layout::brokerCores).forEach(parts::add);
+                final Cores used = Cores.tryParse(parts.stream().map(Cores::toString).collect(Collectors.joining(",")));
+                final boolean areDisjoint = used.count() == parts.stream().mapToInt(Cores::count).sum();
+
+                assertEquals(machine, Cores.tryParse(machine + "," + used), layout::toString);
+                assertEquals(layout.hot().count() > threadCount, areDisjoint, layout::toString);
+                assertEquals(areDisjoint && layout.others().count() >= minOtherCores,
+                    !BrokerPlacement.mustYield(context, layout), layout::toString);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0-1,0,use perigee.cores=0,0", "0-7,7,name other cores,3-6", "0-127,125,name other cores,126-127"})
+    void shouldAdviseOtherCoresForAnInterruptThatCannotMove(
+        final String allowed, final String interrupt, final String advice, final String advisedChoice)
+    {
+        final Cores machine = Cores.tryParse(allowed);
+        final DiskInterrupts interrupts = new DiskInterrupts(List.of(), Cores.tryParse(interrupt));
+        final String fix = FlusherPlacement.ofSyncFlush(CoreLayout.of("auto", machine), interrupts).fix();
+
+        assertTrue(fix.contains(advice) && !fix.contains("/proc"), fix);
+        assertEquals("", FlusherPlacement.ofSyncFlush(CoreLayout.of(advisedChoice, machine), interrupts).flaw());
     }
 
     @ParameterizedTest

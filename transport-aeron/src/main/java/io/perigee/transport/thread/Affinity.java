@@ -18,6 +18,7 @@ import java.util.List;
 final class Affinity
 {
     private static final String TASKS = "/proc/self/task";
+    private static final Path ONLINE = Path.of("/sys/devices/system/cpu/online");
     private static final String ALLOWED_KEY = "Cpus_allowed_list:";
 
     private Affinity()
@@ -48,7 +49,7 @@ final class Affinity
         return null == ids ? List.of() : List.of(ids);
     }
 
-    /** Returns null if the thread has ended, and on a system other than Linux. */
+    /** The online cores of a thread. Returns null if the thread has ended, and on a system other than Linux. */
     static Cores coresOf(final String threadId)
     {
         try
@@ -58,12 +59,24 @@ final class Affinity
                 .filter((line) -> line.startsWith(ALLOWED_KEY))
                 .findFirst()
                 .map((line) -> Cores.tryParse(line.substring(ALLOWED_KEY.length())))
+                .map((allowed) -> online(allowed, KernelFiles.text(ONLINE)))
                 .orElse(null);
         }
         catch (final IOException ignore)
         {
             return null;
         }
+    }
+
+    /**
+     * Linux also allows cores that a virtual machine can get later. The list of online cores is ignored if it is
+     * missing, or has none of the allowed ones, as in a container that numbers its cores from 0.
+     */
+    static Cores online(final Cores allowed, final String onlineList)
+    {
+        final Cores online = Cores.tryParse(onlineList);
+        final Cores offline = null == online ? allowed : allowed.without(online);
+        return offline.equals(allowed) ? allowed : allowed.without(offline);
     }
 
     /** The cores among which Linux does not move threads; null if there are none. */

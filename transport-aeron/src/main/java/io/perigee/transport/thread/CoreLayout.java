@@ -16,6 +16,9 @@ public record CoreLayout(Cores hot, Cores others)
     public static final String AUTO = "auto";
     public static final String CHOICES = "off, auto, or a list of cores such as 3 or 2,4-5";
 
+    /** Hot threads of a broker with dedicated threading. */
+    public static final int MAX_BROKER_THREADS = 5;
+
     /** One for the broker, and three for the polling threads of clients. */
     private static final int MAX_AUTO_CORES = 4;
 
@@ -64,10 +67,14 @@ public record CoreLayout(Cores hot, Cores others)
         return hot.slice(rank, rank + 1);
     }
 
-    /** The polling threads of all clients are spread over these. A single hot core is shared with the broker. */
+    /**
+     * The polling threads of all clients are spread over these. A client has no information on the broker's threading,
+     * so it leaves room for dedicated threads wherever they fit. A single hot core is shared with the broker.
+     */
     public Cores clientCores()
     {
-        return hot.slice(0, Math.max(1, hot.count() - 1));
+        final int reserved = hot.count() > MAX_BROKER_THREADS ? MAX_BROKER_THREADS : 1;
+        return hot.slice(0, Math.max(1, hot.count() - reserved));
     }
 
     private static Cores remainder(final Cores allowed, final Cores hot)

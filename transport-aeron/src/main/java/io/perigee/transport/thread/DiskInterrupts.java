@@ -5,6 +5,7 @@ import io.perigee.transport.host.KernelFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -13,13 +14,15 @@ import java.util.stream.Collectors;
 /**
  * The interrupts by which a disk reports completed writes.
  *
- * @param numbers as in {@code /proc/irq}.
+ * @param movable numbers in {@code /proc/irq} of the interrupts whose cores an operator can set.
  * @param cores   that take them now.
  */
-public record DiskInterrupts(List<String> numbers, Cores cores)
+public record DiskInterrupts(List<String> movable, Cores cores)
 {
     /** Interrupts of virtio and NVMe that complete no writes. */
     private static final Pattern ADMINISTRATIVE = Pattern.compile("virtio\\d+-(config|control|event)|nvme\\d+q0");
+    /** Linux manages the interrupts of these queues. Older kernels show a writable file, but reject each write. */
+    private static final Pattern MANAGED = Pattern.compile("virtio\\d+-req.*|nvme\\d+q\\d+");
     /** Directories that link to the disks under a logical volume, a RAID, or an NVMe namespace. */
     private static final List<String> LOWER_DEVICES = List.of("slaves", "multipath");
 
@@ -54,10 +57,11 @@ public record DiskInterrupts(List<String> numbers, Cores cores)
         try
         {
             final List<String> numbers = ofDevice(root.resolve("sys/dev/block/" + major + ":" + minor)).stream()
-                .filter((number) -> !isAdministrative(root, number)).distinct().toList();
+                .filter((number) -> !hasAction(root, number, ADMINISTRATIVE)).distinct().toList();
             final Cores cores = Cores.tryParse(numbers.stream().map((number) -> affinity(root, number))
                 .filter((list) -> !list.isEmpty()).collect(Collectors.joining(",")));
-            return null == cores ? null : new DiskInterrupts(numbers, cores);
+            return null == cores ? null :
+                new DiskInterrupts(numbers.stream().filter((number) -> isMovable(root, number)).toList(), cores);
         }
         catch (final IOException ignore)
         {
@@ -95,10 +99,23 @@ public record DiskInterrupts(List<String> numbers, Cores cores)
         return numbers;
     }
 
-    private static boolean isAdministrative(final Path root, final String number)
+    private static boolean isMovable(final Path root, final String number)
     {
-        return ADMINISTRATIVE.matcher(KernelFiles.text(root.resolve("sys/kernel/irq/" + number + "/actions")))
-            .matches();
+        try
+        {
+            return !hasAction(root, number, MANAGED) &&
+                Files.getPosixFilePermissions(root.resolve("proc/irq/" + number + "/smp_affinity_list"))
+                .contains(PosixFilePermission.OWNER_WRITE);
+        }
+        catch (final IOException ignore)
+        {
+            return false;
+        }
+    }
+
+    private static boolean hasAction(final Path root, final String number, final Pattern action)
+    {
+        return action.matcher(KernelFiles.text(root.resolve("sys/kernel/irq/" + number + "/actions"))).matches();
     }
 
     private static String affinity(final Path root, final String number)

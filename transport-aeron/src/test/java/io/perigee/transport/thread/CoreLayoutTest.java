@@ -22,7 +22,7 @@ class CoreLayoutTest
     @CsvSource(delimiter = '|', value = {
         "auto|0-1|1|1|0", "auto|0-2|2|2|0-1", "auto|0-3|3|2|0-1", "auto|0-5|5|3-4|0-2", "auto|0-7|7|4-6|0-3",
         "AUTO|0-15|15|12-14|0-11", "auto|2,6,8-9|9|8|2,6", "0|0-1|0|0|1", "2, 4-5|0-7|5|2,4|0-1,3,6-7",
-        "6|0-1|6|6|0-1"})
+        "6|0-1|6|6|0-1", "auto|0-127|127|124-126|0-123", "56-63|0-63|63|56-58|0-55"})
     void shouldDivideTheAllowedCores(
         final String choice, final String allowed, final String broker, final String clients, final String others)
     {
@@ -30,6 +30,13 @@ class CoreLayoutTest
 
         assertEquals(List.of(broker, clients, others), List.of(
             layout.brokerCores(0).toString(), layout.clientCores().toString(), layout.others().toString()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"0-127|0-3|0-3", "2-7|0-2,5|2,5", "2-3|0-7|2-3", "8-9|0-1|8-9", "0-3|''|0-3"})
+    void shouldLeaveOutOfflineCores(final String allowed, final String online, final String used)
+    {
+        assertEquals(used, Affinity.online(Cores.tryParse(allowed), online).toString());
     }
 
     @Test

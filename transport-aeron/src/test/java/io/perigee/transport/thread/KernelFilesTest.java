@@ -81,7 +81,7 @@ class KernelFilesTest
         interrupt("37", "virtio1-req.1", "3");
 
         assertEquals(
-            new DiskInterrupts(List.of("36", "37"), Cores.tryParse("1,3")), DiskInterrupts.tryFind(root, 0x10FD00));
+            new DiskInterrupts(List.of(), Cores.tryParse("1,3")), DiskInterrupts.tryFind(root, 0x10FD00));
     }
 
     @Test
@@ -93,6 +93,9 @@ class KernelFilesTest
         write("sys/devices/pci/irq", "14");
         write("proc/irq/14/smp_affinity_list", "0-1");
         assertEquals(new DiskInterrupts(List.of("14"), Cores.tryParse("0-1")), DiskInterrupts.tryFind(root, 0x800));
+
+        assertTrue(root.resolve("proc/irq/14/smp_affinity_list").toFile().setReadOnly());
+        assertEquals(List.of(), DiskInterrupts.tryFind(root, 0x800).movable());
     }
 
     private void interrupt(final String number, final String action, final String core) throws IOException

@@ -98,7 +98,8 @@ public final class MachineChecks
             }
             if (BrokerPlacement.mustYield(context, layout))
             {
-                return Finding.warning("placement", BrokerPlacement.yieldText(layout), "name more cores in " + CORES);
+                return Finding.warning(
+                    "placement", BrokerPlacement.yieldText(layout), BrokerPlacement.spinFix(context));
             }
 
             final FlusherPlacement flusher = FlusherPlacement.of(context, layout);
