@@ -9,6 +9,7 @@ import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.Servers;
 import io.perigee.server.access.PolicyFile;
 import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.rocketmq.AccessImport;
 import io.perigee.server.command.rocketmq.BrokerImport;
 import io.perigee.server.command.rocketmq.Metadata;
 import io.perigee.server.command.rocketmq.Omissions;
@@ -29,6 +30,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -55,7 +58,7 @@ class ImportCommandSystemTest
         first = Servers.launch(Servers.context(directory.resolve("b1")).set(BrokerContext.NAME, "b1"));
         second = Servers.launch(Servers.context(directory.resolve("b2")).set(BrokerContext.NAME, "b2")
             .set(PerigeeServerContext.NAMESERVERS, first.nameServer()).set(PerigeeServerContext.BROKER_PORT, 0)
-            .set(BrokerContext.MAX_QUEUES_PER_TOPIC, 4));
+            .set(BrokerContext.MAX_QUEUES_PER_TOPIC, 4).set(BrokerContext.MAX_TOPICS, 100));
     }
 
     @AfterAll
@@ -99,12 +102,38 @@ class ImportCommandSystemTest
     }
 
     @Test
+    void shouldShowTheLimitsOfEachBrokerInThePlan() throws IOException
+    {
+        assertHas("per.topic at broker b2 is 4, but topic wide-orders needs 5; nothing was changed",
+            importAs("wide", 10, "--apply").expect(ExitCode.FAILED).err());
+
+        final Path export = Files.writeString(directory.resolve("many.json"), IntStream.range(0, 101)
+            .mapToObj((i) -> "t" + i + ": {readQueueNums: 800, writeQueueNums: 800, perm: 6}")
+            .collect(Collectors.joining(",", "{topicConfigTable: {", "}}")));
+        final String plan = run("import", "rocketmq", export.toString()).expect(ExitCode.FAILED).out();
+        assertHas("conflict limit perigee.broker.max.topics b2 is 100, but the import needs", plan);
+        assertHas("conflict limit perigee.broker.max.queues b1 is 32768, but the import needs", plan);
+    }
+
+    @Test
     void shouldUndoAllChangesWhenTheSecondBrokerRefusesOne() throws IOException
     {
-        final String error = importAs("undo", 10, "--apply").expect(ExitCode.FAILED).err();
+        importAs("undo", 10).expect(ExitCode.FAILED);
+        final Omissions omissions = new Omissions();
+        final Plan plan = new Plan(omissions);
+        final Metadata metadata = Metadata.read(List.of(directory.resolve("undo.json")), omissions);
+        final Path acl = Files.writeString(
+            directory.resolve("undo.yml"), "accounts: [{accessKey: operator, secretKey: only-for-tests, admin: true}]");
+        new AccessImport(metadata, false, omissions).addTo(plan, List.of(acl), directory.resolve("undo"));
+        try (PerigeeClient client = PerigeeClient.connect(ClientOptions.context(first.nameServer()));
+            BrokerAdmins brokers = new BrokerAdmins(List.of("b1", "b2"), client::admin))
+        {
+            BrokerImport.addTo(plan, client, brokers, metadata.perBroker(2, omissions));
+            final String error = assertThrows(CommandException.class, () -> plan.apply((percent) -> true)).getMessage();
 
-        assertHas("topic undo-orders at broker b2 failed", error);
-        assertFalse(error.contains("remain"), error);
+            assertHas("topic undo-orders at broker b2 failed", error);
+            assertFalse(error.contains("remain"), error);
+        }
         assertFalse(Files.exists(directory.resolve("undo")));
         assertHas("make 10 changes", importAs("undo", 8).out());
     }

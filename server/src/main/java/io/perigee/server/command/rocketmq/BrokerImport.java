@@ -6,6 +6,7 @@ import io.perigee.client.TopicInfo;
 import io.perigee.gateway.admin.ImportedSettings;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
+import io.perigee.protocol.access.SystemTopics;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.terminal.CommandException;
 
@@ -27,6 +28,7 @@ public final class BrokerImport
     private final Admin admin;
     private final ImportedSettings settings;
     private int settingCount;
+    private boolean hasNewSettings;
 
     private BrokerImport(final Plan plan, final PerigeeClient client, final String broker, final Admin admin)
     {
@@ -69,6 +71,15 @@ public final class BrokerImport
         });
         metadata.groups.forEach((name, group) -> addSetting(new Plan.Entry("group", name, broker, group.toString()),
             null, settings.group(name), group, (value) -> settings.putGroup(name, value)));
+
+        final BrokerCapacity capacity = new BrokerCapacity(plan, broker, admin, topics);
+        wanted.keySet().removeAll(present.keySet());
+        wanted.forEach((name, topic) -> capacity.addTopic(name, topic.queues().count()));
+        if (hasNewSettings && !present.containsKey(SystemTopics.GATEWAY))
+        {
+            capacity.addTopic(SystemTopics.GATEWAY, 1);
+        }
+        capacity.checkTotals();
     }
 
     private void addTopic(final String name, final Metadata.Queues wanted, final Metadata.Queues present)
@@ -114,6 +125,7 @@ public final class BrokerImport
         }
         else if (Objects.equals(unset, present))
         {
+            hasNewSettings = true;
             plan.change("create", entry, () -> setter.accept(wanted), () -> setter.accept(unset));
         }
         else

@@ -26,6 +26,7 @@ public final class Plan
     private final Table entries = new Table("ACTION", "KIND", "NAME", "BROKER", "DETAIL");
     private final List<Change> changes = new ArrayList<>();
     private final List<String> conflicts = new ArrayList<>();
+    private final List<Entry> exceededLimits = new ArrayList<>();
     private final Omissions omissions;
     private int changeCount;
 
@@ -71,19 +72,25 @@ public final class Plan
 
     public boolean hasConflicts()
     {
-        return !conflicts.isEmpty();
+        return !conflicts.isEmpty() || !exceededLimits.isEmpty();
     }
 
-    /** @throws CommandException if an entry exists with other contents. */
+    /** @throws CommandException if an entry exists with other contents, or a limit is too low. */
     public void checkConflicts()
     {
-        if (hasConflicts())
+        if (!conflicts.isEmpty())
         {
             throw new CommandException(ErrorCode.CONFIGURATION_INVALID,
                 conflicts.get(0) + (1 == conflicts.size() ? "" : " (the first of " + conflicts.size() + " conflicts)") +
                 "; nothing was changed",
                 "Make both sides agree, or remove the entry from one. For a file, choose another directory with " +
                 "--out. Resume a drained broker first.");
+        }
+        if (!exceededLimits.isEmpty())
+        {
+            final Entry first = exceededLimits.get(0);
+            throw new CommandException(ErrorCode.LIMIT_REACHED, "the " + first + " " + first.detail +
+                "; nothing was changed", "Raise that setting, or remove topics or queues from the export.");
         }
     }
 
@@ -150,6 +157,12 @@ public final class Plan
     {
         entries.row("conflict", entry.kind, entry.name, entry.broker, entry.detail + "; exists with " + present);
         conflicts.add(entry + " exists with " + present);
+    }
+
+    void exceed(final Entry limit)
+    {
+        show("conflict", limit);
+        exceededLimits.add(limit);
     }
 
     /** Returns the entries that are left. A silent broker costs only one timeout. */
