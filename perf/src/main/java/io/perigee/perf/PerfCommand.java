@@ -1,7 +1,9 @@
 package io.perigee.perf;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.input.ArgumentFiles;
 import io.perigee.server.terminal.BuildVersion;
+import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.ShutdownHook;
 import io.perigee.server.terminal.ShutdownSignal;
@@ -60,7 +62,7 @@ public final class PerfCommand implements Runnable
         final ShutdownSignal signal = new ShutdownSignal();
         Shutdown.follow(signal::isRequested);
         final ShutdownHook hook = ShutdownHook.install(signal);
-        final int exitCode = commandLine.execute(args);
+        final int exitCode = execute(commandLine, args);
         hook.ended(exitCode);
         System.exit(exitCode);
     }
@@ -87,6 +89,18 @@ public final class PerfCommand implements Runnable
         failed.getErr().println("error " + ErrorCode.MEASUREMENT_FAILED.label() + ": " + exception.getMessage());
         failed.getErr().println("  " + ErrorCode.MEASUREMENT_FAILED.hint());
         return failed.getCommandSpec().exitCodeOnExecutionException();
+    }
+
+    private static int execute(final CommandLine commandLine, final String... args)
+    {
+        try
+        {
+            return commandLine.setExpandAtFiles(false).execute(ArgumentFiles.expand(args));
+        }
+        catch (final CommandException exception)
+        {
+            return onUsage(new ParameterException(commandLine, exception.getMessage()));
+        }
     }
 
     private static int onUsage(final ParameterException exception)

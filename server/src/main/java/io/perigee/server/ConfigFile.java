@@ -75,10 +75,9 @@ public final class ConfigFile
     static Map<String, String> read(final Path path, final Consumer<String> warnings)
     {
         final TextFile file = TextFile.read(path);
-        refuseRocketMq(file);
         final boolean isProperties = PropertiesFile.hasSuffix(path);
         final Map<String, String> values = new LinkedHashMap<>();
-        (isProperties ? PropertiesFile.parse(file, warnings) : parseHocon(file, warnings)).forEach((typed, value) ->
+        parse(file, warnings).forEach((typed, value) ->
         {
             final String lower = TypedText.strip(typed).toLowerCase(Locale.ROOT);
             final String key = isKnown(lower) ? lower : typed;
@@ -96,20 +95,28 @@ public final class ConfigFile
         return values;
     }
 
-    private static Map<String, String> parseHocon(final TextFile file, final Consumer<String> warnings)
+    private static Map<String, String> parse(final TextFile file, final Consumer<String> warnings)
     {
         final Map<String, String> values = new LinkedHashMap<>();
         try
         {
+            HoconFile.checkLimits(file);
+            refuseRocketMq(file);
+            if (PropertiesFile.hasSuffix(file.path()))
+            {
+                return PropertiesFile.parse(file, warnings);
+            }
+
             new HoconFile(Stream.concat(KnownSettings.names().stream(), FormerSettings.names().stream()).toList(),
                 warnings).parse(file).forEach((key, value) -> values.put(key, HoconFile.text(value)));
             return values;
         }
         catch (final ConfigException ex)
         {
-            throw new CommandException(
-                ErrorCode.CONFIGURATION_INVALID, "the file " + file.path() + " cannot be parsed: " + ex.getMessage(),
-                HoconFile.HINT + " A file named *.properties has Java properties.", ex);
+            final boolean isSentence = ex.getMessage().startsWith(file.path() + " ");
+            throw new CommandException(ErrorCode.CONFIGURATION_INVALID,
+                "the file " + (isSentence ? "" : file.path() + " cannot be parsed: ") + ex.getMessage(),
+                HoconFile.hint(ex) + " A file named *.properties has Java properties.", ex);
         }
     }
 

@@ -16,13 +16,14 @@ import io.perigee.transport.thread.PlacementSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * All settings that operators can change, in the order of the documentation.
  */
 final class KnownSettings
 {
+    private static final List<Setting<?>> ALL = bySection().values().stream().flatMap(List::stream).toList();
+
     private KnownSettings()
     {
     }
@@ -43,24 +44,19 @@ final class KnownSettings
 
     static List<String> names()
     {
-        return all().map(Setting::name).toList();
+        return ALL.stream().map(Setting::name).toList();
     }
 
     /** The setting of a name, null if there is none. */
     static Setting<?> find(final String name)
     {
-        return all().filter((setting) -> name.equals(setting.name())).findFirst().orElse(null);
+        return ALL.stream().filter((setting) -> name.equals(setting.name())).findFirst().orElse(null);
     }
 
     /** The settings that had another name in version 0.1. */
     static List<Setting<?>> renamed()
     {
-        return all().filter((setting) -> null != setting.formerName()).toList();
-    }
-
-    private static Stream<Setting<?>> all()
-    {
-        return bySection().values().stream().flatMap(List::stream);
+        return ALL.stream().filter((setting) -> null != setting.formerName()).toList();
     }
 
     private static List<Setting<?>> of(final Class<?>... contexts)

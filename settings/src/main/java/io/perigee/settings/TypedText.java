@@ -21,6 +21,9 @@ public final class TypedText
     private static final char REPLACEMENT = '\ufffd';
     private static final String NOT_UTF_8 = "has bytes that are not UTF-8: save the file as UTF-8";
     private static final Pattern UNEXPANDED = Pattern.compile("^~|(^|/)\\$[{A-Za-z_]|^%\\w+%");
+    private static final Pattern BRACKETED_LIST = Pattern.compile("^\\[([^\\[\\].,]*+[.,][^\\[\\]]*+)]$");
+    /** With the blanks around it. Each run of blanks is scanned only once. */
+    private static final Pattern SIGN = Pattern.compile("(?:(?<!\\h)\\h++)?([=:])\\h*+");
     private static final Pattern IPV6_ADDRESS = Pattern.compile("\\[(\\p{XDigit}*:){2}[^\\s,;]*]");
 
     private TypedText()
@@ -74,8 +77,8 @@ public final class TypedText
     static String list(final String text)
     {
         final String elements =
-            IPV6_ADDRESS.matcher(text).matches() ? text : text.replaceFirst("^\\[([^\\[\\]]*[.,][^\\[\\]]*)]$", "$1");
-        return Arrays.stream(elements.replaceAll("\\h*([=:])\\h*", "$1").split("[\\s\\h,;]+")).map(TypedText::unquote)
+            IPV6_ADDRESS.matcher(text).matches() ? text : BRACKETED_LIST.matcher(text).replaceFirst("$1");
+        return Arrays.stream(SIGN.matcher(elements).replaceAll("$1").split("[\\s\\h,;]+")).map(TypedText::unquote)
             .filter((element) -> !element.isEmpty()).collect(Collectors.joining(","));
     }
 

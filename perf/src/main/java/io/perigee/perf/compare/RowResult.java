@@ -4,6 +4,8 @@ import io.perigee.perf.gate.TextFiles;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.MedianInterval;
 import io.perigee.perf.scenario.Spread;
+import io.perigee.server.input.TextFile;
+import io.perigee.server.terminal.CommandException;
 import io.perigee.testkit.process.RunException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -23,6 +25,7 @@ import java.util.stream.DoubleStream;
  */
 final class RowResult
 {
+    private static final int MAX_FILE_LENGTH = 16 * 1024 * 1024;
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     private final Row row;
@@ -48,7 +51,7 @@ final class RowResult
 
         try
         {
-            final JsonNode json = MAPPER.readTree(file.toFile());
+            final JsonNode json = MAPPER.readTree(TextFile.read(file, MAX_FILE_LENGTH).text());
             final RowResult result = new RowResult(row, new Method(json.required("warmupNs").asLong(),
                 json.required("durationNs").asLong(), json.required("build").asString()));
             for (final JsonNode pair : json.required("pairs"))
@@ -59,7 +62,7 @@ final class RowResult
             // The load of the idle row names the silence, and that of a sweep its search.
             return row.load().equals(json.required("load").asString()) ? result : null;
         }
-        catch (final JacksonException exception)
+        catch (final JacksonException | CommandException exception)
         {
             throw new RunException(file + " is not a result of this command: delete it", exception);
         }

@@ -1,5 +1,7 @@
 package io.perigee.perf.gate;
 
+import io.perigee.server.input.TextFile;
+import io.perigee.server.terminal.CommandException;
 import io.perigee.settings.TypedText;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -7,7 +9,6 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ public final class Recording
         int number = 1;
         try
         {
-            final List<String> lines = Files.readAllLines(file).stream().map(TypedText::strip).toList();
+            final List<String> lines = TextFile.read(file).text().lines().map(TypedText::strip).toList();
             header = MAPPER.readTree(lines.isEmpty() ? "{}" : lines.get(0));
             if (VERSION != header.path("version").asInt(0) || !(budget() > 0 && budget() < 1))
             {
@@ -75,10 +76,10 @@ public final class Recording
                 }
             }
         }
-        catch (final IOException exception)
+        catch (final CommandException exception)
         {
             throw new IllegalArgumentException(
-                "the recording " + file + " cannot be read; --scenario makes a new one", exception);
+                exception.getMessage() + "; --scenario makes a new recording", exception);
         }
         catch (final JacksonException | IllegalArgumentException exception)
         {

@@ -85,7 +85,7 @@ public record Scenario(String name, String definition, String build, List<Metric
         catch (final ConfigException exception)
         {
             throw new IllegalArgumentException(
-                "the scenario is not valid: " + exception.getMessage() + ".  " + HoconFile.HINT, exception);
+                "the scenario is not valid: " + exception.getMessage() + ".  " + HoconFile.hint(exception), exception);
         }
         catch (final CommandException exception)
         {

@@ -14,6 +14,7 @@ import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.InputFile;
 import io.perigee.server.terminal.LineReader;
 import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
@@ -51,6 +52,8 @@ final class DemoCommand implements Callable<Integer>
 {
     private static final String FILE_DEFAULT = "LICENSE";
     private static final int MAX_LINE_LENGTH = 4 * 1024 * 1024;
+    private static final int MAX_LINES = 1_000_000;
+    private static final int MAX_FILE_MIB = 256;
     private static final int QUEUE_ID = 0;
     private static final int WARM_UP_QUEUE_ID = 3;
     private static final List<byte[]> WARM_UP = Collections.nCopies(20_000, new byte[64]);
@@ -228,11 +231,23 @@ final class DemoCommand implements Callable<Integer>
     private static List<byte[]> readLines(final Path source) throws IOException
     {
         final List<byte[]> lines = new ArrayList<>();
-        try (LineReader reader = new LineReader(LineReader.open(source), MAX_LINE_LENGTH))
+        long lengthBytes = 0;
+        try (LineReader reader = new LineReader(InputFile.open(source), MAX_LINE_LENGTH))
         {
             for (byte[] line = reader.next(); null != line; line = reader.next())
             {
                 lines.add(line);
+                lengthBytes += line.length;
+                if (reader.isCut(line))
+                {
+                    throw new CommandException(ErrorCode.MESSAGE_TOO_LARGE, "line " + lines.size() + " of " + source +
+                        " is longer than " + MAX_LINE_LENGTH + " bytes", "Name a file with shorter lines.");
+                }
+                if (lines.size() > MAX_LINES || lengthBytes > (long)MAX_FILE_MIB << 20)
+                {
+                    throw new CommandException(ErrorCode.FILE_UNREADABLE, "the file " + source + " has more than " +
+                        MAX_LINES + " lines or " + MAX_FILE_MIB + " MiB", "Name a shorter file, or use 'pub --lines'.");
+                }
             }
         }
         if (lines.isEmpty())

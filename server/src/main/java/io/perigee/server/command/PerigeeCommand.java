@@ -1,6 +1,7 @@
 package io.perigee.server.command;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.input.ArgumentFiles;
 import io.perigee.server.terminal.BuildVersion;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ShutdownHook;
@@ -79,7 +80,7 @@ public final class PerigeeCommand implements Runnable
         {
             final CommandLine commandLine = commandLine(terminal, errors, args);
             checkVerbs(commandLine, args);
-            return commandLine.execute(args);
+            return commandLine.setExpandAtFiles(false).execute(ArgumentFiles.expand(args));
         }
         catch (final Throwable failure)
         {

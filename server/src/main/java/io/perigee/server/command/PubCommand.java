@@ -11,6 +11,7 @@ import io.perigee.server.command.message.MessageTemplate;
 import io.perigee.server.command.message.PublishRun;
 import io.perigee.server.command.message.TargetQueues;
 import io.perigee.server.terminal.DurationConverter;
+import io.perigee.server.terminal.InputFile;
 import io.perigee.server.terminal.LineReader;
 import io.perigee.server.terminal.Terminal;
 import io.perigee.server.terminal.TimeConverter;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Spec;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -241,7 +243,8 @@ final class PubCommand implements Callable<Integer>
         final String input = null != file ? file : null != lines ? lines : STANDARD_INPUT;
         if (!STANDARD_INPUT.equals(input))
         {
-            return LineReader.open(TypedText.expandHome(input));
+            final Path path = TypedText.expandHome(input);
+            return isWhole() ? InputFile.open(path) : InputFile.openStream(path, terminal.err());
         }
         if (null != System.console())
         {

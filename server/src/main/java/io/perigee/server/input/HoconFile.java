@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigIncludeContext;
 import com.typesafe.config.ConfigIncluder;
 import com.typesafe.config.ConfigIncluderFile;
+import com.typesafe.config.ConfigIncluderURL;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
@@ -15,6 +16,8 @@ import com.typesafe.config.ConfigValue;
 import io.perigee.settings.TypedText;
 
 import java.io.File;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -33,11 +36,10 @@ import java.util.stream.Stream;
  */
 public final class HoconFile
 {
-    /** For a file that cannot be parsed. */
-    public static final String HINT = "Write KEY = VALUE on each line, and put a value with signs in double quotes.";
+    private static final String HINT = "Write KEY = VALUE on each line, and put a value with signs in double quotes.";
 
     private static final List<String> SUFFIXES = List.of(".conf", ".json", ".properties");
-    private static final int MAX_INCLUDE_DEPTH = 50;
+    private static final int MAX_KEYS = 1000;
 
     private final Set<String> prefixEnds;
     private final Consumer<String> warnings;
@@ -62,7 +64,7 @@ public final class HoconFile
     public Map<String, ConfigValue> parse(final TextFile file)
     {
         final Map<String, ConfigValue> values = new LinkedHashMap<>();
-        parse(file, 0).resolve().entrySet().stream()
+        resolve(file).entrySet().stream()
             .sorted(Comparator.comparingInt((entry) -> entry.getValue().origin().lineNumber()))
             .forEach((entry) ->
             {
@@ -88,44 +90,90 @@ public final class HoconFile
             value.atKey("element").getString("element");
     }
 
-    private Config parse(final TextFile file, final int depth)
+    /**
+     * Check the limits of {@link #parse(TextFile)} alone, which also suit Java properties.
+     *
+     * @throws ConfigException if the file exceeds one.
+     */
+    public static void checkLimits(final TextFile file)
     {
+        new ParseBudget(MAX_KEYS).charge(file);
+    }
+
+    /** The fix for a file that cannot be parsed. */
+    public static String hint(final ConfigException failure)
+    {
+        return failure instanceof ParseBudget.Exceeded ? "Name the right file, or shorten it." : HINT;
+    }
+
+    private Config resolve(final TextFile file)
+    {
+        try
+        {
+            final Config config = parse(file, List.of(), new ParseBudget(MAX_KEYS));
+            SubstitutionBudget.check(file, config.root());
+            return config.resolve();
+        }
+        catch (final StackOverflowError ex)
+        {
+            // The depths of keys, brackets, includes and substitutions add up.
+            throw new ParseBudget.Exceeded(file, "is nested too deeply");
+        }
+    }
+
+    /** @param outer the files that include this one. */
+    private Config parse(final TextFile file, final List<Path> outer, final ParseBudget budget)
+    {
+        final Path path = file.path().toAbsolutePath().normalize();
+        if (outer.contains(path))
+        {
+            throw new ConfigException.Generic(file.path() + " includes itself, directly or through other files");
+        }
+        budget.charge(file);
+
         final ConfigParseOptions options = ConfigParseOptions.defaults().setOriginDescription(file.path().toString());
-        if (depth > 0 && PropertiesFile.hasSuffix(file.path()))
+        if (!outer.isEmpty() && PropertiesFile.hasSuffix(file.path()))
         {
             final Properties properties = new Properties();
             PropertiesFile.parse(file, warnings)
                 .forEach((key, value) -> properties.put(HoconText.extend(key, prefixEnds), value));
             return ConfigFactory.parseProperties(properties, options);
         }
+        final List<Path> chain = Stream.concat(outer.stream(), Stream.of(path)).toList();
         return ConfigFactory.parseString(HoconText.prepare(file, prefixEnds, warnings),
-            options.setSyntax(ConfigSyntax.CONF).setIncluder(new Includer(file.path(), depth, null)));
+            options.setSyntax(ConfigSyntax.CONF).setIncluder(new Includer(file.path(), chain, budget, null)));
     }
 
     /** Reads included files as the including one is read. */
-    private final class Includer implements ConfigIncluder, ConfigIncluderFile
+    private final class Includer implements ConfigIncluder, ConfigIncluderFile, ConfigIncluderURL
     {
         private final Path including;
-        private final int depth;
+        private final List<Path> chain;
+        private final ParseBudget budget;
         private final ConfigIncluder fallback;
 
-        Includer(final Path including, final int depth, final ConfigIncluder fallback)
+        Includer(final Path including, final List<Path> chain, final ParseBudget budget, final ConfigIncluder fallback)
         {
             this.including = including;
-            this.depth = depth;
+            this.chain = chain;
+            this.budget = budget;
             this.fallback = fallback;
         }
 
         @Override
         public ConfigIncluder withFallback(final ConfigIncluder includer)
         {
-            return new Includer(including, depth, includer);
+            return new Includer(including, chain, budget, includer);
         }
 
         @Override
         public ConfigObject include(final ConfigIncludeContext context, final String name)
         {
-            return name.matches("(file|jar|ftp|https?):.*") ? fallback.include(context, name) :
+            if (name.startsWith("file:"))
+            {
+                return include(context, pathOf(name));
+            }
+            return name.matches("(jar|ftp|https?):.*") ? fallback.include(context, name) :
                 include(context, including.resolveSibling(TypedText.expandHome(name)));
         }
 
@@ -135,23 +183,40 @@ public final class HoconFile
             return include(context, TypedText.expandHome(file.getPath()));
         }
 
+        @Override
+        public ConfigObject includeURL(final ConfigIncludeContext context, final URL url)
+        {
+            return "file".equals(url.getProtocol()) ? include(context, pathOf(url.toString())) :
+                ((ConfigIncluderURL)fallback).includeURL(context, url);
+        }
+
+        private Path pathOf(final String fileUrl)
+        {
+            try
+            {
+                return Path.of(URI.create(fileUrl));
+            }
+            catch (final IllegalArgumentException ignore)
+            {
+                // The path is relative or has blanks, or the URL has a host.
+                return Path.of(fileUrl.replaceFirst("file:(//[^/]*)?", ""));
+            }
+        }
+
         private ConfigObject include(final ConfigIncludeContext context, final Path path)
         {
             final List<Path> files = find(path);
-            if (depth >= MAX_INCLUDE_DEPTH)
-            {
-                throw new ConfigException.Generic(including + " includes itself, directly or through other files");
-            }
             if (files.isEmpty())
             {
-                final String sentence = including + " includes " + path + ", which does not exist";
+                final String sentence = including + " includes " + path +
+                    (Files.exists(path) ? ", which is not a regular file" : ", which does not exist");
                 if (!context.parseOptions().getAllowMissing())
                 {
                     throw new ConfigException.Generic(sentence);
                 }
                 warnings.accept(sentence);
             }
-            return files.stream().map((file) -> parse(TextFile.read(file), depth + 1))
+            return files.stream().map((file) -> parse(TextFile.read(file), chain, budget))
                 .reduce(Config::withFallback).orElse(ConfigFactory.empty()).root();
         }
 

@@ -1,5 +1,6 @@
 package io.perigee.server.input;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
@@ -16,10 +17,12 @@ import java.util.regex.Pattern;
  */
 public final class LiteralHocon
 {
-    /** The parser's time grows with the square of the number of keys. */
     private static final int MAX_KEYS = 10_000;
+    private static final int KEYS_PER_PART = 250;
+    private static final Pattern STRUCTURE = Pattern.compile(HoconText.QUOTED + "|" + HoconText.COMMENT +
+        "|(?<open>[{\\[])|(?<close>[}\\]])|(?<key>\n(?=\\h*+[\\w-]++\\.[\\w.\"-]++\\h*+[={]))");
     private static final Pattern TOKEN = Pattern.compile(HoconText.QUOTED + "|" + HoconText.COMMENT +
-        "|(?<indirect>\\$\\{|\\+=|(?<![\\w.-])include(?![\\w.-]))|(?<key>[=:]\\s*+\\{?|\\{)");
+        "|(?<indirect>\\$\\{|\\+=|(?<![\\w.-])include(?![\\w.-]))");
 
     private LiteralHocon()
     {
@@ -33,6 +36,7 @@ public final class LiteralHocon
         {
             throw new ConfigException.Generic(file.path() + " has a key or a certificate; name the right file");
         }
+        new ParseBudget(MAX_KEYS).charge(file);
         try
         {
             final String text = HoconText.prepare(file, Set.of(), (warning) ->
@@ -41,8 +45,7 @@ public final class LiteralHocon
                     warning.replaceFirst(", so the value in (line \\d+) is ignored$", "; merge it with $1"));
             });
             check(file.path(), text);
-            return ConfigFactory.parseString(text, ConfigParseOptions.defaults().setSyntax(ConfigSyntax.CONF)
-                .setOriginDescription(file.path().toString())).root();
+            return parseInParts(file.path(), text).root();
         }
         catch (final StackOverflowError ex)
         {
@@ -50,20 +53,44 @@ public final class LiteralHocon
         }
     }
 
+    /** The parser copies all of {@code a} for each key {@code a.b}, so thousands of such keys are parsed in parts. */
+    private static Config parseInParts(final Path path, final String text)
+    {
+        final Matcher token = STRUCTURE.matcher(text);
+        Config config = null;
+        int start = 0;
+        int depth = 0;
+        int keyCount = 0;
+        while (token.find())
+        {
+            depth += (null == token.group("open") ? 0 : 1) - (null == token.group("close") ? 0 : 1);
+            if (0 == depth && null != token.group("key") && 0 == ++keyCount % KEYS_PER_PART)
+            {
+                config = addPart(config, path, text.substring(0, token.end()), start);
+                start = token.end();
+            }
+        }
+        return addPart(config, path, text, start);
+    }
+
+    /** Empty lines take the place of the text before the start, so that errors name the right line. */
+    private static Config addPart(final Config earlier, final Path path, final String text, final int start)
+    {
+        final Config part = ConfigFactory.parseString(
+            "\n".repeat((int)text.substring(0, start).lines().count()) + text.substring(start),
+            ConfigParseOptions.defaults().setSyntax(ConfigSyntax.CONF).setOriginDescription(path.toString()));
+        return null == earlier ? part : part.withFallback(earlier);
+    }
+
     private static void check(final Path path, final String text)
     {
         final Matcher token = TOKEN.matcher(text);
-        int keyCount = 0;
         while (token.find())
         {
             if (null != token.group("indirect"))
             {
                 throw new ConfigException.Generic("line " + text.substring(0, token.end()).lines().count() + " of " +
                     path + ": '" + token.group() + "' is not supported; write the values themselves, in double quotes");
-            }
-            if (null != token.group("key") && ++keyCount > MAX_KEYS)
-            {
-                throw new ConfigException.Generic(path + " has more than " + MAX_KEYS + " keys");
             }
         }
     }

@@ -2,7 +2,7 @@ package io.perigee.server.input;
 
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
-import io.perigee.server.terminal.LineReader;
+import io.perigee.server.terminal.InputFile;
 import io.perigee.server.terminal.Sizes;
 import io.perigee.server.terminal.UnicodeInput;
 
@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /**
  * The text of a small file, whichever Unicode encoding and line ends it was saved with. Bytes of another encoding are
@@ -20,7 +21,9 @@ import java.nio.file.Path;
  */
 public record TextFile(Path path, String text)
 {
-    private static final int MAX_LENGTH = 4 * 1024 * 1024;
+    public static final int MAX_LENGTH = 4 * 1024 * 1024;
+    /** The writer of a pipe may have to fetch the text first. At a terminal it may also prompt for a password. */
+    private static final Duration PIPE_TIMEOUT = Duration.ofSeconds(null == System.console() ? 10 : 300);
 
     /**
      * Read a file, once: it may be a pipe.
@@ -35,9 +38,10 @@ public record TextFile(Path path, String text)
     /** The same with another limit. */
     public static TextFile read(final Path path, final int maxBytes)
     {
-        try (InputStream in = new UnicodeInput(LineReader.open(path)))
+        try (InputStream in = new UnicodeInput(InputFile.open(path)))
         {
-            final byte[] bytes = in.readNBytes(maxBytes + 1);
+            final byte[] bytes = InputFile.within(path, PIPE_TIMEOUT, () -> in.readNBytes(maxBytes + 1),
+                "its writer has not finished within " + PIPE_TIMEOUT.toSeconds() + " s");
             final String text = new String(bytes, StandardCharsets.UTF_8);
             if (bytes.length > maxBytes || text.indexOf(0) >= 0)
             {

@@ -1,14 +1,8 @@
 package io.perigee.server.terminal;
 
-import io.perigee.protocol.ErrorCode;
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
@@ -19,6 +13,8 @@ import java.util.stream.IntStream;
 public final class LineReader implements AutoCloseable
 {
     private static final int CHUNK_LENGTH = 64 * 1024;
+    /** A line that is too long is skipped up to this length past the limit, since it may have no end. */
+    private static final int MAX_SKIPPED_MIB = 64;
     /** No byte has this value. */
     private static final int NO_DELIMITER = 256;
     private static final byte[] BYTE_ORDER_MARK = {(byte)0xEF, (byte)0xBB, (byte)0xBF};
@@ -33,6 +29,7 @@ public final class LineReader implements AutoCloseable
     private boolean isStarted;
     private boolean isReturnAnEnd;
     private boolean isAfterReturn;
+    private boolean isAbandoned;
     private int position;
     private int limit;
     private boolean isWholePending;
@@ -71,48 +68,28 @@ public final class LineReader implements AutoCloseable
         return isText;
     }
 
-    public static InputStream open(final Path file)
-    {
-        try
-        {
-            if (Files.isDirectory(file))
-            {
-                throw unreadable(file, "it is a directory", null);
-            }
-            return Files.newInputStream(file);
-        }
-        catch (final NoSuchFileException ex)
-        {
-            throw unreadable(file, "there is no such file", ex);
-        }
-        catch (final AccessDeniedException ex)
-        {
-            throw unreadable(file, "permission denied", ex);
-        }
-        catch (final IOException ex)
-        {
-            throw unreadable(file, ex.getMessage(), ex);
-        }
-    }
-
     /**
      * Read the next line. Blocks.
      *
      * @return null at the end. A line that is too long is cut after one byte too many.
+     * @throws IOException also after a line whose end was not found.
      */
     public byte[] next() throws IOException
     {
+        if (isAbandoned && NO_DELIMITER != delimiter)
+        {
+            throw new IOException("a line has no end within " + MAX_SKIPPED_MIB + " MiB");
+        }
+
         line.reset();
+        long unreadBytes = maxLengthBytes + (NO_DELIMITER == delimiter ? 0 : (long)MAX_SKIPPED_MIB << 20);
         boolean isLine = isWholePending;
         isWholePending = false;
-        while (fill())
+        while (!isAbandoned && fill())
         {
             final int start = isAfterReturn && '\n' == chunk[position] ? ++position : position;
             isAfterReturn = false;
-            while (position < limit && delimiter != chunk[position] && !(isReturnAnEnd && '\r' == chunk[position]))
-            {
-                position++;
-            }
+            moveToLineEnd();
             final int room = maxLengthBytes + 1 + (isText ? BYTE_ORDER_MARK.length + 1 : 0) - line.size();
             line.write(chunk, start, Math.min(position - start, room));
             if (position < limit)
@@ -121,6 +98,8 @@ public final class LineReader implements AutoCloseable
                 isLine = true;
                 break;
             }
+            unreadBytes -= position - start;
+            isAbandoned = unreadBytes < 0;
         }
 
         final byte[] bytes = isText ? trim(line.toByteArray()) : line.toByteArray();
@@ -144,6 +123,14 @@ public final class LineReader implements AutoCloseable
         {
             // All data was read.
             position = limit;
+        }
+    }
+
+    private void moveToLineEnd()
+    {
+        while (position < limit && delimiter != chunk[position] && !(isReturnAnEnd && '\r' == chunk[position]))
+        {
+            position++;
         }
     }
 
@@ -176,11 +163,5 @@ public final class LineReader implements AutoCloseable
         final int end = bytes.length > 0 && '\r' == bytes[bytes.length - 1] ? bytes.length - 1 : bytes.length;
         final int length = Math.min(end - start, maxLengthBytes + 1);
         return length == bytes.length ? bytes : Arrays.copyOfRange(bytes, start, start + length);
-    }
-
-    private static CommandException unreadable(final Path file, final String why, final Throwable cause)
-    {
-        return new CommandException(
-            ErrorCode.FILE_UNREADABLE, "the file " + file + " cannot be read: " + why, cause);
     }
 }

@@ -20,7 +20,8 @@ public final class SimilarNames
         int closestDistance = MAX_DISTANCE + 1;
         for (final String candidate : candidates)
         {
-            final int distance = distance(name, candidate);
+            final int distance = Math.abs(name.length() - candidate.length()) > MAX_DISTANCE ?
+                Integer.MAX_VALUE : distance(name, candidate);
             if (distance < closestDistance)
             {
                 closest = candidate;

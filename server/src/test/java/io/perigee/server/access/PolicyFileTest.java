@@ -106,6 +106,20 @@ class PolicyFileTest
     }
 
     @Test
+    void shouldKeepRulesAndLineNumbersOfALongFile()
+    {
+        final StringBuilder text = new StringBuilder();
+        for (int i = 0; i < 600; i++)
+        {
+            text.append("users.u" + i % 300 + (i < 300 ? ".read" : ".write") + " = [a]\n");
+        }
+
+        assertEquals(300, parse(text.toString()).users().size());
+        assertEquals(parse("users {" + text.toString().replace("users.", "") + "}"), parse(text.toString()));
+        assertTrue(refusal(text + "users.u1.red = [a]").startsWith("line 601 of p"));
+    }
+
+    @Test
     void shouldReadBackAnyPolicy()
     {
         for (int seed = 0; seed < 300; seed++)

@@ -6,7 +6,6 @@ import io.perigee.server.terminal.Failures;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.xml.sax.InputSource;
-import org.xml.sax.helpers.DefaultHandler;
 import uk.co.real_logic.sbe.ir.Ir;
 import uk.co.real_logic.sbe.ir.Token;
 import uk.co.real_logic.sbe.json.JsonTokenListener;
@@ -16,7 +15,6 @@ import uk.co.real_logic.sbe.xml.IrGenerator;
 import uk.co.real_logic.sbe.xml.ParserOptions;
 import uk.co.real_logic.sbe.xml.XmlSchemaParser;
 
-import javax.xml.parsers.SAXParserFactory;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -108,7 +106,7 @@ final class SbeSchemas
         try
         {
             // The parser of SBE would also print errors of the syntax to standard error.
-            SAXParserFactory.newInstance().newSAXParser().parse(file.toFile(), new DefaultHandler());
+            SchemaBudget.check(file);
             final ParserOptions options = ParserOptions.builder().xIncludeAware(true).stopOnError(true)
                 .errorPrintStream(new PrintStream(errors, true, UTF_8)).build();
 

@@ -25,6 +25,8 @@ final class JsonObjects
     private static final int CHUNK_LENGTH = 64 * 1024;
     /** An escape has up to six characters for a byte. */
     private static final int ESCAPE_LENGTH = 6;
+    /** More than the properties of a message can have. */
+    private static final int MAX_FIELDS = 64 * 1024;
     private static final JsonFactory JSON = JsonFactory.builder()
         .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
         .disable(TokenStreamFactory.Feature.CHARSET_DETECTION)
@@ -38,6 +40,7 @@ final class JsonObjects
     private long line = 1;
     private long objectLine;
     private long openArrays;
+    private int fieldCount;
 
     JsonObjects(final InputStream in, final int maxBodyLength)
     {
@@ -48,8 +51,14 @@ final class JsonObjects
     /** The next object, or null at the end. Its values are maps, empty lists for arrays, null, or texts as written. */
     Map<?, ?> next() throws IOException
     {
+        fieldCount = 0;
+        long gapLength = 0;
         while (fill() && GAP.indexOf(Byte.toUnsignedInt(chunk[position])) >= 0)
         {
+            if (gapLength++ > maxLength)
+            {
+                throw new IOException("it has no JSON object within " + maxLength + " bytes");
+            }
             final byte c = take();
             openArrays += '[' == c ? 1 : ']' == c ? -1 : 0;
         }
@@ -108,6 +117,10 @@ final class JsonObjects
         final Map<String, Object> fields = new LinkedHashMap<>();
         for (String name = parser.nextName(); null != name; name = parser.nextName())
         {
+            if (++fieldCount > MAX_FIELDS)
+            {
+                throw invalid("starts a JSON object with more than " + MAX_FIELDS + " fields");
+            }
             if (fields.containsKey(name))
             {
                 throw invalid("is not valid JSON: it has the field '" + name + "' twice");

@@ -52,9 +52,16 @@ public final class AccessImport
         }
 
         final List<String> lines = new ArrayList<>();
+        long length = 0;
         for (final Account account : accounts.values())
         {
             final String line = policyLine(account);
+            length += line.length();
+            if (length > TextFile.MAX_LENGTH)
+            {
+                throw new CommandException(ErrorCode.POLICY_INVALID, "the translated ACL exceeds the " +
+                    Policy.MAX_LENGTH_BYTES + " bytes of a policy", "Remove accounts or lists from a copy of the ACL.");
+            }
             lines.add(line);
             plan.show("allow", new Plan.Entry("user", account.name(), null, line.substring(line.indexOf('{'))));
         }

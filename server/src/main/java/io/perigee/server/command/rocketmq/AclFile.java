@@ -42,11 +42,16 @@ final class AclFile
         "SUB", Permission.READ, "PUB|SUB", Permission.READ_WRITE, "SUB|PUB", Permission.READ_WRITE);
     private static final int MIN_KEY_LENGTH = 7;
     private static final int MAX_ALIASES = 10_000;
+    /** The parser's time grows with the square of a line's length. */
+    private static final int MAX_LINE_LENGTH = 256 * 1024;
+    private static final int MAX_NODES = 200_000;
     private static final String NO_ADDRESSES =
         "An address gives no rights: its clients must sign their requests, and get the rights of their user.";
 
     private final TextFile file;
     private final Omissions omissions;
+    private long visitedCount;
+    private long visitedLength;
 
     AclFile(final TextFile file, final Omissions omissions)
     {
@@ -126,6 +131,7 @@ final class AclFile
 
     private void addEntry(final Map<String, Integer> listed, final String prefix, final Node entry)
     {
+        visit(entry);
         final List<String> parts = entry instanceof final ScalarNode scalar ?
             Stream.of(scalar.getValue().split("=")).filter((part) -> !part.isEmpty()).toList() : List.of();
         if (2 != parts.size())
@@ -165,6 +171,13 @@ final class AclFile
 
     private Node parse()
     {
+        if (file.text().chars().filter((c) -> "\n,[{".indexOf(c) >= 0).count() > MAX_NODES ||
+            file.text().lines().anyMatch((line) -> line.length() > MAX_LINE_LENGTH))
+        {
+            throw invalid(file.path().toString(), "the YAML has more than " + MAX_NODES +
+                " lines and entries, or a line of more than " + MAX_LINE_LENGTH + " characters");
+        }
+
         final LoaderOptions options = new LoaderOptions();
         options.setTagInspector((tag) -> true);
         options.setCodePointLimit(Integer.MAX_VALUE);
@@ -196,6 +209,7 @@ final class AclFile
         while (!pending.isEmpty())
         {
             final Node next = pending.remove(0);
+            visit(next);
             if (!(next instanceof final MappingNode mapping))
             {
                 throw invalid(place(next), rule);
@@ -236,12 +250,24 @@ final class AclFile
     /** Empty if it is absent. */
     private String text(final Node node, final String subject)
     {
+        visit(node);
         if (null != node && !(node instanceof ScalarNode))
         {
             throw invalid(place(node), subject + " must be a single value");
         }
 
         return isAbsent(node) ? "" : ((ScalarNode)node).getValue();
+    }
+
+    /** Aliases let a short file repeat its nodes many times. */
+    private void visit(final Node node)
+    {
+        visitedLength += node instanceof final ScalarNode scalar ? scalar.getValue().length() : 0;
+        if (++visitedCount > MAX_NODES || visitedLength > TextFile.MAX_LENGTH)
+        {
+            throw invalid(file.path().toString(), "with its aliases, the YAML has more than " + MAX_NODES +
+                " values or " + TextFile.MAX_LENGTH + " characters");
+        }
     }
 
     private static boolean isAbsent(final Node node)

@@ -27,6 +27,8 @@ final class ExportFile
 {
     static final int MAX_LENGTH_BYTES = 16 * 1024 * 1024;
 
+    private static final int MAX_VALUES = 500_000;
+    private static final int MAX_PATH_LENGTH = 2048;
     private static final String TOPICS = "topicConfigTable";
     private static final String GROUPS = "subscriptionGroupTable";
     /** RocketMQ writes numeric keys without quotes; the other liberties are for edited files. */
@@ -46,6 +48,7 @@ final class ExportFile
 
     private final TextFile file;
     private final Omissions omissions;
+    private int valueCount;
 
     /**
      * @param line   where the value starts.
@@ -229,7 +232,7 @@ final class ExportFile
             {
                 throw invalid(1, "the file is empty");
             }
-            final Value root = value(parser);
+            final Value root = value(parser, 0);
             if (null != parser.nextToken())
             {
                 throw invalid(parser.currentTokenLocation().getLineNr(), "there is text after the end of the JSON");
@@ -248,10 +251,23 @@ final class ExportFile
         }
     }
 
-    /** No array is translated, so the elements are skipped. */
-    private Value value(final JsonParser parser)
+    /**
+     * No array is translated, so the elements are skipped.
+     *
+     * @param pathLength of the names that lead to the value, which a report repeats.
+     */
+    private Value value(final JsonParser parser, final int pathLength)
     {
         final int line = parser.currentTokenLocation().getLineNr();
+        if (++valueCount > MAX_VALUES)
+        {
+            throw invalid(line, "the file has more than " + MAX_VALUES + " values");
+        }
+        if (pathLength > MAX_PATH_LENGTH)
+        {
+            throw invalid(line, "the nested names have more than " + MAX_PATH_LENGTH + " characters");
+        }
+
         final Map<String, Value> fields = new LinkedHashMap<>();
         if (!parser.isExpectedStartObjectToken())
         {
@@ -262,7 +278,8 @@ final class ExportFile
 
         for (String name = parser.nextName(); null != name; name = parser.nextName())
         {
-            if (JsonToken.VALUE_NULL != parser.nextToken() && null != fields.put(name, value(parser)))
+            if (JsonToken.VALUE_NULL != parser.nextToken() &&
+                null != fields.put(name, value(parser, pathLength + name.length() + 1)))
             {
                 throw invalid(fields.get(name).line, "'" + name + "' is repeated");
             }

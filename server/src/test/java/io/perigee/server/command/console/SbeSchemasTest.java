@@ -71,6 +71,38 @@ class SbeSchemasTest
             assertThrows(CommandException.class, () -> new SbeSchemas(List.of(directory))).code());
     }
 
+    @Test
+    void shouldRejectSchemasThatAreDeepEndlessOrMultiply(@TempDir final Path directory) throws IOException
+    {
+        final StringBuilder doubling = new StringBuilder("<types>");
+        for (int i = 0; i < 40; i++)
+        {
+            doubling.append("<composite name='t" + i + "'>" + ("<ref type='t" + (i + 1) + "'/>").repeat(2))
+                .append("</composite>");
+        }
+        final Map<String, String> causes = Map.of(
+            "<a>".repeat(10_000), "64 levels", doubling + "</types>", "200000 elements",
+            "<a><include xmlns='http://www.w3.org/2001/XInclude' href='/dev/zero'/></a>", "/dev/zero");
+        for (final String text : causes.keySet())
+        {
+            final Path file = Files.writeString(directory.resolve("schema.xml"), text);
+            final CommandException failure = assertThrows(CommandException.class, () -> new SbeSchemas(List.of(file)));
+            assertTrue(failure.getMessage().contains(causes.get(text)), failure.getMessage());
+        }
+    }
+
+    @Test
+    void shouldReadAnIncludedFile(@TempDir final Path directory) throws IOException
+    {
+        final String whole = Files.readString(Orders.SCHEMA);
+        final String types = whole.substring(whole.indexOf("<types>"), whole.indexOf("</types>")) + "</types>";
+        Files.writeString(directory.resolve("common types.xml"), types);
+        final Path file = Files.writeString(directory.resolve("schema.xml"),
+            whole.replace(types, "<include xmlns='http://www.w3.org/2001/XInclude' href='common types.xml'/>"));
+
+        assertEquals("NewOrder", new SbeSchemas(List.of(file)).decode(order.array(), MAX_LENGTH).get("template"));
+    }
+
     private static String error(final byte[] body)
     {
         return SCHEMAS.decode(body, MAX_LENGTH).get("error");

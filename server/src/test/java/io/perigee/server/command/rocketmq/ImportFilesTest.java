@@ -148,6 +148,15 @@ class ImportFilesTest
         assertFalse(omissions.text().contains("for-tests") || omissions.text().contains("20240917"), omissions::text);
     }
 
+    @Test
+    void shouldRefuseFilesThatMultiplyTheWork()
+    {
+        assertRefused("nested names", () -> export(("{" + "a".repeat(1000) + ":").repeat(100)));
+        assertRefused("lines and entries", () -> acl("accounts: [" + "a,\n".repeat(150_000)));
+        assertRefused("with its aliases", () -> acl(
+            "accounts:\n- &a {accessKey: k, secretKey: " + "s".repeat(10_000) + "}\n" + "- *a\n".repeat(500)));
+    }
+
     private static void readDamaged(final String sample, final Random random, final Consumer<String> reader)
     {
         final String marks = "{}[]:,\"'\\*&!|>-=#%? \t\n0x\u0001\u00a0";
