@@ -255,6 +255,13 @@ public final class OutgoingMessage
         return this;
     }
 
+    /** Whether the message has no delay, or a delivery time that has passed. */
+    @Internal
+    public boolean isDueAt(final long timeMs)
+    {
+        return Delay.NONE == delayKind || Delay.AT == delayKind && delay <= timeMs;
+    }
+
     /** As in {@link Delay}. */
     @Internal
     public int delayKind()

@@ -3,6 +3,7 @@ package io.perigee.client;
 import io.perigee.protocol.ErrorCode;
 
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Turns messages into other messages exactly once, in the caller's thread, without allocation and without waiting. It
@@ -18,7 +19,8 @@ import java.time.Duration;
 public interface Processor extends AutoCloseable
 {
     /**
-     * Name a topic for outputs. It must exist at the broker of the inputs; until then no input is handed out.
+     * Name a topic for outputs. It must exist at the broker of the inputs; until then no input is handed out. If a
+     * handler adds a topic that is missing, only the inputs with outputs for it wait.
      *
      * @return the topic, the same for the same name.
      */
@@ -26,12 +28,13 @@ public interface Processor extends AutoCloseable
 
     /**
      * Hand out inputs, send their step, receive answers, keep the sessions alive, connect. Never waits: under back
-     * pressure it hands out fewer inputs, or none. Must be called regularly.
+     * pressure it hands out fewer inputs, or none. A slow handler gets fewer inputs too. Must be called regularly.
      *
      * @param limit largest number of inputs.
      * @return number of inputs that were handed out.
      * @throws PerigeeException      if outputs are refused, and time alone cannot help: they are too large, or their
-     *                               queue or the right to write it is missing. Later polls try their input again.
+     *                               queue or the right to write it is missing. The message names the input, which
+     *                               is one of the {@link #failedInputs()}.
      * @throws IllegalStateException if a handler calls it.
      */
     int poll(StepHandler handler, int limit);
@@ -47,7 +50,7 @@ public interface Processor extends AutoCloseable
     boolean isClosed();
 
     /**
-     * The last error. That of a refused step stays until a step is stored.
+     * The last error. That of a waiting input stays until the input is stored.
      *
      * @return OK while none is known.
      */
@@ -57,6 +60,38 @@ public interface Processor extends AutoCloseable
      * The queue, topic, right or limit that {@link #fault()} is about; may be empty.
      */
     String faultDetail();
+
+    /**
+     * The inputs at which queues wait. Each is tried again after a pause, while the other queues continue. Allocates
+     * unless the result is empty.
+     */
+    default List<FailedInput> failedInputs()
+    {
+        return List.of();
+    }
+
+    /**
+     * Pass a failed input without outputs. If the processor or its broker ends before that is stored, the input comes
+     * again.
+     *
+     * @return false if it is not one of the {@link #failedInputs()} any more.
+     */
+    default boolean skip(final FailedInput input)
+    {
+        return false;
+    }
+
+    /**
+     * Copy a failed input to the dead letters of the group, and {@link #skip} it once the copy is stored. Otherwise it
+     * becomes a failed input again. The copy is not part of a step, and can be stored twice.
+     *
+     * @return false if it is not one of the {@link #failedInputs()} any more, or the request cannot be sent now.
+     * @throws IllegalStateException if a handler calls it.
+     */
+    default boolean deadLetter(final FailedInput input)
+    {
+        return false;
+    }
 
     /**
      * The broker of the inputs and outputs; null as long as none was found.

@@ -89,4 +89,18 @@ public interface PublishedTopic
     {
         return false;
     }
+
+    /** The longest message or step of the topic's client. A broker's limit can be lower. */
+    @Internal
+    default int maxLengthBytes()
+    {
+        return Integer.MAX_VALUE;
+    }
+
+    /** The time of the topic's client, in milliseconds since the epoch. */
+    @Internal
+    default long timeMs()
+    {
+        return 0;
+    }
 }

@@ -3,6 +3,7 @@ package io.perigee.client;
 import io.perigee.client.annotation.Internal;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.Delay;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.StepLayout;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -18,6 +19,9 @@ import java.util.Objects;
  * </pre>
  * A step copies its messages. It is reusable, and allocates only when it is longer than ever before. Its topics are
  * resolved by the offer, so it can be filled without a session. Belongs to one thread.
+ * <p>
+ * Past {@code perigee.client.max.message.length} a step only counts its messages, and its offer is refused. The step of
+ * a processor throws a {@link PerigeeException} there.
  *
  * @see Publisher#offer(Step)
  */
@@ -90,7 +94,7 @@ public final class Step
     /**
      * Add a message. Its own topic and queue are ignored.
      *
-     * @throws IllegalArgumentException if it is delayed.
+     * @throws IllegalArgumentException if it is not due yet.
      */
     public Step send(final PublishedTopic topic, final int queueId, final OutgoingMessage message)
     {
@@ -101,7 +105,7 @@ public final class Step
      * Add a message for its {@linkplain OutgoingMessage#queueId(int) own queue}, or for the
      * {@linkplain OutgoingMessage#queueByKey() queue of its key}.
      *
-     * @throws IllegalArgumentException if it is delayed.
+     * @throws IllegalArgumentException if it is not due yet.
      */
     public Step send(final PublishedTopic topic, final OutgoingMessage message)
     {
@@ -116,10 +120,15 @@ public final class Step
      */
     public Step expectEnd(final PublishedTopic topic, final int queueId, final long endOffset)
     {
+        if (!admit(conditions, topic, StepLayout.CONDITION_LENGTH))
+        {
+            return this;
+        }
+
         final int row = conditions.reserve(StepLayout.CONDITION_LENGTH);
         StepLayout.putQueue(conditions.buffer, row, 0, queueId);
         StepLayout.putExpected(conditions.buffer, row, endOffset);
-        conditions.add(Objects.requireNonNull(topic, "topic"), false, StepLayout.CONDITION_LENGTH);
+        conditions.add(topic, false, StepLayout.CONDITION_LENGTH);
         return this;
     }
 
@@ -140,13 +149,13 @@ public final class Step
     /** Number of messages. */
     public int messageCount()
     {
-        return messages.count;
+        return messages.count + messages.excessCount;
     }
 
     /** Number of conditions on the ends of queues. */
     public int conditionCount()
     {
-        return conditions.count;
+        return conditions.count + conditions.excessCount;
     }
 
     /**
@@ -155,7 +164,14 @@ public final class Step
      */
     public int lengthBytes()
     {
-        return messages.length + conditions.length + inputs.length;
+        return messages.length + messages.excessLength + conditions.length + conditions.excessLength + inputs.length;
+    }
+
+    /** Whether the step is too long for its client, and lacks messages or conditions. */
+    @Internal
+    public boolean isOverfull()
+    {
+        return messages.excessCount + conditions.excessCount > 0;
     }
 
     /**
@@ -252,19 +268,51 @@ public final class Step
     private Step add(
         final PublishedTopic topic, final int queueId, final boolean isByKey, final OutgoingMessage message)
     {
-        if (Delay.NONE != message.delayKind())
+        if (Delay.NONE != message.delayKind() && !message.isDueAt(topic.timeMs()))
         {
             throw new IllegalArgumentException("a delayed message cannot be in a step: offer it by itself");
         }
 
         final int length = lengthOf((int)Math.min(message.payloadLength(), MAX_CAPACITY));
+        if (!admit(messages, topic, length))
+        {
+            return this;
+        }
+
         final int row = messages.reserve(length);
         StepLayout.putQueue(messages.buffer, row, 0, queueId);
         BatchEntry.putHeader(messages.buffer, row + StepLayout.ENTRY_OFFSET, message.keysLength(),
             message.propertiesLength(), message.bodyLength(), message.userFlag(), message.tagHash());
         message.copyPayload(messages.buffer, row + StepLayout.PAYLOAD_OFFSET);
-        messages.add(Objects.requireNonNull(topic, "topic"), isByKey, length);
+        messages.add(topic, isByKey, length);
         return this;
+    }
+
+    /** Returns false for a row that is only counted, so that a step without end takes no more memory. */
+    private boolean admit(final Rows rows, final PublishedTopic topic, final int rowLength)
+    {
+        final int maxLength = Math.min(MAX_CAPACITY, Objects.requireNonNull(topic, "topic").maxLengthBytes());
+        if (rowLength <= maxLength - lengthBytes())
+        {
+            return true;
+        }
+
+        final boolean isCountable = rowLength <= MAX_CAPACITY - lengthBytes();
+        if (isCountable)
+        {
+            rows.excessCount++;
+            rows.excessLength += rowLength;
+        }
+        if (isOfProcessor)
+        {
+            throw new PerigeeException(ErrorCode.OUTPUTS_TOO_LARGE, "they exceed " + maxLength + " bytes");
+        }
+        if (!isCountable)
+        {
+            throw new IllegalArgumentException("the step is far longer than its limit of " + maxLength +
+                " bytes: send less in one step (" + ErrorCode.OUTPUTS_TOO_LARGE.label() + ")");
+        }
+        return false;
     }
 
     /** Rows of one kind, as {@link StepLayout} describes them, with their topics. */
@@ -277,6 +325,9 @@ public final class Step
         int[] offsets = new int[INITIAL_COUNT];
         int count;
         int length;
+        /** The number and length of the rows after these, which were not copied. */
+        int excessCount;
+        int excessLength;
         private PublishedTopic[] topics = new PublishedTopic[INITIAL_COUNT];
         private boolean[] areByKey = new boolean[INITIAL_COUNT];
 
@@ -285,10 +336,6 @@ public final class Step
         {
             if (rowLength > buffer.capacity() - length)
             {
-                if (rowLength > MAX_CAPACITY - length)
-                {
-                    throw new IllegalArgumentException("the step would be longer than 1 GiB: send less in one step");
-                }
                 buffer.wrap(Arrays.copyOf(buffer.byteArray(), BitUtil.findNextPositivePowerOfTwo(length + rowLength)));
             }
             return length;
@@ -312,6 +359,11 @@ public final class Step
 
         void truncate(final int newCount)
         {
+            if (newCount <= count)
+            {
+                excessCount = 0;
+                excessLength = 0;
+            }
             if (newCount < count)
             {
                 length = offsets[newCount];

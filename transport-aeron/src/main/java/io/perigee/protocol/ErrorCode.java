@@ -238,6 +238,9 @@ public enum ErrorCode
     /** A processor's outputs and conditions for one input do not fit into a step. */
     OUTPUTS_TOO_LARGE(2050, "the outputs of one input do not fit into a step",
         "Send less per input, or raise perigee.client.max.message.length and perigee.broker.max.message.length."),
+    /** The handler of a processor has thrown for an input. */
+    HANDLER_FAILED(2051, "the handler has thrown an exception",
+        "Correct the handler, or pass the input with Processor.skip or Processor.deadLetter."),
     /** A message without a key was sent to a topic that keeps last values. */
     KEY_MISSING(2035, "the topic keeps last values, and the message has no key", "Give the message a key."),
     /** A message is longer than the last values of its topic may be. */

@@ -1,5 +1,6 @@
 package io.perigee.client.consumer.listener;
 
+import io.perigee.client.PerigeeException;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
@@ -16,10 +17,20 @@ public interface ConsumeStepContext
     MessageQueue getMessageQueue();
 
     /**
+     * Why the outputs of this input were refused after an earlier call; null if they were not. Such a call has one
+     * input. The listener can send the outputs again, skip the input by sending none, or throw until it becomes a dead
+     * letter.
+     */
+    default PerigeeException getRefusal()
+    {
+        return null;
+    }
+
+    /**
      * Send to the queue with the number of the input queue, modulo the number of queues, which keeps the order of the
      * inputs. A topic that keeps last values gets the message in the queue of its key.
      *
-     * @throws MQClientException if the message is not valid, is delayed, or is a batch.
+     * @throws MQClientException if the message is not valid, is not due yet, is a batch, or exceeds the step.
      */
     void send(Message msg) throws MQClientException;
 

@@ -105,7 +105,8 @@ public final class BrokerConsumer
     /** For a step listener, before the first cycle. */
     BrokerConsumer sendOutputsWith(final StepSubscriber steps)
     {
-        outputs = new StepOutputs(steps, log);
+        outputs = new StepOutputs(steps, ownership);
+        queues.admission(outputs::admit);
         return this;
     }
 
@@ -141,7 +142,7 @@ public final class BrokerConsumer
         int workCount = 0;
         try
         {
-            workCount += sendOutputs(nowNs);
+            workCount += sendOutputs();
             workCount += isReady ? queues.handOver() : 0;
         }
         finally
@@ -151,9 +152,9 @@ public final class BrokerConsumer
         return workCount;
     }
 
-    private int sendOutputs(final long nowNs)
+    private int sendOutputs()
     {
-        return null == outputs ? 0 : outputs.send(queues.all(), nowNs);
+        return null == outputs ? 0 : outputs.send();
     }
 
     /** Send failed messages back, return credit, and commit. */
@@ -294,7 +295,7 @@ public final class BrokerConsumer
     /** Commit, and have the broker store that at once. */
     void flush()
     {
-        sendOutputs(clock.nanoTime());
+        sendOutputs();
         commit();
         subscriber.flushCommits();
     }

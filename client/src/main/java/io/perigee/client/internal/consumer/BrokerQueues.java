@@ -48,6 +48,7 @@ final class BrokerQueues implements MessageHandler
     private final Map<MessageQueue, SnapshotMark> endMarks = new TreeMap<>();
     /** The queue of the last record of this poll; null if it has to be looked up. */
     private QueueIntake arriving;
+    private ToIntFunction<QueueWindow> admission = (window) -> Integer.MAX_VALUE;
     private long nowNs;
 
     BrokerQueues(
@@ -67,6 +68,12 @@ final class BrokerQueues implements MessageHandler
         this.failedMessages = failedMessages;
         this.batchMaxSize = settings.dispatchLimit();
         this.runLimit = Math.max(1, RUN_LIMIT / batchMaxSize) * batchMaxSize;
+    }
+
+    /** Set a further limit for the next run of a queue. */
+    void admission(final ToIntFunction<QueueWindow> limitOfRun)
+    {
+        admission = limitOfRun;
     }
 
     /**
@@ -272,7 +279,7 @@ final class BrokerQueues implements MessageHandler
         try
         {
             reader.begin(subscriber, intake.window());
-            intake.admit(reader, run, runLimit, nowNs);
+            intake.admit(reader, run, Math.min(runLimit, admission.applyAsInt(intake.window())), nowNs);
             return run.size();
         }
         finally

@@ -166,10 +166,9 @@ final class ConsumerLog
             name(queue) + " at " + queue.getBrokerName() + ", and tries again: " + describe(code, code.hint()), cause);
     }
 
-    void onOutputsRefused(final MessageQueue queue, final long queueOffset, final PerigeeException refusal)
+    void onOutputsRefused(final BrokerInfo broker, final PerigeeException refusal)
     {
-        warn("waits at offset " + queueOffset + " in " + name(queue) + " at " + queue.getBrokerName() +
-            ", and tries again: " + MQAdminMethods.failure(refusal).getErrorMessage());
+        warn("waits in one queue at " + broker.name() + ", and tries again: " + refusal.describe());
     }
 
     void onMessageDamaged(final MessageQueue queue, final long queueOffset, final long position, final String file)

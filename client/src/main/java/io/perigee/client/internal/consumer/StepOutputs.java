@@ -1,5 +1,6 @@
 package io.perigee.client.internal.consumer;
 
+import io.perigee.client.FailedInput;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.PublishedTopic;
@@ -7,107 +8,119 @@ import io.perigee.client.Step;
 import io.perigee.client.internal.StepSubscriber;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
 import io.perigee.client.internal.consumer.dispatch.StepCall;
+import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Iterator;
 
 /**
- * Moves the finished calls of a step listener into the steps of one broker. A queue whose next outputs cannot be sent
- * waits, and the others go on. Belongs to the I/O thread.
+ * Moves the finished calls of a step listener into the steps of one broker. A queue whose outputs are refused is read
+ * again, and the others go on. Belongs to the I/O thread.
  */
-final class StepOutputs
+final class StepOutputs implements StepSubscriber.Listener
 {
-    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
-
     private final StepSubscriber steps;
-    private final ConsumerLog log;
-    /** The queues that wait at a call which was logged. */
-    private final Map<QueueWindow, Blockage> blockages = new HashMap<>();
+    private final QueueOwnership ownership;
+    /** Whether the set of intakes has changed during {@link #send}. */
+    private boolean isRestarted;
 
-    private record Blockage(StepCall call, long retryNs)
-    {
-    }
-
-    StepOutputs(final StepSubscriber steps, final ConsumerLog log)
+    StepOutputs(final StepSubscriber steps, final QueueOwnership ownership)
     {
         this.steps = steps;
-        this.log = log;
+        this.ownership = ownership;
+        steps.listener(this);
     }
 
     /** Returns the number of calls that were taken. The queues take turns, because the room can end at any call. */
-    int send(final Collection<QueueIntake> intakes, final long nowNs)
+    int send()
     {
         int count = 0;
         int countBefore;
         do
         {
             countBefore = count;
-            for (final QueueIntake intake : intakes)
+            isRestarted = false;
+            final Iterator<QueueIntake> intakes = ownership.queues.all().iterator();
+            while (!isRestarted && intakes.hasNext())
             {
-                count += tryAddNext(intake.window(), nowNs) ? 1 : 0;
+                count += tryAddNext(intakes.next().window()) || isRestarted ? 1 : 0;
             }
         }
         while (count > countBefore);
-        steps.sendStep();
 
+        steps.sendStep();
         return count;
     }
 
-    private boolean tryAddNext(final QueueWindow window, final long nowNs)
+    /** Prepare the next calls of a queue, and return how many more messages they may have. */
+    int admit(final QueueWindow window)
+    {
+        final int queueId = window.queue().getQueueId();
+        window.prepareSteps(steps.failedInput(window.topicId(), queueId), steps.maxLengthBytes());
+        return Math.max(0, steps.inputLimit(window.topicId(), queueId) - window.cachedCount());
+    }
+
+    @Override
+    public void onReread(final String topic, final int queueId)
+    {
+        isRestarted = true;
+        ownership.restart(new MessageQueue(topic, steps.subscriber().broker().name(), queueId));
+    }
+
+    @Override
+    public void onWaiting(final FailedInput input)
+    {
+        ownership.log.onOutputsRefused(steps.subscriber().broker(), input.error());
+    }
+
+    private boolean tryAddNext(final QueueWindow window)
     {
         final StepCall call = window.unsentCalls().peek();
-        final Blockage blockage = null == call ? null : blockages.get(window);
-        if (null == call || null != blockage && nowNs - blockage.retryNs < 0)
+        final boolean isAdded = null != call && call.outputs().stream().allMatch(this::tryLookUp) && steps.tryAdd(
+            window.topicId(), window.queue().getQueueId(), call.firstOffset(), call.nextOffset(),
+            (step) -> addOutputs(step, call));
+        if (isAdded)
         {
-            return false;
-        }
-
-        try
-        {
-            final Step step = call.outputs().stream().allMatch(this::tryRoute) ? steps.beginInput() : null;
-            if (null == step)
-            {
-                return false;
-            }
-            call.outputs().forEach((output) -> add(step, output, window.queue().getQueueId()));
-            steps.endInput(window.topicId(), window.queue().getQueueId(), call.firstOffset(), call.nextOffset());
             window.unsentCalls().remove();
-            blockages.remove(window);
-            return true;
         }
-        catch (final PerigeeException refusal)
-        {
-            if (null == blockage || call != blockage.call)
-            {
-                log.onOutputsRefused(window.queue(), call.firstOffset(), refusal);
-            }
-            blockages.keySet().removeIf(QueueWindow::isDropped);
-            blockages.put(window, new Blockage(call, nowNs + RETRY_NS));
-            return false;
-        }
+        return isAdded;
     }
 
-    /** Returns false while the topic is looked up, and throws if it is refused. */
-    private boolean tryRoute(final StepCall.Output output)
+    /** Returns whether the broker has described or refused the topic. */
+    private boolean tryLookUp(final StepCall.Output output)
     {
         final PublishedTopic topic = steps.addTopic(output.topic());
-        if (!topic.isResolved() && ErrorCode.OK != topic.fault())
-        {
-            throw new PerigeeException(topic.fault(), steps.faultDetail(topic));
-        }
         output.message().topic(topic);
-        return topic.isResolved();
+        return topic.isResolved() || ErrorCode.OK != topic.fault();
     }
 
-    private static void add(final Step step, final StepCall.Output output, final int inputQueueId)
+    private void addOutputs(final Step step, final StepCall call)
     {
-        final OutgoingMessage message = output.message();
-        final PublishedTopic topic = message.topic();
-        final int queueId = StepCall.ANY_QUEUE != output.queueId() ? output.queueId() :
-            topic.keepsLastValues() ? message.queueOfKey(topic.queueCount()) : inputQueueId % topic.queueCount();
-        step.send(topic, queueId, message);
+        if (null != call.excess())
+        {
+            throw call.excess();
+        }
+        for (final StepCall.Output output : call.outputs())
+        {
+            final OutgoingMessage message = output.message();
+            final PublishedTopic topic = message.topic();
+            if (!topic.isResolved())
+            {
+                throw new PerigeeException(topic.fault(), steps.faultDetail(topic));
+            }
+
+            if (StepCall.ANY_QUEUE != output.queueId())
+            {
+                step.send(topic, output.queueId(), message);
+            }
+            else if (topic.keepsLastValues())
+            {
+                step.send(topic, message.queueByKey());
+            }
+            else
+            {
+                step.send(topic, call.getMessageQueue().getQueueId() % topic.queueCount(), message);
+            }
+        }
     }
 }

@@ -14,7 +14,6 @@ import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 
 import static io.perigee.client.ClientContext.MAX_IN_FLIGHT;
-import static io.perigee.client.ClientContext.ROUTE_INTERVAL;
 
 /**
  * The sessions of a publisher, one after the other: takes their limits, reads the answers, and sends what is left to
@@ -47,7 +46,7 @@ final class PublisherSessions implements ConnectionHandler
         connection = new Connection(context, topic, brokerName, Connection.MASTER, this);
         session = connection.session();
         session.bulk(true);
-        topics = new TopicLookups(connection, context.get(ROUTE_INTERVAL), context.nanoClock().nanoTime());
+        topics = new TopicLookups(context, connection);
         sends = new SendProxy(context, session, copies);
         isIdempotent = null != copies;
         inFlight = new InFlightSends(isIdempotent ?

@@ -10,7 +10,9 @@ import io.perigee.client.internal.session.Connection;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Writes steps to the request session of a subscriber, and looks their topics up there. The owner reads the answers.
@@ -18,36 +20,42 @@ import java.util.List;
 public final class StepChannel
 {
     private final List<TopicLookup> outputs = new ArrayList<>();
+    private final Set<PublishedTopic> optionalOutputs = new HashSet<>();
     private final TopicLookups topics;
     private final SendProxy sends;
     private final StepResolver resolver;
 
     public StepChannel(final ClientContext context, final Connection connection)
     {
-        topics =
-            new TopicLookups(connection, context.get(ClientContext.ROUTE_INTERVAL), context.nanoClock().nanoTime());
+        topics = new TopicLookups(context, connection);
         sends = new SendProxy(context, connection.session(), null);
         resolver = new StepResolver(connection.session(), topics, sends);
     }
 
-    public PublishedTopic addTopic(final String name)
+    /** @param isOptional whether only the inputs with outputs for the topic wait if it is refused. */
+    public PublishedTopic addTopic(final String name, final boolean isOptional)
     {
         final TopicLookup topic = topics.add(Names.checkTopic(name));
         if (!topic.isResolved() && !outputs.contains(topic))
         {
             outputs.add(topic);
+            if (isOptional)
+            {
+                optionalOutputs.add(topic);
+            }
         }
         return topic;
     }
 
-    /** Null if all topics are resolved. */
+    /** A topic that all inputs wait for; null if there is none. */
     public PublishedTopic unresolvedTopic()
     {
         for (int i = 0; i < outputs.size(); i++)
         {
-            if (!outputs.get(i).isResolved())
+            final TopicLookup output = outputs.get(i);
+            if (!output.isResolved() && (ErrorCode.OK == output.fault() || !optionalOutputs.contains(output)))
             {
-                return outputs.get(i);
+                return output;
             }
         }
         return null;
@@ -71,10 +79,10 @@ public final class StepChannel
     }
 
     /** Only without {@link #hasParts()}. Returns the sequence of the frame, or a negative result. */
-    public long offer(final Step step, final int groupId)
+    public long offer(final Step step, final int groupId, final int epoch)
     {
         final long result = check(step, 0, 0);
-        return result < 0 ? result : sends.sendStep(step, groupId, 0);
+        return result < 0 ? result : sends.sendStep(step, groupId, epoch);
     }
 
     /** Explain the last result; null unless it is a refusal. */

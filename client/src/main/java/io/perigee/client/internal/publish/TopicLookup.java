@@ -111,6 +111,18 @@ final class TopicLookup implements PublishedTopic
         return ErrorCode.OK == fault;
     }
 
+    @Override
+    public int maxLengthBytes()
+    {
+        return owner.maxLengthBytes();
+    }
+
+    @Override
+    public long timeMs()
+    {
+        return owner.timeMs();
+    }
+
     /** The result of an offer without a session, or while the topic is not resolved. */
     long unresolved()
     {

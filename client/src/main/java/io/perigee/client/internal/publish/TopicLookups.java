@@ -1,5 +1,6 @@
 package io.perigee.client.internal.publish;
 
+import io.perigee.client.ClientContext;
 import io.perigee.client.internal.session.Answer;
 import io.perigee.client.internal.session.BoundCalls;
 import io.perigee.client.internal.session.Connection;
@@ -30,6 +31,8 @@ final class TopicLookups
     /** The oldest request first. */
     private final ArrayDeque<TopicLookup> failed = new ArrayDeque<>();
     private final BoundCalls<TopicLookup> requested;
+    private final ClientContext context;
+    private final int maxLengthBytes;
     private final Connection connection;
     private final RequestProxy requests;
     private final long intervalNs;
@@ -38,16 +41,15 @@ final class TopicLookups
     private int staleCount;
     private int cursor;
 
-    /**
-     * @param intervalNs after which a topic is looked up again.
-     */
-    TopicLookups(final Connection connection, final long intervalNs, final long nowNs)
+    TopicLookups(final ClientContext context, final Connection connection)
     {
+        this.context = context;
+        this.maxLengthBytes = context.get(ClientContext.MAX_MESSAGE_LENGTH);
         this.connection = connection;
         this.requests = connection.calls().requests();
         this.requested = connection.calls().bind(this::onAnswer);
-        this.intervalNs = intervalNs;
-        this.nextLookupNs = nowNs + intervalNs;
+        this.intervalNs = context.get(ClientContext.ROUTE_INTERVAL);
+        this.nextLookupNs = context.nanoClock().nanoTime() + intervalNs;
         connection.calls().onNotice(this::onNotice);
     }
 
@@ -76,6 +78,16 @@ final class TopicLookups
         topic.onSessionEnded();
         cursor = 0;
         staleCount = staleCount > 0 ? topics.size() : 0;
+    }
+
+    int maxLengthBytes()
+    {
+        return maxLengthBytes;
+    }
+
+    long timeMs()
+    {
+        return context.epochClock().time();
     }
 
     Connection connection()

@@ -2,6 +2,7 @@ package io.perigee.client.internal.subscribe;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.FailedInput;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Processor;
@@ -11,13 +12,17 @@ import io.perigee.client.Step;
 import io.perigee.client.StepHandler;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.FaultReporter;
 import io.perigee.client.internal.StepSubscriber;
 import io.perigee.client.internal.session.Deadline;
+import io.perigee.client.internal.subscribe.queue.StepInput;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * The application's side of a processor: polls a subscriber with {@link StepCommits}, and gives each message the step.
@@ -30,12 +35,14 @@ public final class BrokerProcessor implements Processor, StepSubscriber
     private final ClientContext context;
     private final BrokerSubscriber subscriber;
     private final StepCommits commits;
+    private final ProcessorListener listener;
     private final long commitIntervalNs;
     private final MessageHandler onMessage = this::onMessage;
     /** Null between polls. */
     private StepHandler handler;
     private long nextCommitNs;
-    private PerigeeException lastRefusal;
+    /** The input that has ended this poll; null if none has. */
+    private FailedInput failed;
 
     public BrokerProcessor(
         final ClientContext context, final Subscription subscription, final ProcessorListener listener)
@@ -58,24 +65,38 @@ public final class BrokerProcessor implements Processor, StepSubscriber
         this.context = context;
         this.subscriber = new BrokerSubscriber(context, subscription, sessions);
         this.commits = (StepCommits)sessions.commits;
+        this.listener = listener;
         this.commitIntervalNs = context.get(ClientContext.COMMIT_INTERVAL);
         this.nextCommitNs = context.nanoClock().nanoTime();
+        commits.failures().listener(this::onWaiting);
     }
 
     @Override
     public PublishedTopic addTopic(final String name)
     {
-        return commits.channel().addTopic(name);
+        return commits.channel().addTopic(name, null != handler);
     }
 
     @Override
     public int poll(final StepHandler stepHandler, final int limit)
     {
-        if (null != handler)
+        final long outer = subscriber.guard.enter();
+        try
         {
-            throw new IllegalStateException("a step handler must not poll its processor");
+            if (null != handler)
+            {
+                throw subscriber.guard.misuse(outer, "a step handler must not poll its processor");
+            }
+            return isClosed() ? subscriber.poll(onMessage, 0) : pollOpen(stepHandler, limit);
         }
+        finally
+        {
+            subscriber.guard.leave(outer);
+        }
+    }
 
+    private int pollOpen(final StepHandler stepHandler, final int limit)
+    {
         final int count;
         handler = Objects.requireNonNull(stepHandler, "the handler is null");
         try
@@ -86,6 +107,12 @@ public final class BrokerProcessor implements Processor, StepSubscriber
         {
             // The inputs before one that the handler has failed on are done.
             handler = null;
+            if (null != failed && failed.attempts() > 1)
+            {
+                // After its first failure an input stays where it is, and the next poll hands it out again.
+                commits.retryInput(failed);
+            }
+            failed = null;
             commits.send();
         }
         commitPositions();
@@ -126,6 +153,28 @@ public final class BrokerProcessor implements Processor, StepSubscriber
     public String faultDetail(final PublishedTopic output)
     {
         return commits.channel().faultDetail(output);
+    }
+
+    @Override
+    public List<FailedInput> failedInputs()
+    {
+        return commits.failures().list();
+    }
+
+    @Override
+    public boolean skip(final FailedInput input)
+    {
+        return commits.failures().skip(input);
+    }
+
+    @Override
+    public boolean deadLetter(final FailedInput input)
+    {
+        if (null != handler)
+        {
+            throw new IllegalStateException("a step handler must not call deadLetter: call it between two polls");
+        }
+        return subscriber.guard.run(() -> !isClosed() && commits.failures().deadLetter(input));
     }
 
     @Override
@@ -183,19 +232,47 @@ public final class BrokerProcessor implements Processor, StepSubscriber
     }
 
     @Override
-    public Step beginInput()
+    public void listener(final Listener failureListener)
+    {
+        commits.failures().listener(failureListener);
+    }
+
+    @Override
+    public boolean tryAdd(
+        final int topicId,
+        final int queueId,
+        final long firstOffset,
+        final long nextOffset,
+        final Consumer<Step> outputs)
     {
         if (commits.isFull())
         {
             commits.send();
         }
-        return commits.isFull() ? null : commits.beginInput();
+        final Step step = commits.isFull() ? null : commits.beginInput(topicId, queueId, firstOffset, 0);
+        if (null == step)
+        {
+            return false;
+        }
+
+        try
+        {
+            outputs.accept(step);
+            commits.checkOutputs();
+        }
+        catch (final PerigeeException refusal)
+        {
+            commits.retryInput(commits.failInput(nextOffset, refusal));
+            return false;
+        }
+        commits.endInput(nextOffset);
+        return true;
     }
 
     @Override
-    public void endInput(final int topicId, final int queueId, final long firstOffset, final long nextOffset)
+    public int maxLengthBytes()
     {
-        commits.endInput(topicId, queueId, firstOffset, nextOffset);
+        return commits.channel().maxLengthBytes();
     }
 
     @Override
@@ -204,21 +281,87 @@ public final class BrokerProcessor implements Processor, StepSubscriber
         commits.send();
     }
 
+    @Override
+    public int inputLimit(final int topicId, final int queueId)
+    {
+        final StepInput input = commits.input(topicId, queueId);
+        if (null == input || !input.isSuspect(input.storedOffset()))
+        {
+            return Integer.MAX_VALUE;
+        }
+        return input.isStored() ? 1 : 0;
+    }
+
+    @Override
+    public FailedInput failedInput(final int topicId, final int queueId)
+    {
+        final StepInput input = commits.input(topicId, queueId);
+        return null == input ? null : commits.failures().of(input.queue());
+    }
+
     private void onMessage(final RecordView input)
     {
-        final int topicId = input.topicId();
-        final int queueId = input.queueId();
-        final long queueOffset = input.queueOffset();
+        final long nextOffset = input.queueOffset() + 1;
+        final Step step = commits.beginInput(input.topicId(), input.queueId(), input.queueOffset(), input.position());
+        if (null == step)
+        {
+            return;
+        }
+        if (!commits.failures().isSkipped(input.position()))
+        {
+            callHandler(input, step, nextOffset);
+            checkOutputs(nextOffset);
+        }
+        commits.endInput(nextOffset);
+    }
+
+    private void callHandler(final RecordView input, final Step step, final long nextOffset)
+    {
         try
         {
-            handler.onMessage(input, commits.beginInput());
+            handler.onMessage(input, step);
         }
-        catch (final Throwable failure)
+        catch (final Throwable thrown)
         {
-            commits.abortInput();
-            throw failure;
+            // The step itself throws at its limit. That is a refusal, which the check of the outputs reports.
+            if (!step.isOverfull())
+            {
+                failed = commits.failInput(nextOffset, errorOf(thrown));
+                throw thrown;
+            }
         }
-        commits.endInput(topicId, queueId, queueOffset, queueOffset + 1);
+    }
+
+    private void checkOutputs(final long nextOffset)
+    {
+        try
+        {
+            commits.checkOutputs();
+        }
+        catch (final RuntimeException ex)
+        {
+            final PerigeeException refusal = ex instanceof PerigeeException refused ?
+                refused : new PerigeeException(ErrorCode.REQUEST_INVALID, ex.getMessage());
+            failed = commits.failInput(nextOffset, refusal);
+            listener.onRewind(failed.topic(), failed.queueId(), failed.queueOffset(), refusal.code());
+            throw refusal == ex ? failed.error() : ex;
+        }
+    }
+
+    private static PerigeeException errorOf(final Throwable thrown)
+    {
+        return thrown instanceof PerigeeException known && ErrorCode.MESSAGE_UNDECODABLE == known.code() ?
+            known : new PerigeeException(ErrorCode.HANDLER_FAILED, thrown.toString(), thrown);
+    }
+
+    private void onWaiting(final FailedInput input)
+    {
+        final FaultReporter reporter = subscriber.guard.reporter();
+        final PerigeeException error = input.error();
+        if (reporter.isNew(error.code(), input.topic() + '/' + input.queueId() + '/' + input.queueOffset()))
+        {
+            reporter.log(error.code(), error.getMessage());
+        }
     }
 
     private void commitPositions()
@@ -234,13 +377,10 @@ public final class BrokerProcessor implements Processor, StepSubscriber
     /** A refusal that needs a change of the program or of the broker's setup must not look like an idle queue. */
     private void throwRefusal()
     {
-        if (lastRefusal != commits.refusal())
+        final PerigeeException refusal = commits.takeRefusal();
+        if (null != refusal && isLasting(refusal.code()))
         {
-            lastRefusal = commits.refusal();
-            if (null != lastRefusal && isLasting(lastRefusal.code()))
-            {
-                throw lastRefusal;
-            }
+            throw refusal;
         }
     }
 

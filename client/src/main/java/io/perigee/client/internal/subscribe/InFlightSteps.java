@@ -67,6 +67,18 @@ final class InFlightSteps
         }
     }
 
+    /** The inputs of a refused step become suspects. */
+    void onRefused(final long sequence)
+    {
+        for (int i = head; i != tail; i++)
+        {
+            if (sequence == sequences[i & MASK])
+            {
+                inputs[i & MASK].suspectBefore(nextOffsets[i & MASK]);
+            }
+        }
+    }
+
     void clear()
     {
         head = tail;

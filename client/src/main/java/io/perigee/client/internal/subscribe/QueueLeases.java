@@ -273,13 +273,10 @@ final class QueueLeases
 
     private void updateTimeout()
     {
-        if (null != orderly)
-        {
-            final int timeoutMs = orderly.timeoutMs(timeoutNs());
-            isTimeoutDue |= 0 != membership.orderlyMs() && timeoutMs != membership.orderlyMs();
-            membership.orderlyMs(timeoutMs);
-            isTimeoutDue = isTimeoutDue && !requestForAll(SubscriberProxy.SET_TIMEOUT);
-        }
+        final int timeoutMs = null == orderly ? membership.slowLeaseMs(nowNs) : orderly.timeoutMs(timeoutNs());
+        isTimeoutDue |= (null == orderly || 0 != membership.orderlyMs()) && timeoutMs != membership.orderlyMs();
+        membership.orderlyMs(timeoutMs);
+        isTimeoutDue = isTimeoutDue && !requestForAll(SubscriberProxy.SET_TIMEOUT);
     }
 
     /** A request about all leases names one of them. Returns false if it was not sent. */

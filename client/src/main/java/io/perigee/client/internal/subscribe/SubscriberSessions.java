@@ -9,6 +9,7 @@ import io.perigee.client.internal.session.Calls;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.ConnectionHandler;
 import io.perigee.client.internal.subscribe.delivery.DeliverySession;
+import io.perigee.client.internal.subscribe.delivery.Pulls;
 import io.perigee.client.internal.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.subscribe.queue.OffsetCommits;
 import io.perigee.client.internal.subscribe.queue.PlainCommits;
@@ -36,6 +37,8 @@ import static io.perigee.client.internal.session.Connection.ANY_REPLICA;
 final class SubscriberSessions implements ConnectionHandler
 {
     private static final int FRAME_LIMIT = 64;
+    /** A poll of a group member hands out messages for this part of the session timeout. */
+    private static final int POLLS_PER_TIMEOUT = 16;
     /** While messages flow, the request lane has nothing urgent, and is kept off the hot path. */
     private static final long REQUEST_POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(500);
 
@@ -53,6 +56,8 @@ final class SubscriberSessions implements ConnectionHandler
     private final SubscriptionSetup setup;
     private final QueueLeases leases;
     private final SubscriberStarts starts;
+    /** Whether the application's code runs within the polls of a group member. The classic API only copies there. */
+    private final boolean isPaced;
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final GroupMembersDecoder membersDecoder = new GroupMembersDecoder();
     /** The arguments of the last poll. */
@@ -75,10 +80,15 @@ final class SubscriberSessions implements ConnectionHandler
         this.membership = new GroupMembership(null != subscription.assignment() ? subscription.assignment() :
             new GroupAssignment("one broker", subscription, GroupAssignment::averagely, context.random()));
         final Calls calls = connection.calls();
-        this.commits = null != steps ? new StepCommits(context, connection, membership, topics, steps) :
+        this.commits = null != steps ? new StepCommits(context, connection, membership, topics, this::pulls, steps) :
             new PlainCommits(calls, membership, topics, context.get(COMMIT_INTERVAL), requestPollNs);
         this.refusals = new QueueRefusals(topics, subscription.listener(), connection.namespace());
         this.delivery = new DeliverySession(context, subscription, topics, membership, commits, refusals);
+        this.isPaced = subscription.hasGroup() && !subscription.returnsCredit();
+        if (isPaced)
+        {
+            delivery.invoker().pace(context.nanoClock(), null != steps);
+        }
         this.starts = new SubscriberStarts(context, connection, requests, subscription, topics, membership, commits);
         final QueueLocator locator = new QueueLocator(
             session, calls, subscription.listener(), topics, membership, commits, refusals, delivery.pulls());
@@ -115,7 +125,12 @@ final class SubscriberSessions implements ConnectionHandler
             return 0;
         }
 
+        delivery.invoker().deadlineNs(nowNs + session.handshake().timeoutNs() / POLLS_PER_TIMEOUT);
         final int delivered = delivery.poll(nowNs, handler, membership.isLeaseValid(nowNs) ? limit : 0);
+        if (isPaced && (delivered > 0 || delivery.invoker().hasFailed()))
+        {
+            onHandled(nowNs);
+        }
         if (isConnected != (setup.isDone() && delivery.isPulling() && leases.isSettled()))
         {
             onPullingChanged();
@@ -183,6 +198,22 @@ final class SubscriberSessions implements ConnectionHandler
         }
         leases.onMembers(membersDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
         return FrameAction.CONTINUE;
+    }
+
+    private Pulls pulls()
+    {
+        return delivery.pulls();
+    }
+
+    private void onHandled(final long startNs)
+    {
+        final long nowNs = context.nanoClock().nanoTime();
+        final boolean mayBeExpired = nowNs - startNs >= session.handshake().timeoutNs() / 4 * 3;
+        if (mayBeExpired)
+        {
+            membership.onSlowPoll(nowNs - startNs, nowNs);
+        }
+        commits.onHandled(nowNs - startNs, mayBeExpired);
     }
 
     private void pollRequests()

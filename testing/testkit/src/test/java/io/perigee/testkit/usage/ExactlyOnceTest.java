@@ -28,9 +28,11 @@ import org.junit.jupiter.api.BeforeEach;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
@@ -156,6 +158,46 @@ class ExactlyOnceTest
             assertTrue(refusal.getMessage().contains("fills"), refusal.getMessage());
         }
         assertFills(List.of());
+    }
+
+    @PerigeeSimulation(topics = { "orders:4", "fills:1", "notes:1" })
+    void shouldStopOnlyTheQueueOfARefusedOutputUntilTheListenerSkipsIt() throws MQClientException
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext()); Admin admin = client.admin())
+        {
+            admin.keepLastValues("notes", 10, 256);
+        }
+        final List<String> orders = List.of("keyless", "endless", "a", "b", "c", "d", "e", "f");
+        final Map<String, ErrorCode> refusals = new HashMap<>();
+        final AtomicBoolean skips = new AtomicBoolean();
+        orders.forEach(shop::send);
+        listen((inputs, step) ->
+        {
+            final String order = Shop.text(inputs.get(0));
+            if (null != step.getRefusal())
+            {
+                refusals.put(order, step.getRefusal().code());
+                if (skips.get())
+                {
+                    return;
+                }
+            }
+            fill(inputs, step);
+            if ("keyless".equals(order))
+            {
+                step.send(new Message("notes", new byte[1]));
+            }
+            while ("endless".equals(order))
+            {
+                step.send(new Message("fills", new byte[100_000]));
+            }
+        });
+
+        assertFills(List.of("a", "b", "e", "f"));
+        assertEquals(Map.of("keyless", ErrorCode.KEY_MISSING, "endless", ErrorCode.OUTPUTS_TOO_LARGE), refusals);
+
+        skips.set(true);
+        assertFills(orders.subList(2, orders.size()));
     }
 
     private static void fill(final List<MessageExt> orders, final ConsumeStepContext step) throws MQClientException

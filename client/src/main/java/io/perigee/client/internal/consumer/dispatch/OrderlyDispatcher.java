@@ -199,8 +199,9 @@ public final class OrderlyDispatcher implements MessageDispatcher
     /** Returns the pause of the queue in milliseconds, or {@link #ANSWER_DUE}. */
     private long consumeBatch(final Line line, final List<CachedMessage> batch)
     {
-        final ConsumeOrderlyContext context =
-            makesSteps ? new StepCall(line.window.queue(), batch) : new ConsumeOrderlyContext(line.window.queue());
+        final ConsumeOrderlyContext context = makesSteps ?
+            new StepCall(line.window, batch, Long.parseLong(threads.timeMs())) :
+            new ConsumeOrderlyContext(line.window.queue());
         final ConsumeOrderlyStatus status = call(line, batch, context);
         switch (status)
         {

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.consumer.dispatch;
 
+import io.perigee.client.FailedInput;
 import io.perigee.client.Subscriber;
 import io.perigee.common.message.MessageQueue;
 
@@ -39,6 +40,8 @@ public final class QueueWindow
     private final AtomicInteger callCount = new AtomicInteger();
     private final AtomicInteger sentBackCount = new AtomicInteger();
     private final Queue<StepCall> unsentCalls = new ConcurrentLinkedQueue<>();
+    private volatile FailedInput failedInput;
+    private volatile int maxStepLengthBytes;
     private CachedMessage last;
     private long addedCount;
     private long abandonedOffset = Long.MAX_VALUE;
@@ -263,6 +266,24 @@ public final class QueueWindow
         {
             lock.unlock();
         }
+    }
+
+    /** The input whose outputs were refused; null if there is none. */
+    FailedInput failedInput()
+    {
+        return failedInput;
+    }
+
+    int maxStepLengthBytes()
+    {
+        return maxStepLengthBytes;
+    }
+
+    /** Set the terms for the next calls of a step listener. */
+    public void prepareSteps(final FailedInput input, final int maxLengthBytes)
+    {
+        maxStepLengthBytes = maxLengthBytes;
+        failedInput = input;
     }
 
     /** Calls of a step listener whose outputs are in no step yet. Each is added before its messages are done. */

@@ -1,6 +1,9 @@
 package io.perigee.client.internal.consumer.dispatch;
 
+import io.perigee.client.FailedInput;
 import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Step;
 import io.perigee.client.Validators;
 import io.perigee.client.consumer.listener.ConsumeOrderlyContext;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
@@ -33,6 +36,12 @@ public final class StepCall extends ConsumeOrderlyContext implements ConsumeStep
     private final List<Output> outputs = new ArrayList<>();
     private final long firstOffset;
     private final long nextOffset;
+    private final PerigeeException refusal;
+    private final int maxLengthBytes;
+    /** The time of the call, or the store time of an input if the broker's clock is ahead. */
+    private final long timeMs;
+    private long lengthBytes;
+    private PerigeeException excess;
     private volatile boolean hasEnded;
 
     /**
@@ -46,11 +55,16 @@ public final class StepCall extends ConsumeOrderlyContext implements ConsumeStep
     {
     }
 
-    StepCall(final MessageQueue queue, final List<CachedMessage> inputs)
+    StepCall(final QueueWindow window, final List<CachedMessage> inputs, final long nowMs)
     {
-        super(queue);
+        super(window.queue());
+        final CachedMessage last = inputs.get(inputs.size() - 1);
+        final FailedInput failed = window.failedInput();
+        maxLengthBytes = window.maxStepLengthBytes();
         firstOffset = inputs.get(0).queueOffset();
-        nextOffset = inputs.get(inputs.size() - 1).queueOffset() + 1;
+        nextOffset = last.queueOffset() + 1;
+        refusal = null != failed && 1 == inputs.size() && firstOffset == failed.queueOffset() ? failed.error() : null;
+        timeMs = Math.max(nowMs, last.message().getStoreTimestamp());
     }
 
     /** The listener for an {@link OrderlyDispatcher} that makes steps. */
@@ -65,7 +79,11 @@ public final class StepCall extends ConsumeOrderlyContext implements ConsumeStep
             }
             catch (final Exception ex)
             {
-                LangUtil.rethrowUnchecked(ex);
+                // Outputs past the limit are refused like any others, and do not count towards a dead letter.
+                if (null == call.excess)
+                {
+                    LangUtil.rethrowUnchecked(ex);
+                }
             }
             finally
             {
@@ -93,6 +111,18 @@ public final class StepCall extends ConsumeOrderlyContext implements ConsumeStep
                 ", which has the inputs, and not " + mq + ".");
         }
         add(msg, mq.getQueueId());
+    }
+
+    @Override
+    public PerigeeException getRefusal()
+    {
+        return refusal;
+    }
+
+    /** Null unless the listener has tried to send more than a step can hold. */
+    public PerigeeException excess()
+    {
+        return excess;
     }
 
     public List<Output> outputs()
@@ -127,12 +157,20 @@ public final class StepCall extends ConsumeOrderlyContext implements ConsumeStep
     {
         MessageClientIDSetter.setUniqID(msg);
         final OutgoingMessage message = new MessageAttributes(msg, null)
-            .applyTo(new OutgoingMessage(), new UnsafeBuffer())
-            .body(new UnsafeBuffer(msg.getBody().clone()), 0, msg.getBody().length);
-        if (Delay.NONE != message.delayKind())
+            .applyTo(new OutgoingMessage(), new UnsafeBuffer());
+        if (!message.isDueAt(timeMs))
         {
             throw illegal("a step takes no delayed message. Send it with a producer.");
         }
+
+        lengthBytes += Step.lengthOf((int)message.payloadLength()) + (long)msg.getBody().length;
+        if (lengthBytes > maxLengthBytes)
+        {
+            outputs.clear();
+            excess = new PerigeeException(ErrorCode.OUTPUTS_TOO_LARGE, "they exceed " + maxLengthBytes + " bytes");
+            throw new MQClientException(ResponseCode.MESSAGE_ILLEGAL, excess.describe());
+        }
+        message.delay(Delay.NONE, 0).body(new UnsafeBuffer(msg.getBody().clone()), 0, msg.getBody().length);
         outputs.add(new Output(msg.getTopic(), queueId, message));
     }
 

@@ -9,8 +9,10 @@ import io.perigee.client.internal.subscribe.queue.QueueSubscription;
 import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordView;
 import io.perigee.transport.session.SessionTracer;
+import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * Hands the next message of a queue to the handler of a poll, and moves the position, credit and commit of that queue.
@@ -25,12 +27,32 @@ public final class HandlerInvoker
     private int limit;
     private int delivered;
     private Throwable failure;
+    /** Null unless polls have a deadline. */
+    private NanoClock clock;
+    private boolean timesEachCall;
+    private long deadlineNs;
 
     HandlerInvoker(final Subscription subscription, final OffsetCommits commits, final SessionTracer tracer)
     {
         this.subscription = subscription;
         this.commits = commits;
         this.tracer = tracer;
+    }
+
+    /**
+     * End each poll at its deadline, so that a slow handler does not cost the session.
+     *
+     * @param isExact whether to read the clock after each message, and not only after 1, 2, 4, 8 and so on.
+     */
+    public void pace(final NanoClock nanoClock, final boolean isExact)
+    {
+        clock = nanoClock;
+        timesEachCall = isExact;
+    }
+
+    public void deadlineNs(final long timeNs)
+    {
+        deadlineNs = timeNs;
     }
 
     void beginPoll(final MessageHandler messageHandler, final int messageLimit)
@@ -56,7 +78,7 @@ public final class HandlerInvoker
         return delivered >= limit || null != commits && commits.isFull();
     }
 
-    boolean hasFailed()
+    public boolean hasFailed()
     {
         return null != failure;
     }
@@ -178,6 +200,10 @@ public final class HandlerInvoker
     /** Returns false if the poll takes no more messages, or the handler has thrown. */
     boolean invoke(final RecordView message)
     {
+        if (null != clock && isLate())
+        {
+            limit = delivered;
+        }
         if (isAtLimit() || hasFailed())
         {
             return false;
@@ -193,5 +219,11 @@ public final class HandlerInvoker
             failure = thrown;
             return false;
         }
+    }
+
+    private boolean isLate()
+    {
+        return delivered > 0 && (timesEachCall || BitUtil.isPowerOfTwo(delivered)) &&
+            clock.nanoTime() - deadlineNs >= 0;
     }
 }

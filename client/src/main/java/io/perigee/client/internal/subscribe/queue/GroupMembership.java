@@ -2,6 +2,8 @@ package io.perigee.client.internal.subscribe.queue;
 
 import io.perigee.client.GroupAssignment;
 
+import java.util.concurrent.TimeUnit;
+
 /**
  * The membership of a session in its group. A member has leases of its queues; at a broker of an older version it is
  * alone and has none.
@@ -10,11 +12,15 @@ public final class GroupMembership
 {
     /** Part of a lease that is left unused, because the clocks of two hosts differ. */
     private static final int CLOCK_ERROR_DIVISOR = 20;
+    /** A member counts as slow for this multiple of its slow poll. */
+    private static final int SLOW_PERIOD_FACTOR = 10;
 
     private final GroupAssignment assignment;
     private int groupId;
     private long generation;
     private int orderlyMs;
+    private long slowPollNs;
+    private long slowEndNs;
     private volatile boolean hasLeases;
     private volatile long leaseEndNs;
 
@@ -75,7 +81,29 @@ public final class GroupMembership
         return !hasLeases || lease.isHeld() || 0 != lease.lastGeneration();
     }
 
-    /** The timeout of its leases that an orderly member requests; 0 for other members. */
+    /** A poll has taken about as long as a session lasts without one, or longer. */
+    public void onSlowPoll(final long durationNs, final long nowNs)
+    {
+        slowPollNs = durationNs;
+        slowEndNs = nowNs + SLOW_PERIOD_FACTOR * durationNs;
+    }
+
+    public boolean isSlow()
+    {
+        return slowPollNs > 0;
+    }
+
+    /**
+     * The lease that outlasts another slow poll; 0 without a recent one. With the usual lease, two members would take a
+     * slow message from each other for ever.
+     */
+    public int slowLeaseMs(final long nowNs)
+    {
+        slowPollNs = nowNs - slowEndNs < 0 ? slowPollNs : 0;
+        return (int)Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(2 * slowPollNs));
+    }
+
+    /** The timeout of its leases that an orderly or slow member requests; 0 for other members. */
     public int orderlyMs()
     {
         return orderlyMs;

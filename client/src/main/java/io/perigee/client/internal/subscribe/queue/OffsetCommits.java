@@ -25,6 +25,15 @@ public interface OffsetCommits
     {
     }
 
+    /**
+     * A poll has called the handler.
+     *
+     * @param mayBeExpired whether that took so long that the broker may have ended the session.
+     */
+    default void onHandled(final long durationNs, final boolean mayBeExpired)
+    {
+    }
+
     /** Whether no message may be handed out now, because its commit would find no room. */
     default boolean isFull()
     {

@@ -177,7 +177,7 @@ public final class QueueSubscription
     /** Whether it waits for the next attempt after a refusal. */
     public boolean isPaused()
     {
-        return isPaused;
+        return isPaused || null != commit.stepInput && commit.stepInput.isWaiting();
     }
 
     void isPaused(final boolean isToBePaused)

@@ -2,6 +2,7 @@ package io.perigee.client.internal.subscribe.queue;
 
 import io.perigee.client.ProcessorListener;
 import io.perigee.client.Step;
+import io.perigee.client.Subscriber;
 import io.perigee.protocol.ErrorCode;
 
 /**
@@ -14,7 +15,10 @@ public final class StepInput
     private long handledOffset = QueuePosition.UNKNOWN;
     private long sentOffset = QueuePosition.UNKNOWN;
     private long storedOffset = QueuePosition.UNKNOWN;
+    /** An input before this offset has failed, or was in a refused step. */
+    private long suspectEndOffset = QueuePosition.UNKNOWN;
     private boolean isInStep;
+    private boolean isWaiting;
     /** Why the first session has ended since the last lease; null while that lease is held. */
     private ErrorCode endCode;
 
@@ -29,6 +33,12 @@ public final class StepInput
         return null != queue && queue.lease().isHeld() ? queue.commit().stepInput : null;
     }
 
+    /** Also between two sessions; null if the member does not own the queue. */
+    public static StepInput lastOf(final QueueSubscription queue)
+    {
+        return queue.commit().stepInput;
+    }
+
     /** A new lease has fenced all earlier steps, so the offset of the group decides which of them are stored. */
     public static void onLease(final QueueSubscription queue, final boolean isReset, final ProcessorListener listener)
     {
@@ -39,6 +49,11 @@ public final class StepInput
         input.sentOffset = groupOffset;
         input.storedOffset = groupOffset;
         queue.commit().stepInput = input;
+        if (null != last && !isReset && groupOffset >= last.storedOffset)
+        {
+            input.suspectEndOffset = last.suspectEndOffset;
+        }
+        input.isWaiting = null != last && last.isWaiting;
 
         if (null != last && !isReset && Math.min(groupOffset, last.sentOffset) > last.storedOffset)
         {
@@ -61,6 +76,67 @@ public final class StepInput
             queue.forget();
             queue.commit().stepInput = input;
         }
+    }
+
+    /**
+     * In the place of {@link #onLease}, keep the progress of a step that was never sent.
+     *
+     * @return false unless the group is exactly at the start of that step.
+     */
+    public boolean tryContinue(final ProcessorListener listener)
+    {
+        if (sentOffset < 0 || sentOffset != queue.groupOffset())
+        {
+            return false;
+        }
+        if (sentOffset > storedOffset)
+        {
+            onStored(sentOffset, listener);
+        }
+        endCode = null;
+        queue.seek(new Subscriber.Position(handledOffset, 0, 0));
+        return true;
+    }
+
+    /** No step after the stored offset will be stored. The caller moves the pull. */
+    public void rewind(final ErrorCode reason, final ProcessorListener listener)
+    {
+        handledOffset = storedOffset;
+        sentOffset = storedOffset;
+        isInStep = false;
+        listener.onRewind(queue.topic().name(), queue.queueId(), storedOffset, reason);
+    }
+
+    public QueueSubscription queue()
+    {
+        return queue;
+    }
+
+    /** Each input before this offset needs a step of its own, so that a refusal shows which one is at fault. */
+    public void suspectBefore(final long queueOffset)
+    {
+        suspectEndOffset = Math.max(suspectEndOffset, queueOffset);
+    }
+
+    public boolean isSuspect(final long queueOffset)
+    {
+        return Math.max(0, queueOffset) < suspectEndOffset;
+    }
+
+    /** Whether the queue is not pulled, because its next input has failed. */
+    boolean isWaiting()
+    {
+        return isWaiting;
+    }
+
+    public void isWaiting(final boolean isToWait)
+    {
+        isWaiting = isToWait;
+    }
+
+    public long storedOffset()
+    {
+        return storedOffset;
     }
 
     public long handledOffset()
