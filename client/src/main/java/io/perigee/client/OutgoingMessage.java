@@ -101,7 +101,8 @@ public final class OutgoingMessage
 
     /**
      * Send to {@linkplain KeyQueues the queue of the key} at the publisher's broker, until {@link #clear()} or
-     * {@link #queueId(int)}. Each offer uses the keys that the message has then.
+     * {@link #queueId(int)}. Each offer uses the keys that the message has then. In a topic with last values a key has
+     * one queue among those of all brokers, and the offer can be {@link Publisher#KEY_AT_OTHER_BROKER}.
      *
      * @return this.
      */
@@ -125,21 +126,35 @@ public final class OutgoingMessage
         return isByKey;
     }
 
-    /** Choose the queue for one offer, if the message goes by its key. */
+    /**
+     * Choose the queue for one offer, if the message goes by its key.
+     *
+     * @return 0, or a negative result of {@link Publisher}.
+     */
     @Internal
-    public void chooseQueue(final PublishedTopic target)
+    public long chooseQueue(final PublishedTopic target)
     {
-        if (isByKey)
+        if (!isByKey)
         {
-            queueId = queueOfKey(target.queueCount());
+            return 0;
         }
+        final int result = target.queueOfKey(keys, keysOffset, keysLength);
+        queueId = Math.max(0, result);
+        return Math.min(0, result);
     }
 
-    /** The index of the queue of the message's key. */
+    /** The buffer of the keys. */
     @Internal
-    public int queueOfKey(final int queueCount)
+    public DirectBuffer keysBuffer()
     {
-        return KeyQueues.indexOf(keys, keysOffset, keysLength, Math.max(1, queueCount));
+        return keys;
+    }
+
+    /** The start of the keys in their buffer. */
+    @Internal
+    public int keysOffset()
+    {
+        return keysOffset;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
 import io.perigee.protocol.ErrorCode;
+import org.agrona.DirectBuffer;
 
 /**
  * A topic that a {@link Publisher} sends to. Its id and queues are looked up in every session.
@@ -102,5 +103,12 @@ public interface PublishedTopic
     default long timeMs()
     {
         return 0;
+    }
+
+    /** The queue of a key at this broker, or a negative result of {@link Publisher}. */
+    @Internal
+    default int queueOfKey(final DirectBuffer key, final int offset, final int length)
+    {
+        return (int)Publisher.QUEUE_NOT_FOUND;
     }
 }

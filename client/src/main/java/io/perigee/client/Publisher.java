@@ -45,6 +45,8 @@ public interface Publisher extends AutoCloseable
     long STEPS_UNSUPPORTED = -16;
     /** A step has failed, and no further step is taken before {@link #rewind()}. */
     long REWIND_NEEDED = -17;
+    /** The topic keeps last values, and the queue of the key is at another broker: offer it to a publisher there. */
+    long KEY_AT_OTHER_BROKER = -18;
 
     /**
      * Set the receiver of the results.

@@ -41,6 +41,9 @@ public final class Step
     {
         /** Returns the id of the topic, or a negative result of {@link Publisher}. */
         long topicId(PublishedTopic topic, int queueId, int attributesLength);
+
+        /** A topic has no queue for a key. Returns the negative result. */
+        long refuse(PublishedTopic topic, long result);
     }
 
     private final Rows messages = new Rows();
@@ -375,6 +378,11 @@ public final class Step
         {
             final int row = offsets[index];
             final int queueId = areByKey[index] ? queueOfKey(row, topics[index]) : StepLayout.queueId(buffer, row);
+            if (areByKey[index] && queueId < 0)
+            {
+                return resolver.refuse(topics[index], queueId);
+            }
+
             final long topicId = resolver.topicId(topics[index], queueId, attributesLength);
             StepLayout.putQueue(buffer, row, (int)topicId, queueId);
             return topicId;
@@ -382,8 +390,8 @@ public final class Step
 
         private int queueOfKey(final int row, final PublishedTopic topic)
         {
-            return KeyQueues.indexOf(buffer, row + StepLayout.PAYLOAD_OFFSET,
-                BatchEntry.keysLength(buffer, row + StepLayout.ENTRY_OFFSET), Math.max(1, topic.queueCount()));
+            return topic.queueOfKey(buffer, row + StepLayout.PAYLOAD_OFFSET,
+                BatchEntry.keysLength(buffer, row + StepLayout.ENTRY_OFFSET));
         }
     }
 }

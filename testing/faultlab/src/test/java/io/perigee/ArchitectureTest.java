@@ -50,6 +50,21 @@ abstract class ArchitectureTest
     }
 
     @Test
+    void shouldPlaceKeysAmongTheQueuesOfAllBrokers()
+    {
+        // The two commands use the public API, with the queues of all brokers.
+        check(noClasses().that()
+            .resideInAnyPackage("io.perigee.client..", "io.perigee.gateway..", "io.perigee.server..")
+            .and().haveNameNotMatching(".*\\.(KeyQueues|KeyRoute|MessageTemplate|TestMessage)")
+            .should().accessClassesThat().haveSimpleName("KeyQueues")
+            .because("a sender gets the queue of a key from KeyRoute or from PublishedTopic.queueOfKey"));
+        check(noClasses().that().haveNameNotMatching(".*\\.(TopicLookup|KeyRoutes)")
+            .should().callMethod("io.perigee.client.internal.KeyRoute", "withinBroker",
+            "org.agrona.DirectBuffer", "int", "int", "int")
+            .because("only these check that no other broker has queues for last values of the topic"));
+    }
+
+    @Test
     void shouldKeepJournalIndependent()
     {
         check(classes().that().resideInAPackage("io.perigee.journal..")

@@ -3,12 +3,13 @@ package io.perigee.gateway.produce;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
+import io.perigee.client.internal.KeyRoute;
 import io.perigee.client.internal.TopicRoutes;
+import io.perigee.common.message.MessageQueue;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.Permission;
 import io.perigee.protocol.access.Right;
 
 import java.util.HashMap;
@@ -21,9 +22,10 @@ import java.util.Map;
 final class KeyRoutes
 {
     private static final long SCAN_INTERVAL_MS = 10_000;
+    private static final KeyRoute NO_ROUTE = new KeyRoute("", List.of());
 
-    /** The brokers that accept messages, sorted; empty without a complete route. */
-    private final Map<String, List<BrokerInfo>> brokersByTopic = new HashMap<>();
+    /** Each is empty until a complete route is known. */
+    private final Map<String, KeyRoute> routesByTopic = new HashMap<>();
     private final Cluster cluster;
     private final LastValueQueue mode;
     private final TopicRoutes routes;
@@ -60,25 +62,22 @@ final class KeyRoutes
         }
         if (1 == brokerCount)
         {
-            send.queueId = message.queueOfKey(target.queueCount());
+            send.queueId = KeyRoute.withinBroker(
+                message.keysBuffer(), message.keysOffset(), message.keysLength(), target.queueCount());
             return true;
         }
-        if (null == brokersByTopic.putIfAbsent(send.topic, List.of()))
+        if (null == routesByTopic.putIfAbsent(send.topic, NO_ROUTE))
         {
             routes.add(send.topic);
         }
 
-        final List<BrokerInfo> brokers = brokersByTopic.get(send.topic);
-        int index = message.queueOfKey(brokers.stream().mapToInt(BrokerInfo::writeQueueCount).sum());
-        for (final BrokerInfo info : brokers)
+        final KeyRoute route = routesByTopic.get(send.topic);
+        if (route.isEmpty())
         {
-            if (index < info.writeQueueCount())
-            {
-                return address(send, cluster.broker(info.name()), index);
-            }
-            index -= info.writeQueueCount();
+            return false;
         }
-        return false;
+        final MessageQueue queue = route.queueOf(message.keysBuffer(), message.keysOffset(), message.keysLength());
+        return address(send, cluster.broker(queue.getBrokerName()), queue.getQueueId());
     }
 
     /** @param broker null until the gateway serves it. */
@@ -93,20 +92,17 @@ final class KeyRoutes
         return null != broker;
     }
 
-    /** If no broker accepts messages, all count, so that the refusal is that of a broker. */
     private void onRoute(final String topic, final List<BrokerInfo> brokers, final ErrorCode code)
     {
         if (ErrorCode.OK == code || ErrorCode.TOPIC_NOT_FOUND == code)
         {
-            final List<BrokerInfo> writable =
-                brokers.stream().filter((info) -> Permission.isWritable(info.permission())).toList();
-            brokersByTopic.put(topic, writable.isEmpty() ? brokers : writable);
+            routesByTopic.put(topic, new KeyRoute(topic, brokers));
         }
     }
 
     private void removeMissing()
     {
-        brokersByTopic.keySet().stream().filter((topic) -> brokersByTopic.get(topic).isEmpty()).forEach(routes::remove);
-        brokersByTopic.values().removeIf(List::isEmpty);
+        routesByTopic.keySet().stream().filter((topic) -> routesByTopic.get(topic).isEmpty()).forEach(routes::remove);
+        routesByTopic.values().removeIf(KeyRoute::isEmpty);
     }
 }

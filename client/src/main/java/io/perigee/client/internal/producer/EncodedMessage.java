@@ -1,16 +1,17 @@
 package io.perigee.client.internal.producer;
 
-import io.perigee.client.KeyQueues;
 import io.perigee.client.MessageBatch;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
 import io.perigee.client.Validators;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.KeyRoute;
 import io.perigee.client.internal.message.BodyCompression;
 import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageClientIDSetter;
 import io.perigee.common.message.MessageConst;
+import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.protocol.ResponseCode;
@@ -99,10 +100,10 @@ final class EncodedMessage
     }
 
     /** Whether it is a batch whose keys belong to several of so many queues. */
-    boolean spansQueues(final int queueCount)
+    boolean spansQueues(final List<MessageQueue> queues)
     {
         return batchKeys.size() > 1 &&
-            batchKeys.stream().mapToInt((other) -> KeyQueues.indexOf(other, queueCount)).distinct().count() > 1;
+            batchKeys.stream().map((other) -> KeyRoute.select(other, queues)).distinct().count() > 1;
     }
 
     /** Ids of the messages, separated by commas. */

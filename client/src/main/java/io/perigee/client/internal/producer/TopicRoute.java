@@ -1,8 +1,8 @@
 package io.perigee.client.internal.producer;
 
 import io.perigee.client.BrokerInfo;
-import io.perigee.client.KeyQueues;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.internal.KeyRoute;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.common.message.MessageQueue;
@@ -215,14 +215,14 @@ final class TopicRoute implements ProducerCommand
     MessageQueue queueOfKey(final EncodedMessage message)
     {
         final List<MessageQueue> queues = known.list();
-        if (!isMixedBatchReported && message.spansQueues(queues.size()))
+        if (!isMixedBatchReported && message.spansQueues(queues))
         {
             isMixedBatchReported = true;
             System.getLogger("io.perigee.client").log(System.Logger.Level.WARNING, "a batch for the last-value topic " +
                 topic + " has keys of several queues, and goes to that of its first key, so readers may end with " +
                 "stale values. Group the messages of a batch by KeyQueues.indexOf.");
         }
-        return queues.get(KeyQueues.indexOf(message.key(), queues.size()));
+        return KeyRoute.select(message.key(), queues);
     }
 
     /** Whether no broker has the topic any more. */

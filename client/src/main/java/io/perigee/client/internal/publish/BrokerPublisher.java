@@ -145,8 +145,8 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     private long send(final OutgoingMessage message)
     {
         final TopicLookup target = own(null == message.topic() ? topic : message.topic());
-        message.chooseQueue(target);
-        final long result = check(
+        final long choice = isClosed() ? CLOSED : message.chooseQueue(target);
+        final long result = SENDABLE != choice ? choice : check(
             target, message.queueId(), message.bodyLength(), message.payloadLength() - message.bodyLength());
 
         if (SENDABLE != result)
@@ -431,7 +431,11 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         {
             return ErrorCode.CLIENT_CLOSED;
         }
-        return null != topic && ErrorCode.OK != topic.fault() ? topic.fault() : connection.fault();
+        if (null != topic && ErrorCode.OK != topic.fault())
+        {
+            return topic.fault();
+        }
+        return ErrorCode.OK == connection.fault() ? topics.routeFault() : connection.fault();
     }
 
     @Override

@@ -97,9 +97,20 @@ public final class StepChannel
             return new PerigeeException(ErrorCode.MESSAGE_TOO_LARGE, "the keys and properties of an output");
         }
         final PublishedTopic topic = resolver.refusedTopic();
+        if (Publisher.KEY_AT_OTHER_BROKER == result)
+        {
+            final ErrorCode code = ErrorCode.KEY_AT_OTHER_BROKER;
+            return new PerigeeException(code, topic.explanation(code));
+        }
         return Publisher.QUEUE_NOT_FOUND != result ? new PerigeeException(topic.fault(), faultDetail(topic)) :
             new PerigeeException(ErrorCode.QUEUE_NOT_FOUND,
             "the last queue of the output '" + topic.name() + "' is " + (topic.queueCount() - 1));
+    }
+
+    /** Why outputs wait for the route of their topic; OK if none do. */
+    public ErrorCode routeFault()
+    {
+        return topics.routeFault();
     }
 
     /** Why a topic is not resolved. */

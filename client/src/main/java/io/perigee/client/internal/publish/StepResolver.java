@@ -70,7 +70,8 @@ final class StepResolver implements Step.Resolver
             refuse(target, Publisher.MESSAGE_TOO_LARGE) : target.topicId();
     }
 
-    private long refuse(final PublishedTopic topic, final long result)
+    @Override
+    public long refuse(final PublishedTopic topic, final long result)
     {
         refusedTopic = topic;
         return result;

@@ -1,13 +1,19 @@
 package io.perigee.client.internal.publish;
 
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.AccessRefusals;
+import io.perigee.client.internal.KeyRoute;
 import io.perigee.client.internal.session.Connection;
+import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.protocol.access.Right;
+import org.agrona.DirectBuffer;
+
+import java.util.List;
 
 /**
  * A topic whose id and queues are looked up in each session, and again from time to time.
@@ -25,6 +31,13 @@ final class TopicLookup implements PublishedTopic
     private boolean isQueued;
     private long requestedNs;
     private ErrorCode fault = ErrorCode.OK;
+    private boolean followsRoute;
+    /** Why a query has brought no complete route with this broker. */
+    private ErrorCode routeFault = ErrorCode.OK;
+    /** Null until a complete route is known. */
+    private KeyRoute route;
+    private boolean hasOtherBrokers;
+    private MessageQueue lastKeyQueue;
 
     TopicLookup(final String name, final TopicLookups owner)
     {
@@ -88,6 +101,8 @@ final class TopicLookup implements PublishedTopic
         {
             case ACCESS_DENIED -> connection.needs(Right.WRITE, name);
             case QUOTA_EXCEEDED -> AccessRefusals.WAITING_QUOTA;
+            case KEY_AT_OTHER_BROKER -> null == lastKeyQueue ? "" :
+                "it is queue " + lastKeyQueue.getQueueId() + " of '" + name + "' at " + lastKeyQueue.getBrokerName();
             default -> "";
         };
     }
@@ -109,6 +124,59 @@ final class TopicLookup implements PublishedTopic
             refresh();
         }
         return ErrorCode.OK == fault;
+    }
+
+    @Override
+    public int queueOfKey(final DirectBuffer key, final int offset, final int length)
+    {
+        if (!isResolved() || !keepsLastValues || !isWritable || null != route && !hasOtherBrokers)
+        {
+            return KeyRoute.withinBroker(key, offset, length, queueCount);
+        }
+        if (null == route)
+        {
+            followRoute();
+            return (int)Publisher.BACK_PRESSURED;
+        }
+        lastKeyQueue = route.queueOf(key, offset, length);
+        return isOwnBroker(lastKeyQueue.getBrokerName()) ?
+            lastKeyQueue.getQueueId() : (int)Publisher.KEY_AT_OTHER_BROKER;
+    }
+
+    /** Follow the route of a topic with last values. Returns whether its keys wait for an answer that is due soon. */
+    boolean followRoute()
+    {
+        if (keepsLastValues && !followsRoute)
+        {
+            followsRoute = true;
+            owner.followRoute(this);
+        }
+        return keepsLastValues && null == route && ErrorCode.NAMESERVER_UNREACHABLE != routeFault;
+    }
+
+    /** Why keys cannot be placed; OK if they can, or no query has failed. */
+    ErrorCode routeFault()
+    {
+        return null == route ? routeFault : ErrorCode.OK;
+    }
+
+    /** The last complete route stays in use while the NameServers are away. */
+    void onRoute(final List<BrokerInfo> brokers, final ErrorCode code)
+    {
+        if (brokers.stream().anyMatch((broker) -> isOwnBroker(broker.name())))
+        {
+            route = new KeyRoute(name, brokers);
+            hasOtherBrokers = brokers.size() > 1 && !route.isEmpty();
+        }
+        else
+        {
+            routeFault = ErrorCode.NAMESERVER_UNREACHABLE == code ? code : ErrorCode.ROUTE_INCOMPLETE;
+        }
+    }
+
+    private boolean isOwnBroker(final String brokerName)
+    {
+        return owner.connection().broker().name().equals(brokerName);
     }
 
     @Override

@@ -1,10 +1,13 @@
 package io.perigee.client.internal.publish;
 
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.internal.TopicRoutes;
 import io.perigee.client.internal.session.Answer;
 import io.perigee.client.internal.session.BoundCalls;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.RequestProxy;
+import io.perigee.client.internal.session.RouteQueries;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.TopicWatch;
 
@@ -36,6 +39,8 @@ final class TopicLookups
     private final Connection connection;
     private final RequestProxy requests;
     private final long intervalNs;
+    /** Null until the keys of a topic with last values need its route. */
+    private TopicRoutes routes;
     private long nextLookupNs;
     /** Number of topics that are still to be looked up again, from the cursor on. */
     private int staleCount;
@@ -71,6 +76,10 @@ final class TopicLookups
     void remove(final TopicLookup topic)
     {
         byName.remove(topic.name(), topic);
+        if (null != routes)
+        {
+            routes.remove(topic.name());
+        }
         topics.remove(topic);
         due.remove(topic);
         failed.remove(topic);
@@ -95,12 +104,32 @@ final class TopicLookups
         return connection;
     }
 
-    /** Whether a topic is neither resolved nor refused. */
+    void followRoute(final TopicLookup topic)
+    {
+        routes = null == routes ? new RouteQueries(context, this::onRoute) : routes;
+        routes.add(topic.name());
+    }
+
+    /** Why the keys of a topic wait for its route; OK if none do. */
+    ErrorCode routeFault()
+    {
+        for (int i = 0; null != routes && i < topics.size(); i++)
+        {
+            if (ErrorCode.OK != topics.get(i).routeFault())
+            {
+                return topics.get(i).routeFault();
+            }
+        }
+        return ErrorCode.OK;
+    }
+
+    /** Whether a topic is neither resolved nor refused, or its keys still need its route. */
     boolean hasUnanswered()
     {
         for (int i = topics.size() - 1; i >= 0; i--)
         {
-            if (!topics.get(i).isResolved() && ErrorCode.OK == topics.get(i).fault())
+            final TopicLookup topic = topics.get(i);
+            if (topic.isResolved() ? topic.followRoute() : ErrorCode.OK == topic.fault())
             {
                 return true;
             }
@@ -127,6 +156,10 @@ final class TopicLookups
     /** Request the topics that are not resolved or may have changed. Returns the number of requests. */
     int poll(final long nowNs)
     {
+        if (null != routes)
+        {
+            routes.poll();
+        }
         if (nowNs - nextLookupNs >= 0)
         {
             nextLookupNs = nowNs + intervalNs;
@@ -162,6 +195,16 @@ final class TopicLookups
         return requested.size() - countBefore;
     }
 
+    private void onRoute(final String name, final List<BrokerInfo> brokers, final ErrorCode code)
+    {
+        final TopicLookup topic = byName.get(name);
+        topic.onRoute(brokers, code);
+        if (ErrorCode.OK == code && ErrorCode.OK != topic.routeFault())
+        {
+            routes.refresh(name);
+        }
+    }
+
     private void onNotice(final Answer notice)
     {
         topics.forEach((known) -> known.onNotice(notice.topic()));
@@ -179,6 +222,10 @@ final class TopicLookups
 
     void onSessionEnded()
     {
+        if (null != routes && connection.isClosed())
+        {
+            routes.close();
+        }
         failed.clear();
         due.clear();
         staleCount = 0;

@@ -266,6 +266,10 @@ final class StepCommits implements OffsetCommits
             // A topic has changed since the check of an input. The next check finds that input.
             session.end(channel.refusal(result).code(), channel.refusal(result).getMessage());
         }
+        else if (ErrorCode.NAMESERVER_UNREACHABLE == channel.routeFault() && null == refusal)
+        {
+            refusal = new PerigeeException(channel.routeFault(), "the keys of the outputs need a route");
+        }
     }
 
     @Override

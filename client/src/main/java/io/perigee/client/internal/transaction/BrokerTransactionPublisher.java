@@ -97,7 +97,12 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
             return isClosed() ? Publisher.CLOSED : Publisher.BACK_PRESSURED;
         }
 
-        message.chooseQueue(publisher.topic());
+        final long choice = message.chooseQueue(publisher.topic());
+        if (choice < 0 && !publisher.isClosed())
+        {
+            return choice;
+        }
+
         final boolean isByKey = message.isByKey();
         final int queueId = message.queueId();
         final int propertiesLength = message.propertiesLength();

@@ -1,6 +1,6 @@
 package io.perigee.client.producer.selector;
 
-import io.perigee.client.KeyQueues;
+import io.perigee.client.internal.KeyRoute;
 import io.perigee.client.producer.MessageQueueSelector;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
@@ -15,6 +15,6 @@ public class SelectMessageQueueByHash implements MessageQueueSelector
     @Override
     public MessageQueue select(final List<MessageQueue> mqs, final Message msg, final Object arg)
     {
-        return mqs.get(KeyQueues.indexOf(arg, mqs.size()));
+        return KeyRoute.select(arg, mqs);
     }
 }
