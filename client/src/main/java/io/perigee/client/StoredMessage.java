@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.internal.message.CompressedRecords;
 import io.perigee.journal.record.RecordView;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -47,7 +48,20 @@ public final class StoredMessage
     }
 
     /**
-     * The record of the message.
+     * A copy of the body as it was before its producer compressed it, if it did.
+     *
+     * @throws PerigeeException if it cannot be restored.
+     */
+    public byte[] body()
+    {
+        final RecordView original = CompressedRecords.restore(record);
+        final byte[] body = new byte[original.bodyLength()];
+        original.buffer().getBytes(original.bodyOffset(), body);
+        return body;
+    }
+
+    /**
+     * The record of the message as it is stored, which may have a compressed {@link #body()}.
      *
      * @return the same view always.
      */

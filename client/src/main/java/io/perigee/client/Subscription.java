@@ -37,6 +37,8 @@ public final class Subscription implements Cloneable
     private boolean returnsCredit;
     private boolean tracksMinOffsets;
     private boolean directRead;
+    /** Null for the default of the reader. */
+    private Boolean decompress;
     private boolean isInLogOrder;
     private Bookmark bookmark;
     private WindowMapper windowMapper;
@@ -386,6 +388,26 @@ public final class Subscription implements Cloneable
     }
 
     /**
+     * Set whether the handler gets the original of a body that its producer has compressed, which allocates. By default
+     * processors, services and responders do. A {@link Subscriber} gets the stored bytes, and logs a warning unless
+     * this is set. A poll throws MESSAGE_UNDECODABLE for a body that cannot be restored.
+     *
+     * @return this.
+     */
+    public Subscription decompress(final boolean isOn)
+    {
+        decompress = isOn;
+        return this;
+    }
+
+    /** As set by {@link #decompress}, or else the default of a reader. */
+    @Internal
+    public boolean decompressesOr(final boolean byDefault)
+    {
+        return null == decompress ? byDefault : decompress;
+    }
+
+    /**
      * Replace the file system for direct read.
      *
      * @return this.
@@ -549,6 +571,11 @@ public final class Subscription implements Cloneable
 
     void check()
     {
+        if (returnsCredit() && decompressesOr(false))
+        {
+            throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID,
+                "credit counts stored bytes: remove decompress(true) or returnsCredit(true)");
+        }
         last();
         if (topics.stream().anyMatch((topic) -> topic.readsLastValues() && !topic.sql().isEmpty()))
         {

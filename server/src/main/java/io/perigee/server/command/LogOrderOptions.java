@@ -64,7 +64,7 @@ final class LogOrderOptions
 
     private Subscription subscription(final ReadOptions read)
     {
-        final Subscription subscription = new Subscription().inLogOrder().broker(broker);
+        final Subscription subscription = new Subscription().inLogOrder().broker(broker).decompress(false);
         for (final String topic : read.topic().split(",", -1))
         {
             read.select(subscription.topic(topic));

@@ -200,7 +200,7 @@ final class ReadOptions
 
     Subscription subscription()
     {
-        return select(new Subscription().topic(topic));
+        return select(new Subscription().decompress(false).topic(topic));
     }
 
     /** Apply the filters and the start to the last topic of a subscription. */

@@ -40,7 +40,7 @@ class StepPublisherTest extends ClientFixture
         passMs(20);
         reconnect();
 
-        assertAcks("OK " + order.queueOfKey(4) + "@0");
+        assertAcks("OK " + KeyQueues.indexOf(order.keysBuffer(), 0, order.keysLength(), 4) + "@0");
         assertEquals(2, sent(SendStepDecoder.TEMPLATE_ID).count());
         assertEquals(List.of(text), bodies("orders"));
         assertEquals(List.of("note"), bodies("audit"));

@@ -118,6 +118,7 @@ public final class ReplyInbox implements AutoCloseable
     private void subscribe()
     {
         subscriber = subscribers.apply(
-            new Subscription().broker(brokerName).topic(Replies.TOPIC).queue(Replies.QUEUE_ID).tags(tag).fromLatest());
+            new Subscription().broker(brokerName).topic(Replies.TOPIC).queue(Replies.QUEUE_ID).tags(tag).fromLatest()
+            .decompress(false));
     }
 }

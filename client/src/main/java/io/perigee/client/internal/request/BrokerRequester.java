@@ -10,6 +10,7 @@ import io.perigee.client.ReplyHandler;
 import io.perigee.client.Requester;
 import io.perigee.client.internal.CallGuard;
 import io.perigee.client.internal.FaultReporter;
+import io.perigee.client.internal.message.CompressedRecords;
 import io.perigee.client.internal.reply.Replies;
 import io.perigee.client.internal.reply.ReplyInbox;
 import io.perigee.client.internal.session.Deadline;
@@ -256,7 +257,7 @@ public final class BrokerRequester implements Requester
         else
         {
             guard.beginCallback("onReply", reply.topicId(), reply.queueId(), reply.queueOffset());
-            handler.onReply(id, reply);
+            handler.onReply(id, CompressedRecords.restore(reply));
             guard.endCallback();
         }
     }

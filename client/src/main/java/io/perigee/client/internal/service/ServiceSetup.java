@@ -68,7 +68,8 @@ public record ServiceSetup(
     /** The inputs without their start. */
     Subscription selection(final String broker)
     {
-        final Subscription copy = new Subscription().broker(broker).creditBytes(inputs.creditBytes());
+        final Subscription copy = new Subscription().broker(broker).creditBytes(inputs.creditBytes())
+            .decompress(inputs.decompressesOr(true));
         for (final TopicFilter topic : inputs.topics())
         {
             copy.topic(topic.name());

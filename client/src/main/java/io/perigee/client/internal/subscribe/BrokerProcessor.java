@@ -14,6 +14,7 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.FaultReporter;
 import io.perigee.client.internal.StepSubscriber;
+import io.perigee.client.internal.message.CompressedRecords;
 import io.perigee.client.internal.session.Deadline;
 import io.perigee.client.internal.subscribe.queue.StepInput;
 import io.perigee.journal.record.RecordView;
@@ -36,6 +37,7 @@ public final class BrokerProcessor implements Processor, StepSubscriber
     private final BrokerSubscriber subscriber;
     private final StepCommits commits;
     private final ProcessorListener listener;
+    private final boolean decompresses;
     private final long commitIntervalNs;
     private final MessageHandler onMessage = this::onMessage;
     /** Null between polls. */
@@ -63,7 +65,9 @@ public final class BrokerProcessor implements Processor, StepSubscriber
         }
         final SubscriberSessions sessions = new SubscriberSessions(context, subscription, listener);
         this.context = context;
-        this.subscriber = new BrokerSubscriber(context, subscription, sessions);
+        // The processor restores bodies itself, so that one that cannot be restored becomes a failed input.
+        this.decompresses = subscription.decompressesOr(true);
+        this.subscriber = new BrokerSubscriber(context, subscription.copy().decompress(false), sessions);
         this.commits = (StepCommits)sessions.commits;
         this.listener = listener;
         this.commitIntervalNs = context.get(ClientContext.COMMIT_INTERVAL);
@@ -319,7 +323,7 @@ public final class BrokerProcessor implements Processor, StepSubscriber
     {
         try
         {
-            handler.onMessage(input, step);
+            handler.onMessage(decompresses ? CompressedRecords.restore(input) : input, step);
         }
         catch (final Throwable thrown)
         {

@@ -46,7 +46,7 @@ public final class BrokerSubscriber extends PolledSubscriber
 
     BrokerSubscriber(final ClientContext context, final Subscription subscription, final SubscriberSessions sessions)
     {
-        super(context);
+        super(context, subscription);
         this.context = context;
         this.subscription = subscription;
         this.sessions = sessions;

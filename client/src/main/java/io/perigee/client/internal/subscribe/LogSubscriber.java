@@ -30,7 +30,7 @@ public final class LogSubscriber extends PolledSubscriber
     /** @throws PerigeeException if the subscription has an option that log order excludes. */
     public LogSubscriber(final ClientContext context, final Subscription subscription)
     {
-        super(context);
+        super(context, subscription);
         check(subscription);
         this.context = context;
         this.sessions = new LogSessions(context, subscription);

@@ -3,7 +3,9 @@ package io.perigee.client.internal.subscribe;
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
 import io.perigee.client.internal.CallGuard;
+import io.perigee.client.internal.message.CompressedRecords;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 
@@ -16,11 +18,17 @@ public abstract class PolledSubscriber implements Subscriber
     boolean isClosed;
 
     private final MessageHandler onMessage = this::onMessage;
+    private final boolean decompresses;
+    /** Whether a compressed body would surprise the application. */
+    private boolean warnsOfCompression;
     private MessageHandler handler;
     private boolean isPolling;
 
-    PolledSubscriber(final ClientContext context)
+    PolledSubscriber(final ClientContext context, final Subscription subscription)
     {
+        decompresses = subscription.decompressesOr(false);
+        warnsOfCompression =
+            !decompresses && subscription.decompressesOr(true) && context.get(ClientContext.LOGS_FAULTS);
         guard = new CallGuard(context.monitor());
         guard.topics(this::topic);
     }
@@ -112,7 +120,19 @@ public abstract class PolledSubscriber implements Subscriber
     private void onMessage(final RecordView message)
     {
         guard.beginCallback("the handler", message.topicId(), message.queueId(), message.queueOffset());
-        handler.onMessage(message);
+        if (warnsOfCompression && CompressedRecords.isCompressed(message))
+        {
+            warnOfCompression(message);
+        }
+        handler.onMessage(decompresses ? CompressedRecords.restore(message) : message);
         guard.endCallback();
+    }
+
+    private void warnOfCompression(final RecordView message)
+    {
+        warnsOfCompression = false;
+        guard.reporter().warn("offset " + message.queueOffset() + " of queue " + message.queueId() + " of '" +
+            topic(message.topicId()) + "' is compressed, and the handler gets it as stored. Call decompress(true) " +
+            "on the subscription for the original body, or decompress(false) to keep it so.");
     }
 }

@@ -13,6 +13,7 @@ import io.perigee.client.internal.CallGuard;
 import io.perigee.client.internal.FaultReporter;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.TransactionSession;
+import io.perigee.client.internal.message.CompressedRecords;
 import io.perigee.client.internal.session.Deadline;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.Delay;
@@ -266,7 +267,7 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
         TransactionDecision decision = TransactionDecision.UNKNOWN;
         try
         {
-            decision = handler.onCheck(transaction, message);
+            decision = handler.onCheck(transaction, CompressedRecords.restore(message));
         }
         catch (final Throwable failure)
         {

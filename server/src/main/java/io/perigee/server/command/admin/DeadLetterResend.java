@@ -104,7 +104,8 @@ public final class DeadLetterResend
     {
         try (Publisher publisher = client.addIdempotentPublisher(retryTopic, broker, 0);
             Subscriber subscriber = client.addSubscriber(
-                new Subscription().broker(broker).topic(deadLetterTopic).queue(0).fromOffset(nextOffset)))
+                new Subscription().broker(broker).topic(deadLetterTopic).queue(0).fromOffset(nextOffset)
+                .decompress(false)))
         {
             final SingleSends sends = new SingleSends(publisher, client.context().idleStrategy().get());
             publisher.awaitConnected(Admin.TIMEOUT_DEFAULT);
