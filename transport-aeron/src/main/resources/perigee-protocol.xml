@@ -2,7 +2,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.perigee.protocol"
                    id="9876"
-                   version="13"
+                   version="14"
                    semanticVersion="0.11"
                    description="Frames between Perigee clients, brokers and NameServers"
                    byteOrder="littleEndian">
@@ -216,6 +216,7 @@
     <field name="memberId" id="4" type="int64" sinceVersion="6" description="Random, the same at all brokers; 0 for an only member, which owns all queues"/>
     <field name="subscriptionHash" id="5" type="int64" sinceVersion="6" description="Of the topics, tags and strategy, which all members must share"/>
     <field name="tagsHash" id="6" type="int64" sinceVersion="12" description="Of the names of the tags, more than 0: subscriptionHash has only their hash codes"/>
+    <field name="commitKind" id="8" type="int32" sinceVersion="14" description="How the member stores offsets, which all members must share. 1: commits; 2: steps; 0: not stated"/>
     <data name="groupName" id="3" type="text"/>
     <data name="subscription" id="7" type="text" sinceVersion="13" description="For people to read; the broker keeps 150 characters"/>
   </sbe:message>

@@ -4,6 +4,7 @@ import io.perigee.client.annotation.Internal;
 import io.perigee.client.internal.OrderlyLeases;
 import io.perigee.client.internal.TopicFilter;
 import io.perigee.client.internal.start.TopicStart;
+import io.perigee.protocol.ErrorCode;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -73,6 +74,9 @@ public final class GroupAssignment
     private final Set<String> separateBrokers = new TreeSet<>();
     private final Set<Queue> own = new HashSet<>();
     private final Map<String, TopicStart> starts = new HashMap<>();
+    private ErrorCode refusal = ErrorCode.SUBSCRIPTION_DIFFERS;
+    /** The broker at which this member, which has no steps, has met members with steps; null if it has not. */
+    private String barringBroker;
     private OrderlyLeases orderlyLeases;
     private long subscriptionHash;
     private long tagsHash;
@@ -202,6 +206,41 @@ public final class GroupAssignment
         }
     }
 
+    /** Whether an answer to a join means that the member does not fit the others. */
+    @Internal
+    public static boolean isMismatch(final ErrorCode code)
+    {
+        return ErrorCode.SUBSCRIPTION_DIFFERS == code || ErrorCode.GROUP_USES_STEPS == code ||
+            ErrorCode.GROUP_WITHOUT_STEPS == code;
+    }
+
+    /** A broker has refused this member with a {@linkplain #isMismatch mismatch}. */
+    @Internal
+    public void onMismatch(final String broker, final ErrorCode code)
+    {
+        if (!isBarred())
+        {
+            refusal = code;
+            barringBroker = ErrorCode.GROUP_USES_STEPS == code ? broker : null;
+            onChanged();
+        }
+        onJoinAnswered(broker, false);
+    }
+
+    /** The reason of the {@link #refusingBroker()}. */
+    @Internal
+    public ErrorCode refusal()
+    {
+        return refusal;
+    }
+
+    /** Whether the member never joins again: it would take all inputs whenever the members with steps reconnect. */
+    @Internal
+    public boolean isBarred()
+    {
+        return null != barringBroker;
+    }
+
     /**
      * The broker that keeps this member out of the whole group. The first broker by name that has answered decides, so
      * that members with different subscriptions never divide the brokers among themselves.
@@ -212,7 +251,7 @@ public final class GroupAssignment
     public String refusingBroker()
     {
         final Map.Entry<String, Boolean> first = acceptanceByBroker.firstEntry();
-        return null == first || first.getValue() ? null : first.getKey();
+        return null == first || first.getValue() ? barringBroker : first.getKey();
     }
 
     /**

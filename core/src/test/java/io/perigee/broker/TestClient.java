@@ -343,7 +343,7 @@ class TestClient
 
     void joinGroup(final String name)
     {
-        final GroupJoinEncoder join = new GroupJoinEncoder().wrapAndApplyHeader(buffer, 0, header)
+        final GroupJoinEncoder join = new GroupJoinEncoder().wrapAndApplyHeader(buffer, 0, header).commitKind(0)
             .sessionId(sessionId).sequence(nextSequence++).memberId(memberId).subscriptionHash(subscriptionHash)
             .tagsHash(0).groupName(name).subscription("");
         deliver(join.encodedLength());

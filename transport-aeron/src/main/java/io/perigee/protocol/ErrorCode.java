@@ -101,6 +101,12 @@ public enum ErrorCode
     /** The members of a group must share one subscription. */
     SUBSCRIPTION_DIFFERS(1020, "the other members of the group have another subscription",
         "Give all members the same topics, filters and strategy. This one starts when the others have left."),
+    /** A member without steps would consume inputs of the others, and store no outputs for them. */
+    GROUP_USES_STEPS(1024, "the other members of the group use steps, and this one does not",
+        "Give it a step listener, a processor or another group. It stays out of this group until it is restarted."),
+    /** A member with steps waits for the others to leave. */
+    GROUP_WITHOUT_STEPS(1025, "this member uses steps, and the other members of the group do not",
+        "Stop those members, or use another group. This one starts when they have left."),
     /** The queue belongs to another member of the group. */
     QUEUE_TAKEN(1021, "another member of the group owns the queue", "Wait until it has released the queue."),
     /** A group that has members cannot be deleted. */

@@ -7,10 +7,12 @@ import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.Server;
 import io.perigee.journal.Names;
 import io.perigee.journal.record.RecordType;
+import io.perigee.protocol.CommitKind;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupJoinDecoder;
 import io.perigee.protocol.Limit;
 import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.StepLayout;
 import io.perigee.protocol.access.Right;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntHashSet;
@@ -29,6 +31,7 @@ final class GroupJoinRequest extends GroupRequest
     private long subscriptionHash;
     /** Of the names of its tags; 0 if the client does not say. */
     private long tagsHash;
+    private int commitKind;
     private String name;
     private String subscription;
 
@@ -45,6 +48,7 @@ final class GroupJoinRequest extends GroupRequest
         memberId = Math.max(0, frame.memberId());
         subscriptionHash = frame.subscriptionHash();
         tagsHash = Math.max(0, frame.tagsHash());
+        commitKind = header.version() < StepLayout.SCHEMA_VERSION ? CommitKind.COMMITS : frame.commitKind();
         name = frame.groupName();
         subscription = Clients.shortened(frame.subscription());
 
@@ -109,7 +113,7 @@ final class GroupJoinRequest extends GroupRequest
         }
 
         final int countBefore = members.of(groupId).length;
-        generation = members.join(session, groupId, memberId, subscriptionHash, tagsHash);
+        generation = members.join(session, groupId, memberId, subscriptionHash, tagsHash, commitKind);
         session.subscription = 0 == memberId ? "" : subscription;
         session.hold(Right.GROUPS, name);
         notice = new MembersNotice(groupId, members.of(groupId), null);
@@ -139,6 +143,10 @@ final class GroupJoinRequest extends GroupRequest
             {
                 return ErrorCode.GROUP_TAKEN;
             }
+            if (isOther && !member.commitsAs(commitKind))
+            {
+                return kindMismatch();
+            }
             if (isOther && !member.subscribesAs(subscriptionHash, tagsHash))
             {
                 return ErrorCode.SUBSCRIPTION_DIFFERS;
@@ -146,5 +154,15 @@ final class GroupJoinRequest extends GroupRequest
         }
 
         return ErrorCode.OK;
+    }
+
+    private ErrorCode kindMismatch()
+    {
+        if (session.schemaVersion < StepLayout.SCHEMA_VERSION)
+        {
+            // A client from before steps lacks the exact code.
+            return ErrorCode.SUBSCRIPTION_DIFFERS;
+        }
+        return CommitKind.STEPS == commitKind ? ErrorCode.GROUP_WITHOUT_STEPS : ErrorCode.GROUP_USES_STEPS;
     }
 }

@@ -1,6 +1,7 @@
 package io.perigee.broker.group;
 
 import io.perigee.broker.request.ClientSession;
+import io.perigee.protocol.CommitKind;
 import org.agrona.collections.Int2ObjectHashMap;
 
 import java.util.ArrayList;
@@ -94,7 +95,8 @@ final class GroupMembers
         final int groupId,
         final long memberId,
         final long subscriptionHash,
-        final long tagsHash)
+        final long tagsHash,
+        final int commitKind)
     {
         final Member[] before = of(groupId);
         final long ownedId = session.ownedId(memberId);
@@ -104,7 +106,7 @@ final class GroupMembers
             index++;
         }
         final Member[] after = Arrays.copyOf(before, Math.max(before.length, index + 1));
-        after[index] = new Member(session, memberId, ownedId, subscriptionHash, tagsHash, nextGeneration());
+        after[index] = new Member(session, memberId, ownedId, subscriptionHash, tagsHash, commitKind, nextGeneration());
         members.put(groupId, after);
         counts.put(groupId, after.length);
         session.groupIds.add(groupId);
@@ -199,15 +201,27 @@ final class GroupMembers
      * @param ownedId          that id among those of its principal, as leases store it.
      * @param subscriptionHash that all members share.
      * @param tagsHash         of the names of the tags; 0 if the client does not say.
+     * @param commitKind       as in {@link CommitKind}.
      * @param generation       of the membership.
      */
     record Member(
-        ClientSession session, long memberId, long ownedId, long subscriptionHash, long tagsHash, long generation)
+        ClientSession session,
+        long memberId,
+        long ownedId,
+        long subscriptionHash,
+        long tagsHash,
+        int commitKind,
+        long generation)
     {
         boolean subscribesAs(final long otherSubscriptionHash, final long otherTagsHash)
         {
             return subscriptionHash == otherSubscriptionHash &&
                 (tagsHash == otherTagsHash || 0 == tagsHash || 0 == otherTagsHash);
+        }
+
+        boolean commitsAs(final int otherKind)
+        {
+            return commitKind == otherKind || Math.min(commitKind, otherKind) <= CommitKind.NOT_STATED;
         }
 
         private boolean isReplacedBy(final ClientSession newSession, final long newOwnedId)

@@ -180,6 +180,35 @@ class ProcessorProgressTest extends ClientFixture implements ProcessorListener
     }
 
     @Test
+    void shouldKeepAMemberWithoutStepsOutEvenWhileTheOthersAreAway()
+    {
+        start();
+        final Subscriber plain = other.addSubscriber(orders());
+        assertCode(ErrorCode.GROUP_USES_STEPS, () -> plain.awaitConnected(TIMEOUT));
+        broker.store(0, "a");
+
+        passMs(8_000, () -> assertEquals(0, plain.poll((message) -> {}, 9)));
+        run(2_000, this::copy);
+
+        assertFills("a");
+        assertEquals(ErrorCode.GROUP_USES_STEPS, plain.fault());
+    }
+
+    @Test
+    void shouldWaitUntilTheMembersWithoutStepsHaveLeft()
+    {
+        final Subscriber plain = other.addSubscriber(orders());
+        plain.awaitConnected(TIMEOUT);
+        assertCode(ErrorCode.GROUP_WITHOUT_STEPS, this::start);
+        plain.close();
+        broker.store(0, "a");
+
+        run(2_000, this::copy);
+
+        assertFills("a");
+    }
+
+    @Test
     void shouldOnlyCountTheMessagesOfAnOverlongStep()
     {
         final Publisher publisher = client().addPublisher("orders", 0);

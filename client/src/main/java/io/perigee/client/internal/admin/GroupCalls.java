@@ -8,6 +8,7 @@ import io.perigee.client.internal.Names;
 import io.perigee.client.internal.session.Answer;
 import io.perigee.client.internal.session.Call;
 import io.perigee.client.internal.session.Result;
+import io.perigee.protocol.CommitKind;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupDeleteEncoder;
 import io.perigee.protocol.GroupDescribeEncoder;
@@ -54,7 +55,7 @@ public final class GroupCalls
     public static Call<Membership> join(final String group)
     {
         final String name = Names.checkGroup(group);
-        return Call.of((out) -> out.groupJoin(name, 0, 0, 0, ""),
+        return Call.of((out) -> out.groupJoin(name, 0, 0, 0, CommitKind.NOT_STATED, ""),
             (answer) -> new Membership(answer.group().groupId(), answer.group().generation()));
     }
 

@@ -251,7 +251,7 @@ final class BrokerConsumers
     {
         return PerigeeException.isFinal(code) && ErrorCode.NAMESERVER_UNREACHABLE != code &&
             ErrorCode.TOPIC_NOT_FOUND != code && ErrorCode.SUBSCRIPTION_DIFFERS != code &&
-            ErrorCode.SHARED_MEMORY_TOO_SMALL != code;
+            ErrorCode.GROUP_WITHOUT_STEPS != code && ErrorCode.SHARED_MEMORY_TOO_SMALL != code;
     }
 
     private int runTasks()

@@ -2,6 +2,7 @@ package io.perigee.client.internal.consumer;
 
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
+import io.perigee.client.GroupAssignment;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
 import io.perigee.client.common.MQAdminMethods;
@@ -67,7 +68,7 @@ final class ConsumerLog
     {
         final PerigeeException failure = new PerigeeException(
             ErrorCode.OK == code ? ErrorCode.BROKER_UNREACHABLE : code, detail.isEmpty() ? brokerName : detail);
-        if (ErrorCode.SUBSCRIPTION_DIFFERS == code)
+        if (GroupAssignment.isMismatch(code))
         {
             onFault(code);
         }
@@ -106,7 +107,7 @@ final class ConsumerLog
         {
             isDisconnected = true;
             final boolean isMeant = ErrorCode.OFFSETS_RESET == code || ErrorCode.TOPIC_CHANGED == code ||
-                ErrorCode.SUBSCRIPTION_DIFFERS == code;
+                GroupAssignment.isMismatch(code);
             log(isMeant ? System.Logger.Level.INFO : System.Logger.Level.WARNING,
                 "is disconnected and reconnects: " + describe(code, explanation));
         }
@@ -219,12 +220,12 @@ final class ConsumerLog
     /** Members with another subscription can also be first at a topic or broker that was found after the start. */
     void onFault(final ErrorCode code)
     {
-        if (ErrorCode.SUBSCRIPTION_DIFFERS == code && !wasRefused)
+        if (GroupAssignment.isMismatch(code) && !wasRefused)
         {
             LOGGER.log(
                 System.Logger.Level.WARNING, MQAdminMethods.failure(new PerigeeException(code, group)).getMessage());
         }
-        wasRefused = ErrorCode.SUBSCRIPTION_DIFFERS == code;
+        wasRefused = GroupAssignment.isMismatch(code);
         if (lastFault != code && (ErrorCode.LIMIT_REACHED == code || ErrorCode.STORAGE_FULL == code))
         {
             warn("does not get all its queues from the broker, and tries again: " + describe(code));

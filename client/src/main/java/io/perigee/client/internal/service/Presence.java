@@ -2,6 +2,7 @@ package io.perigee.client.internal.service;
 
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.ConnectionHandler;
+import io.perigee.protocol.CommitKind;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.OffsetReplyDecoder;
 import io.perigee.transport.FrameAction;
@@ -41,7 +42,8 @@ final class Presence implements ConnectionHandler, AutoCloseable
         {
             polledNs = nowNs;
             connection.poll(nowNs, FRAME_LIMIT);
-            isJoinDue = isJoinDue && connection.calls().requests().groupJoin(group, memberId, 0, 0, "") <= 0;
+            isJoinDue = isJoinDue &&
+                connection.calls().requests().groupJoin(group, memberId, 0, 0, CommitKind.NOT_STATED, "") <= 0;
         }
     }
 

@@ -112,11 +112,12 @@ public class RequestProxy
         final long memberId,
         final long subscriptionHash,
         final long tagsHash,
+        final int commitKind,
         final String subscription)
     {
         return write(new GroupJoinEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder).memberId(memberId)
-            .subscriptionHash(subscriptionHash).tagsHash(tagsHash).groupName(namespace.qualify(group))
-            .subscription(subscription).encodedLength());
+            .subscriptionHash(subscriptionHash).tagsHash(tagsHash).commitKind(commitKind)
+            .groupName(namespace.qualify(group)).subscription(subscription).encodedLength());
     }
 
     public final long offsetCommit(

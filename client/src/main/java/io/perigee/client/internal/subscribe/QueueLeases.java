@@ -369,7 +369,7 @@ final class QueueLeases
         if (null != assignment.refusingBroker() && !isAnyHeld)
         {
             // Members with another subscription are to have the queues of this broker, too.
-            connection.session().leave(ErrorCode.SUBSCRIPTION_DIFFERS, "at broker " + assignment.refusingBroker());
+            connection.session().leave(assignment.refusal(), "at broker " + assignment.refusingBroker());
         }
     }
 

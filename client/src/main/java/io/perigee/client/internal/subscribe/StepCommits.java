@@ -113,6 +113,7 @@ final class StepCommits implements OffsetCommits
         this.clock = context.nanoClock();
         this.channel = new StepChannel(context, connection);
         this.failures = new FailedInputs(connection.calls(), membership, pulls, clock);
+        membership.useSteps();
         session.bulk(true);
     }
 

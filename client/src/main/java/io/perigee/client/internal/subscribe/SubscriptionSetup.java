@@ -219,12 +219,13 @@ final class SubscriptionSetup
     {
         final GroupReplyDecoder reply = answer.group();
         final ErrorCode status = answer.status();
-        if (ErrorCode.OK == status || ErrorCode.SUBSCRIPTION_DIFFERS == status)
+        if (GroupAssignment.isMismatch(status))
         {
-            membership.assignment().onJoinAnswered(connection.broker().name(), ErrorCode.OK == status);
+            membership.assignment().onMismatch(connection.broker().name(), status);
         }
         if (ErrorCode.OK == status)
         {
+            membership.assignment().onJoinAnswered(connection.broker().name(), true);
             membership.onJoined(reply.groupId(), reply.generation(), 1 == reply.hasLeases());
             beginStarts();
         }
@@ -269,16 +270,16 @@ final class SubscriptionSetup
 
     private void join()
     {
-        final String refusingBroker = membership.assignment().refusingBroker();
-        if (null != refusingBroker && !refusingBroker.equals(connection.broker().name()))
+        final GroupAssignment member = membership.assignment();
+        final String refusingBroker = member.refusingBroker();
+        if (member.isBarred() || null != refusingBroker && !refusingBroker.equals(connection.broker().name()))
         {
-            pauseAfter(ErrorCode.SUBSCRIPTION_DIFFERS, subscription.group() + " at broker " + refusingBroker);
+            pauseAfter(member.refusal(), subscription.group() + " at broker " + refusingBroker);
         }
         else if (joining.isEmpty())
         {
-            final GroupAssignment member = membership.assignment();
-            joining.add(subscription.group(), requests.groupJoin(subscription.group(),
-                member.memberId(), member.subscriptionHash(), member.tagsHash(), member.subscriptionText()));
+            joining.add(subscription.group(), requests.groupJoin(subscription.group(), member.memberId(),
+                member.subscriptionHash(), member.tagsHash(), membership.commitKind(), member.subscriptionText()));
         }
     }
 

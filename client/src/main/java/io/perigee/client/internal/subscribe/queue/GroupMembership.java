@@ -1,6 +1,7 @@
 package io.perigee.client.internal.subscribe.queue;
 
 import io.perigee.client.GroupAssignment;
+import io.perigee.protocol.CommitKind;
 
 import java.util.concurrent.TimeUnit;
 
@@ -16,6 +17,7 @@ public final class GroupMembership
     private static final int SLOW_PERIOD_FACTOR = 10;
 
     private final GroupAssignment assignment;
+    private int commitKind = CommitKind.COMMITS;
     private int groupId;
     private long generation;
     private int orderlyMs;
@@ -33,6 +35,16 @@ public final class GroupMembership
     public GroupAssignment assignment()
     {
         return assignment;
+    }
+
+    public int commitKind()
+    {
+        return commitKind;
+    }
+
+    public void useSteps()
+    {
+        commitKind = CommitKind.STEPS;
     }
 
     public boolean isMember()
