@@ -1,0 +1,86 @@
+package io.perigee.testkit.usage;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.Publisher;
+import io.perigee.client.Step;
+import io.perigee.client.consumer.DefaultMQPushConsumer;
+import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.testkit.PerigeeSimulation;
+import io.perigee.testkit.SimulatedCluster;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** A sender at one broker puts a key of last values into the queue that a producer chooses, or refuses it. */
+class KeysAtSeveralBrokersTest
+{
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final String PRICES = "prices";
+
+    @PerigeeSimulation(topics = { "orders:2", "prices:2" }, brokers = 3, replicas = 1)
+    void shouldAgreeWithTheProducer(final SimulatedCluster cluster) throws Exception
+    {
+        try (Shop shop = new Shop(cluster.nameServer());
+            PerigeeClient client = PerigeeClient.connect(new ClientContext()))
+        {
+            final List<MessageQueue> inputs = shop.producer.fetchPublishMessageQueues(Shop.TOPIC);
+            final String broker = inputs.get(2).getBrokerName();
+            inputs.stream().map(MessageQueue::getBrokerName).distinct()
+                .forEach((name) -> client.admin(name).keepLastValues(PRICES, 100, 256));
+            final List<String> refused = deleteInSteps(shop);
+            final Publisher publisher = client.addPublisher(PRICES, broker, 0);
+            publisher.awaitConnected(TIMEOUT);
+
+            for (final String key : List.of("a", "b", "c", "d", "e", "f"))
+            {
+                final MessageQueue home =
+                    shop.producer.send(new Message(PRICES, "", key, new byte[1])).getMessageQueue();
+                final boolean isForeign = !broker.equals(home.getBrokerName());
+                final UnsafeBuffer bytes = new UnsafeBuffer(key.getBytes(UTF_8));
+                final OutgoingMessage price = new OutgoingMessage().keys(bytes, 0, 1).body(bytes, 0, 1).queueByKey();
+                final long expected = isForeign ? Publisher.KEY_AT_OTHER_BROKER : 0;
+
+                assertEquals(expected, Math.min(0, publisher.offer(price)));
+                assertEquals(expected, Math.min(0, publisher.offer(new Step().send(publisher.topic(), price))));
+                assertTrue(publisher.awaitAnswers(TIMEOUT));
+                shop.producer.send(Shop.order(key), inputs.get(2));
+                cluster.advance(Duration.ofMillis(500));
+                publisher.poll();
+
+                assertEquals(isForeign, refused.contains(key));
+                assertEquals(isForeign ? 1 : 4, shop.producer.maxOffset(home));
+            }
+        }
+    }
+
+    /** Returns the keys that are refused. */
+    private static List<String> deleteInSteps(final Shop shop) throws Exception
+    {
+        final List<String> refused = new ArrayList<>();
+        final DefaultMQPushConsumer consumer = shop.newConsumer("cleaner", Shop.TOPIC);
+        consumer.registerStepListener((orders, step) ->
+        {
+            final String key = Shop.text(orders.get(0));
+            if (null == step.getRefusal())
+            {
+                step.send(Message.deletionOf(PRICES, "", key));
+            }
+            else if (ErrorCode.KEY_AT_OTHER_BROKER == step.getRefusal().code())
+            {
+                refused.add(key);
+            }
+        });
+        consumer.start();
+        return refused;
+    }
+}
