@@ -42,6 +42,8 @@ public final class BrokerProcessor implements Processor, StepSubscriber
     private final MessageHandler onMessage = this::onMessage;
     /** Null between polls. */
     private StepHandler handler;
+    /** Null once the routes are checked, or if the subscription names its broker. */
+    private SoleBroker soleBroker;
     private long nextCommitNs;
     /** The input that has ended this poll; null if none has. */
     private FailedInput failed;
@@ -72,6 +74,7 @@ public final class BrokerProcessor implements Processor, StepSubscriber
         this.listener = listener;
         this.commitIntervalNs = context.get(ClientContext.COMMIT_INTERVAL);
         this.nextCommitNs = context.nanoClock().nanoTime();
+        this.soleBroker = subscription.broker().isEmpty() ? new SoleBroker(context, subscription.topics()) : null;
         commits.failures().listener(this::onWaiting);
     }
 
@@ -120,6 +123,10 @@ public final class BrokerProcessor implements Processor, StepSubscriber
             commits.send();
         }
         commitPositions();
+        if (null != soleBroker && soleBroker.poll() && null != broker())
+        {
+            warnOfOtherBrokers();
+        }
         throwRefusal();
 
         return count;
@@ -227,6 +234,7 @@ public final class BrokerProcessor implements Processor, StepSubscriber
     public void close()
     {
         subscriber.close();
+        closeRoutes();
     }
 
     @Override
@@ -356,6 +364,26 @@ public final class BrokerProcessor implements Processor, StepSubscriber
     {
         return thrown instanceof PerigeeException known && ErrorCode.MESSAGE_UNDECODABLE == known.code() ?
             known : new PerigeeException(ErrorCode.HANDLER_FAILED, thrown.toString(), thrown);
+    }
+
+    private void warnOfOtherBrokers()
+    {
+        if (soleBroker.brokers().size() > 1)
+        {
+            subscriber.guard.reporter().warn("its inputs are at the brokers " + soleBroker.brokers() +
+                ", and it reads only those at " + broker().name() + ". Add a processor for each broker, with " +
+                "Subscription.broker(name). (" + ErrorCode.BROKER_NOT_NAMED.label() + ")");
+        }
+        closeRoutes();
+    }
+
+    private void closeRoutes()
+    {
+        if (null != soleBroker)
+        {
+            soleBroker.close();
+            soleBroker = null;
+        }
     }
 
     private void onWaiting(final FailedInput input)
