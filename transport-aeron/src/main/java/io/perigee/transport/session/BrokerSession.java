@@ -38,6 +38,8 @@ import java.util.concurrent.TimeUnit;
 public final class BrokerSession
 {
     private static final int CLAIM_ATTEMPTS = 3;
+    /** A poll is late after this part of the timeout. */
+    private static final int LATE_POLL_DIVISOR = 8;
     private static final int SESSION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
     private static final int SEQUENCE_OFFSET = SESSION_ID_OFFSET + Long.BYTES;
     private static final int KEEP_ALIVE_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + KeepAliveEncoder.BLOCK_LENGTH;
@@ -159,6 +161,10 @@ public final class BrokerSession
     {
         final long before = nextInSequence;
         keepAlives = 0;
+        if (pauseNs >= handshake.timeoutNs() / LATE_POLL_DIVISOR)
+        {
+            onLatePoll();
+        }
         int workCount = link.poll(onFrame, pollLimit) - keepAlives;
         if (null == endCode)
         {
@@ -478,6 +484,16 @@ public final class BrokerSession
         }
 
         return 0;
+    }
+
+    /** The handlers of this poll may be slow too, and the usual keep-alive only follows them. */
+    private void onLatePoll()
+    {
+        // A failed write would end the session before its last frames are read.
+        if (!options.isReplica() && !isHeld && pauseNs < handshake.timeoutNs() && link.isConnected())
+        {
+            sendKeepAlive();
+        }
     }
 
     private int sendKeepAlive()
