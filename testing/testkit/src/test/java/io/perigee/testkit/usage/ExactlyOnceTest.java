@@ -161,7 +161,7 @@ class ExactlyOnceTest
     }
 
     @PerigeeSimulation(topics = { "orders:4", "fills:1", "notes:1" })
-    void shouldStopOnlyTheQueueOfARefusedOutputUntilTheListenerSkipsIt() throws MQClientException
+    void shouldStopOnlyTheQueueOfARefusedOutputUntilTheListenerSkipsIt() throws Exception
     {
         try (PerigeeClient client = PerigeeClient.connect(new ClientContext()); Admin admin = client.admin())
         {
@@ -170,7 +170,10 @@ class ExactlyOnceTest
         final List<String> orders = List.of("keyless", "endless", "a", "b", "c", "d", "e", "f");
         final Map<String, ErrorCode> refusals = new HashMap<>();
         final AtomicBoolean skips = new AtomicBoolean();
-        orders.forEach(shop::send);
+        for (int i = 0; i < orders.size(); i++)
+        {
+            shop.producer.send(Shop.order(orders.get(i)), new MessageQueue(Shop.TOPIC, "b0", i % 4));
+        }
         listen((inputs, step) ->
         {
             final String order = Shop.text(inputs.get(0));

@@ -118,6 +118,7 @@ class SendersAndReadersTest
         final TransactionMQProducer transactions = new TransactionMQProducer("bank");
         transactions.setCompressMsgBodyOverHowmuch(100);
         transactions.setTransactionListener(new Committing());
+        transactions.setNamesrvAddr(cluster.nameServer());
         transactions.start();
         transactions.sendMessageInTransaction(classic("classic transaction"), null);
         transactions.shutdown();
@@ -151,6 +152,7 @@ class SendersAndReadersTest
         final DefaultLitePullConsumer lite = new DefaultLitePullConsumer("lite");
         final List<String> polled = row("lite pull");
         lite.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        lite.setNamesrvAddr(cluster.nameServer());
         lite.subscribe(Shop.TOPIC, "*");
         lite.start();
         for (List<MessageExt> batch = lite.poll(1_000); !batch.isEmpty(); batch = lite.poll(1_000))
