@@ -4,7 +4,6 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Outputs;
 import io.perigee.client.PerigeeException;
 import io.perigee.journal.record.RecordView;
-import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.DirectBuffer;
 
@@ -63,7 +62,7 @@ final class StateMachine implements Outputs
     public void send(final String topic, final int queueId, final OutgoingMessage message)
     {
         checkApplying();
-        if (Delay.NONE != message.delayKind())
+        if (!message.isDueAt(timeMs()))
         {
             throw new IllegalArgumentException("the output of a service cannot be delayed: use wakeAt");
         }

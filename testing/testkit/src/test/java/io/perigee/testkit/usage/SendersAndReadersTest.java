@@ -258,7 +258,8 @@ class SendersAndReadersTest
         @Override
         public void onMessage(final RecordView input, final Outputs out)
         {
-            out.send("service", 0, input.buffer(), input.bodyOffset(), input.bodyLength());
+            out.send("service", 0, new OutgoingMessage().deliverAtMs(out.timeMs())
+                .body(input.buffer(), input.bodyOffset(), input.bodyLength()));
         }
 
         @Override
