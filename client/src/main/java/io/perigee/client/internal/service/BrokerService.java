@@ -210,6 +210,7 @@ public final class BrokerService implements ServiceInstance
         workCount += sender.send(nowNs);
         if (null == replica.state().failure())
         {
+            // Each tick can cause another slow call, so none is added while inputs wait.
             workCount += isYielding ? 0 : ticks.poll(nowNs, sender.isActive());
             workCount += snapshots.poll(nowNs, sender.isActive());
         }

@@ -26,10 +26,6 @@ final class Ticks implements MessageHandler
     /** Of the last tick; 0 until it is read. */
     private long storedMs;
     private int id;
-    private boolean isOnItsWay;
-    /** Position of the last input, and when it was first seen here. */
-    private long inputPosition;
-    private long inputNs;
 
     Ticks(final ClientContext context, final ServicePublisher publisher, final StateMachine state, final long nowNs)
     {
@@ -38,32 +34,19 @@ final class Ticks implements MessageHandler
         graceNs = context.get(ClientContext.SERVICE_GRACE);
         id = context.random().nextInt();
         sentNs = nowNs - RETRY_NS;
-        inputNs = nowNs;
         tick.topic(publisher.ticks).body(new UnsafeBuffer(new byte[1]), 0, 1);
     }
 
     @Override
     public void onMessage(final RecordView message)
     {
-        if (id == message.userFlag())
-        {
-            storedMs = message.storeTimestampMs();
-            isOnItsWay = false;
-        }
+        storedMs = id == message.userFlag() ? message.storeTimestampMs() : storedMs;
     }
 
     int poll(final long nowNs, final boolean isActive)
     {
         if (Timers.NONE == state.nextTimerMs())
         {
-            return 0;
-        }
-
-        inputNs = inputPosition == state.position() ? inputNs : nowNs;
-        inputPosition = state.position();
-        if (isOnItsWay && nowNs - inputNs < RETRY_NS)
-        {
-            // The last tick may wait after other inputs. More ticks would only lengthen the backlog of a slow service.
             return 0;
         }
 
@@ -74,7 +57,6 @@ final class Ticks implements MessageHandler
             return 0;
         }
         id++;
-        isOnItsWay = true;
         sentNs = nowNs;
         storedMs = 0;
         return 1;
