@@ -52,7 +52,7 @@ public interface ServiceInstance extends AutoCloseable
     /** Number of damaged snapshots that were passed over for older ones. */
     int damagedSnapshots();
 
-    /** Why the instance has failed or is waiting; OK while no error is known. */
+    /** Why the instance has failed or is waiting; OK while no error is known. A lasting reason is logged. */
     ErrorCode fault();
 
     /**

@@ -126,6 +126,34 @@ class UnhandledErrorsTest extends ConsumerFixture
     }
 
     @Test
+    void shouldNameTheInputOfAStuckService()
+    {
+        store(publisher(1));
+        final ServiceInstance instance = client.addService("counter", new Subscription().topic("orders"),
+            CountingService.with("\0".repeat(8), (service, out) -> cluster.await(() -> !logged.isEmpty())));
+        while (0 == instance.position())
+        {
+            instance.poll();
+            cluster.advance(Duration.ofMillis(1));
+        }
+        assertOneLine("service 'counter'", "onMessage for offset 0 of queue 1 of 'orders'");
+    }
+
+    @Test
+    void shouldLogTheMissingInputOfAServiceAndStopItWithItsClient()
+    {
+        final ServiceInstance instance =
+            client.addService("counter", new Subscription().topic("none"), new CountingService());
+        run(instance::poll);
+        assertOneLine("service 'counter'", "none", ErrorCode.TOPIC_NOT_FOUND.label());
+
+        client.close();
+        assertEquals(0, instance.poll());
+        assertEquals(ServiceInstance.Role.STOPPED, instance.role());
+        assertEquals(ErrorCode.CLIENT_CLOSED, instance.fault());
+    }
+
+    @Test
     void shouldNameTheInputOfAStuckStepListener() throws Exception
     {
         send(SECOND, "a");

@@ -3,11 +3,15 @@ package io.perigee.client.internal.service;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
 import io.perigee.client.ServiceInstance;
+import io.perigee.client.internal.CallGuard;
+import io.perigee.client.internal.FaultReporter;
 import io.perigee.client.internal.session.Deadline;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -34,6 +38,7 @@ public final class BrokerService implements ServiceInstance
     private static final int MAX_PIECE = 8;
 
     private final ServiceSetup setup;
+    private final CallGuard guard;
     private final Function<String, Publisher> publishers;
     private ServicePublisher publisher;
     /** Either this or the replica is null. */
@@ -61,44 +66,40 @@ public final class BrokerService implements ServiceInstance
     {
         this.setup = setup;
         this.publishers = publishers;
+        guard = setup.guard();
+        guard.reporter(FaultReporter.of(setup.context(), "service '" + setup.names().service() + "'")
+            .sample(this::fault, this::faultDetail));
         startup = Startup.first(setup, this::publisherAt);
     }
 
     @Override
     public int poll()
     {
-        checkNotPolling();
-        if (null != failure)
-        {
-            throw failure;
-        }
-        if (isClosed)
-        {
-            return 0;
-        }
-
-        isPolling = true;
+        final long outer = guard.enter();
         try
         {
-            final long nowNs = setup.context().nanoClock().nanoTime();
-            return null == replica ? start(nowNs) : run(nowNs);
-        }
-        catch (final PerigeeException ex)
-        {
-            failure = ex;
-            release();
-            throw ex;
+            checkNotPolling(outer);
+            if (null != failure)
+            {
+                throw failure;
+            }
+            if (!isClosed && guard.isClientClosed())
+            {
+                guard.reporter().log(ErrorCode.CLIENT_CLOSED, "the instance has stopped");
+                release();
+            }
+            return isClosed ? 0 : pollOpen();
         }
         finally
         {
-            isPolling = false;
+            guard.leave(outer);
         }
     }
 
     @Override
     public Role role()
     {
-        return isClosed ? Role.STOPPED :
+        return isClosed || guard.isClientClosed() ? Role.STOPPED :
             null == sender ? Role.STARTING : sender.isActive() ? Role.ACTIVE : Role.STANDBY;
     }
 
@@ -129,6 +130,10 @@ public final class BrokerService implements ServiceInstance
     @Override
     public ErrorCode fault()
     {
+        if (guard.isClientClosed())
+        {
+            return ErrorCode.CLIENT_CLOSED;
+        }
         final ErrorCode fault = null != failure ? failure.code() : null == replica ? startup.fault() : replica.fault();
         if (ErrorCode.OK != fault || null == publisher)
         {
@@ -155,7 +160,7 @@ public final class BrokerService implements ServiceInstance
             }
             deadline.idle(workCount);
         }
-        if (isClosed)
+        if (Role.STOPPED == role())
         {
             throw new IllegalStateException("the instance is closed");
         }
@@ -164,8 +169,65 @@ public final class BrokerService implements ServiceInstance
     @Override
     public void close()
     {
-        checkNotPolling();
-        release();
+        final long outer = guard.enter();
+        try
+        {
+            checkNotPolling(outer);
+            release();
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private int pollOpen()
+    {
+        guard.reporter().poll();
+        isPolling = true;
+        try
+        {
+            final long nowNs = setup.context().nanoClock().nanoTime();
+            return null == replica ? start(nowNs) : run(nowNs);
+        }
+        catch (final PerigeeException ex)
+        {
+            failure = ex;
+            release();
+            throw ex;
+        }
+        finally
+        {
+            isPolling = false;
+        }
+    }
+
+    private String faultDetail()
+    {
+        if (null == replica)
+        {
+            return startup.faultDetail();
+        }
+        if (ErrorCode.OK != replica.fault())
+        {
+            return replica.faultDetail();
+        }
+
+        final List<String> parts = new ArrayList<>();
+        final OutputBuffer outputs = replica.state().outputs();
+        if (ErrorCode.OK != publisher.fault())
+        {
+            parts.add("it " + publisher.faultDetail());
+        }
+        if (!outputs.isEmpty())
+        {
+            parts.add("outputs wait from the input at position " + outputs.position(outputs.head()) + " on");
+        }
+        if (null != snapshots && snapshots.isExpired())
+        {
+            parts.add("retention has passed its newest snapshot, so keep this instance running");
+        }
+        return String.join("; ", parts);
     }
 
     private int start(final long nowNs)
@@ -175,6 +237,10 @@ public final class BrokerService implements ServiceInstance
         if (null != replica)
         {
             damagedSnapshots += startup.damagedCount();
+            if (startup.damagedCount() > 0)
+            {
+                guard.reporter().warn("it has loaded an older snapshot; damaged ones: " + startup.damagedCount());
+            }
             startup.close();
             startup = null;
             healthyNs = nowNs;
@@ -288,6 +354,10 @@ public final class BrokerService implements ServiceInstance
                 "retention has passed each before the replay had ended", replica.interruption());
         }
 
+        if (guard.reporter().isNew(replica.interruption().code(), "reload"))
+        {
+            guard.reporter().warn("it loads a snapshot again, because " + replica.interruption().code().sentence());
+        }
         CloseHelper.closeAll(replica, presence);
         startup = Startup.again(setup, replica.broker);
         interrupted = replica;
@@ -309,15 +379,15 @@ public final class BrokerService implements ServiceInstance
         if (!isClosed)
         {
             isClosed = true;
-            CloseHelper.closeAll(startup, replica, presence, publisher);
+            CloseHelper.closeAll(startup, replica, presence, publisher, guard::close);
         }
     }
 
-    private void checkNotPolling()
+    private void checkNotPolling(final long outer)
     {
         if (isPolling)
         {
-            throw new IllegalStateException("a service must not poll or close its instance");
+            throw guard.misuse(outer, "a service must not poll or close its instance");
         }
     }
 }

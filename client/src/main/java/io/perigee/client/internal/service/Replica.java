@@ -86,6 +86,7 @@ final class Replica implements AutoCloseable
 
         inputs = setup.subscribe(setup.selection(broker).topic(ticksTopic)
             .from(setup.topicsHash() == loaded.topicsHash() ? loaded.bookmark() : loaded.bookmark().forAnyTopics()));
+        setup.guard().topics(inputs::topic);
         records = new ProgressReader(setup, broker, snapshot);
     }
 
@@ -227,6 +228,11 @@ final class Replica implements AutoCloseable
     ErrorCode fault()
     {
         return ErrorCode.OK != inputs.fault() ? inputs.fault() : records.fault();
+    }
+
+    String faultDetail()
+    {
+        return ErrorCode.OK != inputs.fault() ? inputs.faultDetail() : "reading " + setup.names().progress();
     }
 
     /** In which the log holds all that both subscribers have read; null while they do not agree on one. */

@@ -155,6 +155,11 @@ final class ServicePublisher implements AckHandler, AutoCloseable
         return publisher.isConnected() ? lastStatus : publisher.fault();
     }
 
+    String faultDetail()
+    {
+        return "cannot write to one of " + topics.stream().map(PublishedTopic::name).toList();
+    }
+
     /** Returns false while the topic of an output is looked up. */
     boolean canSend(final PublishedTopic topic, final OutgoingMessage output, final long position)
     {
@@ -247,7 +252,6 @@ final class ServicePublisher implements AckHandler, AutoCloseable
 
     private PerigeeException refusal(final ErrorCode code)
     {
-        return setup.failure(
-            code, "cannot write to one of " + topics.stream().map(PublishedTopic::name).toList(), null);
+        return setup.failure(code, faultDetail(), null);
     }
 }

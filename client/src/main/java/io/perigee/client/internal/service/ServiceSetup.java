@@ -5,6 +5,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.Service;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.CallGuard;
 import io.perigee.client.internal.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterLimits;
@@ -23,13 +24,15 @@ import java.util.function.Function;
  * @param inputs      as the application has selected them, with their first start.
  * @param service     of the application.
  * @param subscribers opens one.
+ * @param guard       names the running call of the service, for the report of one that does not return.
  */
 public record ServiceSetup(
     ClientContext context,
     ServiceNames names,
     Subscription inputs,
     Service service,
-    Function<Subscription, Subscriber> subscribers)
+    Function<Subscription, Subscriber> subscribers,
+    CallGuard guard)
 {
     private static final int MAX_NAME_LENGTH = 64;
     /** The ticks take one topic of the subscription. */
@@ -58,6 +61,16 @@ public record ServiceSetup(
         }
         // Refuses the options that log order cannot have. Nothing is sent before a poll.
         subscribers.apply(inputs.inLogOrder()).closeNow();
+    }
+
+    public ServiceSetup(
+        final ClientContext context,
+        final ServiceNames names,
+        final Subscription inputs,
+        final Service service,
+        final Function<Subscription, Subscriber> subscribers)
+    {
+        this(context, names, inputs, service, subscribers, new CallGuard(context.monitor()));
     }
 
     Subscriber subscribe(final Subscription subscription)

@@ -104,11 +104,13 @@ final class StateMachine implements Outputs
         {
             if (timers.removeDue(timeMs))
             {
+                setup.guard().beginCallback("onTime", input.topicId(), input.queueId(), input.queueOffset());
                 setup.service().onTime(timeMs, this);
             }
             if (null != topic)
             {
                 inputTopic = topic;
+                setup.guard().beginCallback("onMessage", input.topicId(), input.queueId(), input.queueOffset());
                 setup.service().onMessage(input, this);
             }
         }
@@ -121,6 +123,7 @@ final class StateMachine implements Outputs
             outputs.truncate(firstAddress, topicCount);
             position = positionBefore;
         }
+        setup.guard().endCallback();
         isApplying = false;
     }
 
@@ -156,7 +159,9 @@ final class StateMachine implements Outputs
             out.writeLong(outputs.addedCount());
             out.writeLong(outputs.lastHash());
             timers.save(out);
+            setup.guard().beginCallback("save");
             setup.service().save(bytes);
+            setup.guard().endCallback();
             // The service may have caught the exception of the limit.
             bytes.checkRoom(0);
             return bytes;
@@ -177,7 +182,9 @@ final class StateMachine implements Outputs
             timeMs = in.readLong();
             outputs = new OutputBuffer(in.readLong(), in.readLong());
             timers.load(in);
+            setup.guard().beginCallback("load");
             setup.service().load(in);
+            setup.guard().endCallback();
             return this;
         }
         catch (final Throwable ex)
