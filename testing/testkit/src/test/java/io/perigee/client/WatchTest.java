@@ -9,6 +9,8 @@ import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.PullDecoder;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.protocol.WatchDecoder;
+import io.perigee.protocol.WatchReplyDecoder;
+import io.perigee.protocol.WatchReplyEncoder;
 import io.perigee.protocol.watch.WatchList;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -217,6 +219,25 @@ class WatchTest extends ClientFixture implements SubscriptionListener
         subscriber.watch(ORDERS, "x.a");
 
         expect("!x.>", "x.a=1", "+x.a");
+    }
+
+    @Test
+    void shouldMergeTheChangesOfADeniedList()
+    {
+        edit(WatchReplyDecoder.TEMPLATE_ID, 1,
+            (frame) -> new WatchReplyEncoder().wrap(frame, 0).status(ErrorCode.ACCESS_DENIED.status()));
+        subscribe(keys());
+        final String[] patterns = numbered("k", 1_000);
+        for (int i = 0; i < 302; i++)
+        {
+            subscriber.watch(ORDERS, patterns);
+            subscriber.unwatch(ORDERS, patterns);
+            subscriber.poll(this::onMessage, 1);
+        }
+
+        subscriber.watch(ORDERS, "a");
+        cutAll();
+        expect("+a");
     }
 
     @Test

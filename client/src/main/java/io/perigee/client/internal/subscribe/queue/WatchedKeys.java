@@ -113,14 +113,14 @@ public final class WatchedKeys
     {
         listId = 0;
         isDenied = false;
-        unsent.clear();
-        unsentCount = 0;
+        dropUnsent();
     }
 
-    /** The session may not read the topic, so the broker has not taken the list. */
+    /** The session may not read the topic, so the changes merge into the list that the next session defines. */
     public void onDenied()
     {
         isDenied = true;
+        dropUnsent();
     }
 
     public boolean isDenied()
@@ -282,10 +282,21 @@ public final class WatchedKeys
         }
     }
 
+    private boolean sendsChanges()
+    {
+        return 0 != listId && !isDenied;
+    }
+
+    private void dropUnsent()
+    {
+        unsent.clear();
+        unsentCount = 0;
+    }
+
     /** Calls between two polls share a change, as long as they have the same action. */
     private void begin(final int action)
     {
-        if (0 == listId)
+        if (!sendsChanges())
         {
             number++;
         }
@@ -297,7 +308,7 @@ public final class WatchedKeys
 
     private void send(final Entry entry)
     {
-        if (0 != listId)
+        if (sendsChanges())
         {
             unsent.getLast().patterns.add(entry);
             unsentCount++;
