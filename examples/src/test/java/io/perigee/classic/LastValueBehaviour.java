@@ -7,7 +7,9 @@ import io.perigee.client.consumer.DefaultMQPullConsumer;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.consumer.MessageSelector;
 import io.perigee.client.consumer.SnapshotListener;
+import io.perigee.client.consumer.listener.ConsumeConcurrentlyStatus;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
+import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
@@ -24,14 +26,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Last values and conflation.
+ * Last values, conflation and watch lists.
  */
 interface LastValueBehaviour extends Behaviour
 {
@@ -175,6 +180,92 @@ interface LastValueBehaviour extends Behaviour
             values.addAll(consumer.poll(10).stream().map(LastValueBehaviour::text).toList()) && values.contains("e=1"));
         values.remove("b=");
         assertEquals(List.of("\u682a d=1", "e=1"), values);
+    }
+
+    @Test
+    default void shouldConsumeTheKeysThatAnOrderlyListenerAddsInOrder() throws Exception
+    {
+        final List<String> orders = sendAnnouncedOrders(app());
+        assertEquals(orders, consumeAnnouncedOrders(app(), true, orders.size()));
+    }
+
+    @Test
+    default void shouldConsumeTheKeysThatAConcurrentListenerAddsOnce() throws Exception
+    {
+        final List<String> orders = sendAnnouncedOrders(app());
+        assertEquals(sorted(orders), sorted(consumeAnnouncedOrders(app(), false, orders.size())));
+    }
+
+    @Test
+    default void shouldPollTheKeysThatAreAddedForTheLastPollOnce() throws Exception
+    {
+        final Application app = app();
+        final List<String> orders = sendAnnouncedOrders(app);
+        final DefaultLitePullConsumer consumer = app.newLitePullConsumer();
+        consumer.setMessageModel(MessageModel.BROADCASTING);
+        consumer.setPullBatchSize(3);
+        consumer.subscribe(app.topic, MessageSelector.byKeys("new"));
+        consumer.start();
+
+        final List<String> events = new ArrayList<>();
+        app.cluster.await("all orders are filled", () ->
+        {
+            for (final Message message : consumer.poll(10))
+            {
+                events.add(text(message));
+                assertDoesNotThrow(() -> consumer.watch(app.topic, Inbox.text(message)));
+            }
+            return events.size() >= orders.size();
+        });
+
+        assertEquals(sorted(orders), sorted(events));
+    }
+
+    /** Each message of the key "new" names the key of the next one. */
+    private static List<String> sendAnnouncedOrders(final Application app) throws Exception
+    {
+        final List<String> orders =
+            IntStream.range(0, 16).mapToObj((i) -> 0 == i % 2 ? "new=k" + i / 2 : "k" + i / 2 + "=filled").toList();
+        send(app, orders.toArray(new String[0]));
+        return orders;
+    }
+
+    private static List<String> consumeAnnouncedOrders(final Application app, final boolean isOrderly, final int count)
+        throws Exception
+    {
+        final List<String> events = new CopyOnWriteArrayList<>();
+        final DefaultMQPushConsumer consumer = app.newConsumer("*");
+        final Consumer<Message> follow = (message) ->
+        {
+            assertDoesNotThrow(() -> consumer.watch(app.topic, Inbox.text(message)));
+            events.add(text(message));
+        };
+        consumer.setMessageModel(MessageModel.BROADCASTING);
+        consumer.subscribe(app.topic, MessageSelector.byKeys("new"));
+        if (isOrderly)
+        {
+            consumer.registerMessageListener((MessageListenerOrderly)(messages, context) ->
+            {
+                messages.forEach(follow);
+                return ConsumeOrderlyStatus.SUCCESS;
+            });
+        }
+        else
+        {
+            consumer.registerMessageListener((MessageListenerConcurrently)(messages, context) ->
+            {
+                messages.forEach(follow);
+                return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+            });
+        }
+        consumer.start();
+        app.cluster.await("all orders are filled", () -> events.size() >= count);
+        return events;
+    }
+
+    private static List<String> sorted(final List<String> texts)
+    {
+        return texts.stream().sorted().toList();
     }
 
     private static void keepLastValues(final Application app, final int maxKeys)

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -61,6 +62,24 @@ class DirectReadTest extends SubscriberCluster
         await(() -> 225 == pulled.size() && 225 == read.size());
         assertEquals(pulled, read);
         assertTrue(subscriber.directMessages() > 150, "read directly: " + subscriber.directMessages());
+    }
+
+    @Test
+    void shouldStartAKeyAfterTheMessageWhoseHandlerAddsIt()
+    {
+        final List<Long> offsets = new ArrayList<>();
+        subscribe((subscription) -> subscription.queue(0).keys("k0"));
+        member.handler = (message) ->
+        {
+            offsets.add(message.queueOffset());
+            subscriber.watch(TOPIC, "k" + (message.queueOffset() + 1) / 30);
+        };
+
+        send(300, (i) -> message(0, "m").keys(new UnsafeBuffer(new byte[]{'k', (byte)('0' + i / 30)}), 0, 2));
+
+        await(() -> offsets.contains(299L));
+        assertEquals(LongStream.range(0, 300).boxed().toList(), offsets);
+        assertTrue(subscriber.directMessages() > 0);
     }
 
     @Test

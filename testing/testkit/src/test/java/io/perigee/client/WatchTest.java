@@ -46,6 +46,13 @@ class WatchTest extends ClientFixture implements SubscriptionListener
     void keepLastValues()
     {
         broker.admin().keepLastValues(ORDERS, 100, 8192);
+        countUnwantedBytes();
+    }
+
+    private void countUnwantedBytes()
+    {
+        unwantedBytes = 0;
+        edits.clear();
         edit(RecordsDecoder.TEMPLATE_ID, ALWAYS, (frame) -> unwantedBytes += new RecordsDecoder()
             .wrap(frame, 0, RecordsDecoder.BLOCK_LENGTH, RecordsDecoder.SCHEMA_VERSION).recordsLength());
     }
@@ -88,6 +95,68 @@ class WatchTest extends ClientFixture implements SubscriptionListener
         expect("+a");
         send("a=2");
         expect("a=2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStartAKeyAfterTheMessageWhoseHandlerAddsIt(final boolean reconnects)
+    {
+        final String[] orders = announcedOrders(20);
+        send("k0=too early");
+        send(orders);
+        subscribe(keys("new"));
+
+        passMs(3_000, () -> subscriber.poll((message) ->
+        {
+            onMessage(message);
+            subscriber.watch(ORDERS, body(message));
+            if (reconnects && 0 == message.queueOffset() % 13)
+            {
+                cutAll();
+            }
+        }, 100));
+
+        assertEquals(List.of(orders), messages());
+        assertTrue(subscriber.isWatching(ORDERS, "k19"));
+    }
+
+    @Test
+    void shouldStartAKeyAfterTheMessageAtWhichAPollHasEnded()
+    {
+        send(announcedOrders(1));
+        subscribe(keys("new"));
+
+        passMs(100);
+        assertEquals(1, subscriber.poll(this::onMessage, 1));
+        subscriber.watch(ORDERS, "k0");
+
+        expect("new=k0", "+k0", "k0=filled");
+    }
+
+    @Test
+    void shouldReadWhileKeysAreAddedBeforeEachPollAndThenSelectAtTheBrokerAgain()
+    {
+        subscribe(keys("a"));
+        send("a=1", "b=1", "a=2");
+        for (final String pattern : numbered("k", 20))
+        {
+            subscriber.watch(ORDERS, pattern);
+            subscriber.poll(this::onMessage, 100);
+            passMs(1);
+        }
+        assertEquals(List.of("a=1", "a=2"), messages());
+
+        for (int i = 0; i < 6; i++)
+        {
+            send(numbered("b=", 200));
+        }
+        passMs(100, () -> subscriber.poll(this::onMessage, 100));
+        assertTrue(events.contains("+k19"));
+        events.clear();
+        countUnwantedBytes();
+        send("b=2", "k19=1");
+        expect("k19=1");
+        assertEquals(0, unwantedBytes);
     }
 
     @Test
@@ -298,6 +367,17 @@ class WatchTest extends ClientFixture implements SubscriptionListener
     private static String[] numbered(final String prefix, final int count)
     {
         return IntStream.range(0, count).mapToObj((i) -> prefix + i).toArray(String[]::new);
+    }
+
+    private static String[] announcedOrders(final int count)
+    {
+        return Stream.of(numbered("k", count)).flatMap((key) -> Stream.of("new=" + key, key + "=filled"))
+            .toArray(String[]::new);
+    }
+
+    private List<String> messages()
+    {
+        return events.stream().filter((event) -> event.contains("=")).toList();
     }
 
     private void restart(final int watchMemoryBytes)

@@ -36,6 +36,8 @@ final class BrokerQueues implements MessageHandler
     private final MessageDispatcher dispatcher;
     private final CacheLimits limits;
     private final Consumer<FailedMessage> failedMessages;
+    /** Selects the topics whose added keys start at the offsets of the application. */
+    private final Predicate<String> mayBeReread;
     private final int batchMaxSize;
     private final int runLimit;
     private final ToIntFunction<QueueIntake> handOver = this::handOver;
@@ -57,8 +59,10 @@ final class BrokerQueues implements MessageHandler
         final MessageDispatcher dispatcher,
         final CacheLimits limits,
         final ConsumerLog log,
-        final Consumer<FailedMessage> failedMessages)
+        final Consumer<FailedMessage> failedMessages,
+        final Predicate<String> mayBeReread)
     {
+        this.mayBeReread = mayBeReread;
         this.settings = settings;
         this.log = log;
         this.reader = new QueueReader(settings.namespace());
@@ -152,7 +156,7 @@ final class BrokerQueues implements MessageHandler
             arriving = open(subscriber.topic(topicId), topicId, queueId);
             activate(arriving);
         }
-        arriving.hold(view, subscriber.deferHandled(view.position()));
+        arriving.hold(view, subscriber);
     }
 
     /** Call a listener between the messages of a queue that have arrived and the later ones. */
@@ -178,6 +182,17 @@ final class BrokerQueues implements MessageHandler
         ended.forEach(QueueIntake::close);
         active.removeAll(ended);
         dispatcher.onDeleted(queue);
+    }
+
+    /** Add patterns to the watch list of a topic, from the offsets of the application on. */
+    void watch(final String topic, final String[] patterns)
+    {
+        if (patterns.length > 0)
+        {
+            intakes.values().stream().filter((it) -> topic.equals(it.window().queue().getTopic()))
+                .filter((it) -> isCurrent(it.window())).forEach((it) -> it.rewind(subscriber, dispatcher.isOrderly()));
+            subscriber.watch(topic, patterns);
+        }
     }
 
     /** Whether messages are cached, or wait for room. */
@@ -212,7 +227,7 @@ final class BrokerQueues implements MessageHandler
             final QueueWindow window = new QueueWindow(
                 new MessageQueue(topic, subscriber.broker().name(), queueId), topicId, subscriber::hasLease,
                 failedMessages);
-            intake = new QueueIntake(window, settings, limits.join(topic), log);
+            intake = new QueueIntake(window, settings, limits.join(topic), log, mayBeReread.test(topic));
             intakes.put(key, intake);
         }
         return intake;

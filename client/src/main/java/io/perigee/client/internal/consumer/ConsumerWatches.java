@@ -142,7 +142,7 @@ public final class ConsumerWatches
         final String[] added = keys.watch(patterns);
         try
         {
-            brokers(topic, keys).forEach((broker) -> broker.subscriber.watch(topic, added));
+            brokers(topic, keys).forEach((broker) -> broker.queues.watch(topic, added));
         }
         catch (final PerigeeException ex)
         {

@@ -1,7 +1,9 @@
 package io.perigee.client.internal.consumer;
 
+import io.perigee.client.Subscriber;
 import io.perigee.client.internal.consumer.dispatch.CachedMessage;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
+import io.perigee.client.internal.consumer.dispatch.Receipt;
 import io.perigee.common.message.MessageExt;
 import io.perigee.journal.record.RecordView;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -10,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Decides when the records of a queue become messages of its window, a run at a time. Until then a record waits as it
@@ -28,8 +31,9 @@ final class QueueIntake
      * @param queueOffset of its message.
      * @param lengthBytes of the record.
      * @param whenDone    null for nothing.
+     * @param receipt     null unless the queue may be reread.
      */
-    record HeldRecord(byte[] head, byte[] body, long queueOffset, int lengthBytes, Runnable whenDone)
+    record HeldRecord(byte[] head, byte[] body, long queueOffset, int lengthBytes, Runnable whenDone, Receipt receipt)
     {
     }
 
@@ -40,6 +44,8 @@ final class QueueIntake
     private final ArrayDeque<HeldRecord> held = new ArrayDeque<>();
     /** Each stands for the next held record that has no head. */
     private final ArrayDeque<SnapshotMark> marks = new ArrayDeque<>(0);
+    /** Null unless added keys start at the offset of the application. */
+    private final Receipts receipts;
     private long heldBytes;
     private long receivedCount;
     private long pullStartNs;
@@ -51,8 +57,13 @@ final class QueueIntake
     private long retryNs;
 
     QueueIntake(
-        final QueueWindow window, final ConsumerOptions settings, final CacheLimits.Share share, final ConsumerLog log)
+        final QueueWindow window,
+        final ConsumerOptions settings,
+        final CacheLimits.Share share,
+        final ConsumerLog log,
+        final boolean mayBeReread)
     {
+        this.receipts = mayBeReread ? new Receipts(window) : null;
         this.window = window;
         this.settings = settings;
         this.log = log;
@@ -80,12 +91,20 @@ final class QueueIntake
         return !held.isEmpty();
     }
 
-    void hold(final RecordView view, final Runnable whenDone)
+    void hold(final RecordView view, final Subscriber subscriber)
     {
+        final Receipt receipt =
+            null == receipts ? null : receipts.add(view, subscriber.nextOffset(view.topicId(), view.queueId()));
+        if (null != receipts && null == receipt)
+        {
+            window.skipped(view.length());
+            return;
+        }
+        final Runnable whenDone = subscriber.deferHandled(view.position());
         final int bodyOffset = view.bodyOffset();
         final byte[] head = new byte[bodyOffset - view.offset()];
         final byte[] body = new byte[view.bodyLength()];
-        final HeldRecord record = new HeldRecord(head, body, view.queueOffset(), view.length(), whenDone);
+        final HeldRecord record = new HeldRecord(head, body, view.queueOffset(), view.length(), whenDone, receipt);
         view.buffer().getBytes(view.offset(), head);
         view.buffer().getBytes(bodyOffset, body);
         held.addLast(record);
@@ -97,7 +116,7 @@ final class QueueIntake
     void hold(final SnapshotMark mark, final long queueOffset)
     {
         marks.addLast(mark);
-        held.addLast(new HeldRecord(null, null, queueOffset, 0, null));
+        held.addLast(new HeldRecord(null, null, queueOffset, 0, null, null));
     }
 
     /**
@@ -130,6 +149,7 @@ final class QueueIntake
                 {
                     break;
                 }
+                message.receipt(record.receipt);
                 run.add(message);
                 held.removeFirst();
                 heldBytes -= record.lengthBytes;
@@ -152,7 +172,26 @@ final class QueueIntake
      */
     long position(final long nextOffset)
     {
-        return window.commitOffset(held.isEmpty() ? nextOffset : held.peekFirst().queueOffset);
+        // The receipts are read first: an abandoned message is done, and counts in the window.
+        final long limit = null == receipts ? Long.MAX_VALUE : receipts.unfinishedOffset(nextOffset);
+        return Math.min(limit, window.commitOffset(held.isEmpty() ? nextOffset : held.peekFirst().queueOffset));
+    }
+
+    /** Keys are about to be added: move the subscriber back to the offset of the application. */
+    void rewind(final Subscriber subscriber, final boolean isOrderly)
+    {
+        final int queueId = window.queue().getQueueId();
+        final Subscriber.Position ahead = subscriber.position(window.topicId(), queueId);
+        if (null == receipts || null == ahead || window.isDropped())
+        {
+            return;
+        }
+        final long offset = receipts.rewind(ahead.queueOffset(), isOrderly);
+        retainHeld((record) -> !record.receipt.isRecalled());
+        if (offset < ahead.queueOffset())
+        {
+            subscriber.seek(window.topicId(), queueId, new Subscriber.Position(offset, ahead.logId(), ahead.term()));
+        }
     }
 
     /** A condition that holds once the records that have arrived so far are done or dropped. */
@@ -167,15 +206,22 @@ final class QueueIntake
         };
     }
 
-    /** Drop the waiting records of other keys, and return such messages of the window. */
+    /** Drop the waiting records of other keys, and return such messages of the window that are not recalled. */
     List<MessageExt> retain(final ConsumerKeys keys)
     {
         final RecordView view = new RecordView();
+        retainHeld((record) ->
+            keys.accepts(view.wrap(new UnsafeBuffer(record.head), 0).buffer(), view.keysOffset(), view.keysLength()));
+        return window.cached().stream().filter((it) -> !keys.accepts(it.message()))
+            .filter((it) -> null == it.receipt() || !it.receipt().tryRecall()).map(CachedMessage::message).toList();
+    }
+
+    private void retainHeld(final Predicate<HeldRecord> isKept)
+    {
         for (int i = held.size(); i > 0; i--)
         {
             final HeldRecord record = held.removeFirst();
-            if (null == record.head || keys.accepts(
-                view.wrap(new UnsafeBuffer(record.head), 0).buffer(), view.keysOffset(), view.keysLength()))
+            if (null == record.head || isKept.test(record))
             {
                 held.addLast(record);
             }
@@ -184,9 +230,12 @@ final class QueueIntake
                 receivedCount--;
                 heldBytes -= record.lengthBytes;
                 window.skipped(record.lengthBytes);
+                if (null != record.receipt && record.receipt.tryRecall())
+                {
+                    record.receipt.done();
+                }
             }
         }
-        return window.cached().stream().map(CachedMessage::message).filter((it) -> !keys.accepts(it)).toList();
     }
 
     /** Report the cached messages to the limits. */

@@ -68,7 +68,8 @@ final class QueueOwnership implements SubscriptionListener
             settings.maxReconsumeCount(), settings.isBroadcasting());
         this.isResumed = null == localOffsets;
         this.subscriber = subscribers.apply(this);
-        this.queues = new BrokerQueues(settings, subscriber, dispatcher, limits, log, failedMessages::add);
+        this.queues = new BrokerQueues(settings, subscriber, dispatcher, limits, log, failedMessages::add,
+            (topic) -> settings.isBroadcasting() && null != keys(topic) && !readsLastValues(topic));
     }
 
     /** False until a broadcasting consumer has moved the queues to its stored offsets. */

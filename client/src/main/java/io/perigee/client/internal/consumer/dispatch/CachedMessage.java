@@ -24,6 +24,7 @@ public final class CachedMessage
     private final int heapBytes;
     private final long position;
     private final Runnable whenDone;
+    private Receipt receipt;
     private volatile int done;
     private boolean isSentBack;
 
@@ -49,6 +50,18 @@ public final class CachedMessage
     public long queueOffset()
     {
         return queueOffset;
+    }
+
+    /** Null unless its queue may be reread. */
+    public Receipt receipt()
+    {
+        return receipt;
+    }
+
+    /** Called before it is added to its window. */
+    public void receipt(final Receipt newReceipt)
+    {
+        receipt = newReceipt;
     }
 
     int lengthBytes()
@@ -87,6 +100,10 @@ public final class CachedMessage
     void done()
     {
         DONE.lazySet(this, 1);
+        if (null != receipt)
+        {
+            receipt.done();
+        }
         if (null != whenDone)
         {
             whenDone.run();

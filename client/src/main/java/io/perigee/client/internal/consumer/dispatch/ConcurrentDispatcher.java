@@ -120,7 +120,11 @@ public final class ConcurrentDispatcher implements MessageDispatcher
         {
             try
             {
-                call(window, messages);
+                final List<CachedMessage> batch = window.handOut(messages);
+                if (!batch.isEmpty())
+                {
+                    call(window, batch);
+                }
             }
             finally
             {

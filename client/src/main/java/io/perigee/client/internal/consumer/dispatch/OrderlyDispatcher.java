@@ -168,7 +168,8 @@ public final class OrderlyDispatcher implements MessageDispatcher
             int count = 0;
             do
             {
-                pauseMs = consumeBatch(line, batch);
+                batch = line.window.handOut(batch);
+                pauseMs = batch.isEmpty() ? 0 : consumeBatch(line, batch);
                 threads.onCallEnded();
                 if (0 != pauseMs || threads.isClosed() || ++count >= CALLS_IN_A_ROW && threads.hasTasks())
                 {

@@ -351,6 +351,7 @@ public final class PollDispatcher implements MessageDispatcher
     {
         if (null != polled)
         {
+            polled.polledOffset(Long.MAX_VALUE);
             polled.endCall();
             polled = null;
             whenConsumed.run();
@@ -394,7 +395,11 @@ public final class PollDispatcher implements MessageDispatcher
                 window.tryBeginCall())
             {
                 entries.remove();
-                return take(window, entry.getValue(), limit);
+                final List<MessageExt> messages = take(window, entry.getValue(), limit);
+                if (!messages.isEmpty())
+                {
+                    return messages;
+                }
             }
         }
         return List.of();
@@ -405,11 +410,16 @@ public final class PollDispatcher implements MessageDispatcher
     {
         final List<CachedMessage> taken = new ArrayList<>();
         final List<MessageExt> result = new ArrayList<>();
+        long firstOffset = Long.MAX_VALUE;
         while (taken.size() < limit && !messages.isEmpty())
         {
             final CachedMessage message = messages.removeFirst();
-            taken.add(message);
-            result.add(message.message());
+            if (window.tryHandOut(message))
+            {
+                taken.add(message);
+                result.add(message.message());
+                firstOffset = Math.min(firstOffset, message.queueOffset());
+            }
         }
         if (!messages.isEmpty())
         {
@@ -417,10 +427,16 @@ public final class PollDispatcher implements MessageDispatcher
             cached.put(window, messages);
         }
         polled = window;
+        if (taken.isEmpty())
+        {
+            endCall();
+            return result;
+        }
+        window.polledOffset(firstOffset);
         validOffsets.remove(window.queue());
         topicIds.replace(window.queue(), window.topicId());
         readPositions.compute(window.queue(), (queue, earlier) -> window.readPosition());
-        uncommitted.merge(window.queue(), taken.get(0).queueOffset(), Math::min);
+        uncommitted.merge(window.queue(), firstOffset, Math::min);
         window.done(taken);
         whenConsumed.run();
         return result;

@@ -47,6 +47,7 @@ public final class QueueWindow
     private long abandonedOffset = Long.MAX_VALUE;
     private long droppedNs;
     private long committedOffset = UNKNOWN;
+    private volatile long polledOffset = Long.MAX_VALUE;
     private volatile boolean isDropped;
 
     /**
@@ -142,6 +143,34 @@ public final class QueueWindow
     boolean mayConsume()
     {
         return !isDropped && hasLease.getAsBoolean();
+    }
+
+    /** Returns false, and ends the message, if it was recalled. */
+    boolean tryHandOut(final CachedMessage message)
+    {
+        if (null == message.receipt() || message.receipt().tryHandOut())
+        {
+            return true;
+        }
+        done(List.of(message));
+        return false;
+    }
+
+    /** The messages of a batch, which is not empty, without the recalled ones. */
+    List<CachedMessage> handOut(final List<CachedMessage> batch)
+    {
+        return null == batch.get(0).receipt() ? batch : batch.stream().filter(this::tryHandOut).toList();
+    }
+
+    /** The lowest offset of the application's last poll; {@link Long#MAX_VALUE} if that had none of this queue. */
+    public long polledOffset()
+    {
+        return polledOffset;
+    }
+
+    void polledOffset(final long queueOffset)
+    {
+        polledOffset = queueOffset;
     }
 
     public void endCall()

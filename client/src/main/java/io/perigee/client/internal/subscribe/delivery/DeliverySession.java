@@ -19,6 +19,7 @@ import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
 
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import static io.perigee.client.ClientContext.CREDIT;
 import static io.perigee.client.ClientContext.LONG_POLL;
@@ -67,6 +68,8 @@ public final class DeliverySession extends PullStream
             (int)TimeUnit.NANOSECONDS.toMillis(context.get(LONG_POLL)));
         this.slave = new SlaveDelivery(context, pulls, session.handshake(), () -> new DeliverySession(this));
         this.direct = subscription.directRead() ? new DirectReader(this, subscription, topics) : null;
+        Stream.of(topics.topics()).filter((topic) -> null != topic.keys())
+            .forEach((topic) -> topic.keys().additionHandler(pulls::onKeysAdded));
     }
 
     private DeliverySession(final DeliverySession master)
@@ -272,6 +275,10 @@ public final class DeliverySession extends PullStream
         {
             commits.commit(queue, queue.position().nextOffset());
         }
+        if (null != queue.watch() && queue.watch().onProgress(queue.position().nextOffset(), queue.maxOffset()))
+        {
+            pulls.interrupt(queue);
+        }
         pulls.giveCredit(queue);
         // Only this session has the lists.
         pulls.onSuggestion(queue, queue.topic().needsList() ? 0 : suggestedBrokerId);
@@ -284,6 +291,12 @@ public final class DeliverySession extends PullStream
         if (recordLength <= maxRecordLength())
         {
             return true;
+        }
+        if (null != queue.watch() && queue.watch().selectAtBroker())
+        {
+            // The key of the record may not be watched.
+            pulls.interrupt(queue);
+            return false;
         }
         pulls.stop(queue);
         pulls.onPullEnd(queue, ErrorCode.MESSAGE_TOO_LARGE);

@@ -78,6 +78,15 @@ public final class HandlerInvoker
         return delivered >= limit || null != commits && commits.isFull();
     }
 
+    /**
+     * Whether a queue must not pass unwanted messages before the next poll: this one has ended at a message, for which
+     * the application may yet add keys.
+     */
+    boolean holdsPosition(final QueueSubscription queue)
+    {
+        return null != queue.watch() && !queue.watch().takesValues() && delivered > 0 && delivered >= limit;
+    }
+
     public boolean hasFailed()
     {
         return null != failure;
@@ -152,6 +161,10 @@ public final class HandlerInvoker
         final QueuePosition queuePosition = queue.position();
         if (!isSelected(queue, message))
         {
+            if (holdsPosition(queue))
+            {
+                return false;
+            }
             queuePosition.onRead(firstOffset, term);
             pull.onConsumed(length);
             return true;
@@ -170,7 +183,7 @@ public final class HandlerInvoker
                 return false;
             }
             onHandled(queue, queueOffset, position, isKept ? length : 0);
-            if (pull.id() != pullId)
+            if (pull.id() != pullId && (null == queue.watch() || !queue.watch().wasInterrupted(pullId)))
             {
                 break;
             }

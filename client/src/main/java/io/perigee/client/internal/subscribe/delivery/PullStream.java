@@ -236,6 +236,11 @@ public abstract class PullStream implements SessionFrameHandler
             position += length;
         }
 
+        if (invoker.holdsPosition(queue) && recordsDecoder.nextQueueOffset() > queue.position().nextOffset())
+        {
+            resumeOffset = total;
+            return FrameAction.ABORT;
+        }
         resumeOffset = 0;
         queue.onReadTo(recordsDecoder.nextQueueOffset());
         queue.maxOffset(recordsDecoder.maxQueueOffset());
@@ -367,7 +372,10 @@ public abstract class PullStream implements SessionFrameHandler
         if (pull.id() == pullId)
         {
             pull.receivedLength(0);
-            queue.onReadTo(partDecoder.nextQueueOffset());
+            if (!invoker.holdsPosition(queue))
+            {
+                queue.onReadTo(partDecoder.nextQueueOffset());
+            }
             queue.maxOffset(partDecoder.maxQueueOffset());
             onProgress(queue, partDecoder.suggestedBrokerId());
         }

@@ -8,6 +8,7 @@ import io.perigee.client.internal.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.BrokerSession;
+import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.TimeUnit;
@@ -32,6 +33,8 @@ public final class Pulls
     private final NanoClock clock;
     private final int creditBytes;
     private final int longPollMs;
+    /** Ids of the interrupted pulls that the broker has yet to stop. */
+    private final LongArrayList interrupted = new LongArrayList();
     private QueueSubscription[] queues = {};
     private long pullCount;
     /** Null unless a session with a slave is open. */
@@ -70,6 +73,7 @@ public final class Pulls
     public void start(final QueueSubscription[] newQueues)
     {
         queues = newQueues;
+        interrupted.clear();
         areAllPulled = false;
         isRequestDue = true;
     }
@@ -121,6 +125,23 @@ public final class Pulls
             // Otherwise the broker would go on sending messages of this pull.
             pulled.end(ErrorCode.PULL_STOPPED, "there was no room to stop a pull");
         }
+    }
+
+    void onKeysAdded(final QueueSubscription queue)
+    {
+        if (0 != queue.pull().id() && queue.watch().onAddition(queue.position().nextOffset()))
+        {
+            interrupt(queue);
+        }
+    }
+
+    /** Drop the remaining frames of a queue with a watch list, and pull it again from its position. */
+    void interrupt(final QueueSubscription queue)
+    {
+        direct.report(queue);
+        interrupted.addLong(queue.pull().id());
+        queue.watch().onInterrupted(queue.pull().id());
+        onPullEnd(queue, ErrorCode.PULL_STOPPED);
     }
 
     void onPullEnd(final QueueSubscription queue, final ErrorCode status)
@@ -221,7 +242,7 @@ public final class Pulls
             isRetryDue = false;
             isRequestDue = true;
         }
-        if (!isRequestDue || !session.isOpen())
+        if (!isRequestDue || !session.isOpen() || !tryStopInterrupted())
         {
             return;
         }
@@ -241,7 +262,7 @@ public final class Pulls
             }
             else if (isDue(queue))
             {
-                isRequestDue = !pull(queue, i);
+                isRequestDue = null != queue.watch() && !queue.watch().mayPull() || !pull(queue, i);
             }
             else if (queue.pull().isCreditDue())
             {
@@ -249,6 +270,15 @@ public final class Pulls
             }
         }
         areAllPulled |= !isRequestDue;
+    }
+
+    private boolean tryStopInterrupted()
+    {
+        while (!interrupted.isEmpty() && requests.pullStop(interrupted.getLong(interrupted.size() - 1)) > 0)
+        {
+            interrupted.removeAt(interrupted.size() - 1);
+        }
+        return interrupted.isEmpty();
     }
 
     private static boolean isDue(final QueueSubscription queue)

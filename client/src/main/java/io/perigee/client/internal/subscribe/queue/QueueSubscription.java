@@ -68,7 +68,7 @@ public final class QueueSubscription
         this.queueId = queueId;
         this.lastValues = topic.newLastValueRead();
         this.pacedCredit = null != lastValues && lastValues.conflates() ? new PacedCredit() : null;
-        this.watch = null == topic.keys() ? null : new QueueWatch(topic.keys());
+        this.watch = null == topic.keys() ? null : new QueueWatch(topic.keys(), null != lastValues);
     }
 
     public TopicSubscription topic()
@@ -227,6 +227,10 @@ public final class QueueSubscription
         groupOffset = UNKNOWN;
         isPaused = false;
         wasPulled = false;
+        if (null != watch)
+        {
+            watch.selectAtBroker();
+        }
         startAtFixedOffset();
         transition(!membership.isMember() ? afterGroupOffset() :
             membership.hasLeases() ? State.NOT_OWNED : State.GROUP_OFFSET_DUE, "session opened");

@@ -12,11 +12,13 @@ import io.perigee.protocol.watch.WatchedPattern;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The watch list of a topic. A change counts here at once and gets a number; the broker accepts or refuses it, and each
@@ -39,6 +41,9 @@ public final class WatchedKeys
     private final Set<Entry> replaced = new LinkedHashSet<>();
     /** 0 without a session. */
     private int listId;
+    private Consumer<QueueSubscription> additionHandler;
+    /** The last change of this session that adds patterns; null for none. */
+    private WatchChange lastAddition;
     private int unsentCount;
     private int number = FIRST_NUMBER;
     private int acceptedNumber = FIRST_NUMBER;
@@ -50,6 +55,12 @@ public final class WatchedKeys
     {
         this.topic = topic;
         patterns.forEach((pattern) -> list.add(new Entry(pattern, FIRST_NUMBER)));
+    }
+
+    /** Set the handler that gets each queue as soon as patterns are added. */
+    public void additionHandler(final Consumer<QueueSubscription> handler)
+    {
+        additionHandler = handler;
     }
 
     public void watch(final String... texts)
@@ -212,6 +223,11 @@ public final class WatchedKeys
         return list.since(message.buffer(), message.keysOffset(), message.keysLength());
     }
 
+    boolean areAdditionsSent()
+    {
+        return null == lastAddition || lastAddition.sentCount == lastAddition.size();
+    }
+
     int listId()
     {
         return listId;
@@ -247,6 +263,12 @@ public final class WatchedKeys
         final Entry entry = new Entry(pattern, number);
         list.add(entry);
         send(entry);
+        // No queue is pulled while an addition is unsent, so the first pattern of a change stands for all.
+        if (sendsChanges() && lastAddition != unsent.getLast())
+        {
+            lastAddition = unsent.getLast();
+            Arrays.stream(topic.queues()).forEach(additionHandler);
+        }
         return entry;
     }
 
@@ -291,6 +313,7 @@ public final class WatchedKeys
     {
         unsent.clear();
         unsentCount = 0;
+        lastAddition = null;
     }
 
     /** Calls between two polls share a change, as long as they have the same action. */
