@@ -120,6 +120,31 @@ class TransactionPublisherTest implements TransactionHandler
         }
     }
 
+    @PerigeeSimulation(topics = "orders", replicas = 1)
+    void shouldAnswerManyChecksInAFewPolls(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext());
+            TransactionPublisher shop = client.addTransactionPublisher("orders", "", "shop", this))
+        {
+            shop.awaitConnected(TIMEOUT);
+            for (int i = 0; i < 200; i++)
+            {
+                assertTrue(prepare(shop, 0, "x".repeat(0 == i % 50 ? 5_000 : 1)) > 0 && shop.awaitAnswers(TIMEOUT));
+            }
+            decision = () -> TransactionDecision.COMMIT;
+
+            // The checks are due after 12 polls.
+            for (int i = 0; i < 30; i++)
+            {
+                cluster.advance(Duration.ofMillis(500));
+                shop.poll();
+            }
+
+            assertEquals(200, events.stream().filter((event) -> event.endsWith(" OK")).distinct().count());
+            assertEquals(400, events.size());
+        }
+    }
+
     @PerigeeSimulation(topics = "prices")
     void shouldRefuseAHalfMessageForATopicWithLastValues(final SimulatedCluster cluster)
     {

@@ -41,8 +41,8 @@ public final class BrokerTransactionSession implements TransactionSession, Conne
         final Calls calls = connection.calls();
         ends = new PendingEnds(listener, calls.bind(
             (asker, answer) -> check(asker.onAnswer(answer.transaction().transactionId(), answer.status(), nowNs))));
-        checks = new PendingChecks(listener, connection.namespace(), calls.bind(this::onChecks),
-            calls.bind((asker, answer) -> check(asker.onPart(answer.transaction(), nowNs))));
+        checks = new PendingChecks(
+            listener, connection.namespace(), calls.bind(this::onChecks), calls.bind(this::onPart));
     }
 
     @Override
@@ -64,7 +64,7 @@ public final class BrokerTransactionSession implements TransactionSession, Conne
     public int poll()
     {
         nowNs = clock.nanoTime();
-        final int workCount = connection.poll(nowNs, FRAME_LIMIT);
+        final int workCount = connection.poll(nowNs, FRAME_LIMIT) + (isConnected() ? checks.handOut(clock) : 0);
         if (isTooOld())
         {
             ends.abandon(ErrorCode.TRANSACTIONS_UNSUPPORTED);
@@ -114,6 +114,7 @@ public final class BrokerTransactionSession implements TransactionSession, Conne
     public void close()
     {
         connection.close();
+        checks.close();
         ends.abandon(ErrorCode.OUTCOME_UNKNOWN);
     }
 
@@ -141,6 +142,11 @@ public final class BrokerTransactionSession implements TransactionSession, Conne
         asker.onChecks(answer.transactions(), nowNs);
         final boolean isDenied = ErrorCode.ACCESS_DENIED == answer.status();
         connection.fault(isDenied ? ErrorCode.ACCESS_DENIED : ErrorCode.OK, isDenied ? denial : "");
+    }
+
+    private void onPart(final PendingChecks.Check read, final Answer answer)
+    {
+        check(checks.onPart(read, answer.transaction(), nowNs));
     }
 
     private void check(final boolean isValid)

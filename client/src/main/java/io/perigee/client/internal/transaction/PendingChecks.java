@@ -12,41 +12,58 @@ import io.perigee.protocol.TransactionInfoDecoder;
 import io.perigee.protocol.TransactionOutcome;
 import io.perigee.protocol.TransactionReplyDecoder;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.NanoClock;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
 
-/** Asks a broker for the checks that are due, and reads their half messages one after the other. */
+/**
+ * Queries a broker for the checks that are due, and reads their half messages, several at a time. The next query
+ * travels with the last of these reads.
+ */
 final class PendingChecks
 {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long LOADING_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
-    /** Bytes that are requested ahead. */
-    private static final int WINDOW_LENGTH = 32 * HalfSend.PART_LENGTH;
+    /** A poll starts no check after this time, so that a slow listener does not hold up ends and heartbeats. */
+    private static final long MAX_HAND_OUT_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** Parts in flight, of all messages together. */
+    private static final int MAX_READS = 32;
     private static final int MAX_UNDECIDED = 4096;
 
-    private final ArrayDeque<Check> checks = new ArrayDeque<>();
+    /** The checks whose messages are being read. */
+    private final ArrayList<Check> checks = new ArrayList<>();
+    private final ArrayDeque<Check> complete = new ArrayDeque<>();
     /** Answers without an outcome. Each is sent at most once, because a lost one only causes another check. */
     private final ArrayDeque<Long> undecided = new ArrayDeque<>();
     private final TransactionSession.Listener listener;
     private final Namespace namespace;
     private final BoundCalls<PendingChecks> query;
-    private final BoundCalls<PendingChecks> reads;
-    private long nextNs;
-    /** Of the first check. */
-    private ExpandableArrayBuffer record;
-    private int requestedLength;
-    private int receivedLength;
+    private final BoundCalls<Check> reads;
+    private long nextQueryNs;
+    private long pauseEndNs;
 
-    private record Check(TransactionInfo transaction, int length)
+    static final class Check
     {
+        private final TransactionInfo transaction;
+        private final int length;
+        private final ExpandableArrayBuffer record = new ExpandableArrayBuffer();
+        private int requestedLength;
+        private int receivedLength;
+
+        private Check(final TransactionInfo transaction, final int length)
+        {
+            this.transaction = transaction;
+            this.length = length;
+        }
     }
 
     PendingChecks(
         final TransactionSession.Listener listener,
         final Namespace namespace,
         final BoundCalls<PendingChecks> query,
-        final BoundCalls<PendingChecks> reads)
+        final BoundCalls<Check> reads)
     {
         this.query = query;
         this.reads = reads;
@@ -56,7 +73,7 @@ final class PendingChecks
 
     boolean isReading()
     {
-        return !checks.isEmpty();
+        return !checks.isEmpty() || !complete.isEmpty();
     }
 
     void leaveOpen(final long id)
@@ -71,8 +88,15 @@ final class PendingChecks
     void onSessionOpen(final long nowNs)
     {
         undecided.clear();
-        nextNs = nowNs;
-        requestedLength = receivedLength;
+        nextQueryNs = nowNs;
+        pauseEndNs = nowNs;
+        checks.forEach((check) -> check.requestedLength = check.receivedLength);
+    }
+
+    /** The listener may close the session during a check. */
+    void close()
+    {
+        complete.clear();
     }
 
     int send(final TransactionProxy requests, final long nowNs)
@@ -81,27 +105,43 @@ final class PendingChecks
         {
             undecided.remove();
         }
-        if (!query.isEmpty() || nowNs - nextNs < 0)
+        if (!complete.isEmpty() || nowNs - pauseEndNs < 0)
         {
             return 0;
         }
-        final Check first = checks.peek();
-        if (null == first)
+        int count = 0;
+        // An iterator would allocate while no check is due.
+        for (int i = 0; i < checks.size(); i++)
         {
-            final int room = listener.roomForChecks();
-            if (room > 0)
+            final Check check = checks.get(i);
+            for (; check.requestedLength < check.length; check.requestedLength += HalfSend.PART_LENGTH)
             {
-                query.add(this, requests.query(0, room));
+                if (reads.size() >= MAX_READS ||
+                    !reads.add(check, requests.read(check.transaction.id(), check.requestedLength)))
+                {
+                    return count;
+                }
+                count++;
             }
-            return 0;
+        }
+        final int room = query.isEmpty() && nowNs - nextQueryNs >= 0 ? listener.roomForChecks() - checks.size() : 0;
+        if (room > 0)
+        {
+            query.add(this, requests.query(0, room));
         }
 
+        return count;
+    }
+
+    /** Give the listener the checks whose messages are complete. */
+    int handOut(final NanoClock clock)
+    {
+        final long startNs = complete.isEmpty() ? 0 : clock.nanoTime();
         int count = 0;
-        while (requestedLength < first.length && requestedLength - receivedLength < WINDOW_LENGTH &&
-            reads.add(this, requests.read(first.transaction.id(), requestedLength)))
+        for (; !complete.isEmpty() && (0 == count || clock.nanoTime() - startNs < MAX_HAND_OUT_NS); count++)
         {
-            requestedLength += HalfSend.PART_LENGTH;
-            count++;
+            final Check check = complete.remove();
+            listener.onCheck(check.transaction, new RecordView().wrap(check.record, 0));
         }
 
         return count;
@@ -115,54 +155,38 @@ final class PendingChecks
             final int length = rows.next().recordLengthBytes();
             checks.add(new Check(TransactionProxy.decode(rows, namespace), length));
         }
-        nextNs = checks.isEmpty() ? nowNs + POLL_INTERVAL_NS : nowNs;
+        nextQueryNs = 0 == rows.count() ? nowNs + POLL_INTERVAL_NS : nowNs;
     }
 
     /** Returns false if the parts are no record. Answers to parts after one that has failed are ignored. */
-    boolean onPart(final TransactionReplyDecoder reply, final long nowNs)
+    boolean onPart(final Check check, final TransactionReplyDecoder reply, final long nowNs)
     {
-        final Check first = checks.peek();
         final ErrorCode status = ErrorCode.of(reply.status());
-        if (null == first || first.transaction.id() != reply.transactionId() || receivedLength != reply.partOffset())
+        if (check.receivedLength != reply.partOffset() || !checks.contains(check))
         {
             return true;
         }
         if (Retry.BUSY.covers(status))
         {
-            requestedLength = receivedLength;
-            nextNs = nowNs + LOADING_PAUSE_NS;
+            check.requestedLength = check.receivedLength;
+            pauseEndNs = nowNs + LOADING_PAUSE_NS;
             return true;
         }
         if (ErrorCode.OK != status)
         {
             // It has ended, or the term has.
-            next();
+            checks.remove(check);
             return true;
         }
 
-        record = null == record ? new ExpandableArrayBuffer() : record;
-        receivedLength += reply.getPart(record, receivedLength, reply.partLength());
-        requestedLength = Math.max(requestedLength, receivedLength);
-        if (receivedLength < first.length)
+        check.receivedLength += reply.getPart(check.record, check.receivedLength, reply.partLength());
+        check.requestedLength = Math.max(check.requestedLength, check.receivedLength);
+        if (check.receivedLength < check.length)
         {
             return true;
         }
-        final ExpandableArrayBuffer whole = record;
-        next();
-        final boolean isRecord = first.length == RecordView.check(whole, 0, first.length);
-        if (isRecord)
-        {
-            listener.onCheck(first.transaction, new RecordView().wrap(whole, 0));
-        }
+        checks.remove(check);
 
-        return isRecord;
-    }
-
-    private void next()
-    {
-        checks.remove();
-        record = null;
-        requestedLength = 0;
-        receivedLength = 0;
+        return check.length == RecordView.check(check.record, 0, check.length) && complete.add(check);
     }
 }
