@@ -39,7 +39,7 @@ public final class MixedLoad
     private static final int LARGE_LENGTH = 60 * 1024;
     private static final int BATCH_SIZE = 10;
     private static final int KEYS = 1_000;
-    private static final int CHECKED_SHARE = 50;
+    private static final int CHECKED_SHARE = 5;
     private static final long SHORT_DELAY_MS = 10_000;
 
     private final UnsafeBuffer body = new UnsafeBuffer(new byte[LARGE_LENGTH]);
@@ -153,7 +153,7 @@ public final class MixedLoad
         });
     }
 
-    /** A third is rolled back. Few are left to the broker's check, as a publisher fetches one check at a time. */
+    /** A third is rolled back, and a fifth is left to the broker's check. */
     private void addTransactions()
     {
         final String topic = flows.topic("transactions");
