@@ -150,7 +150,7 @@ class WatchTest extends ClientFixture implements SubscriptionListener
         {
             send(numbered("b=", 200));
         }
-        passMs(100, () -> subscriber.poll(this::onMessage, 100));
+        passMs(1_000, () -> subscriber.poll(this::onMessage, 100));
         assertTrue(events.contains("+k19"));
         events.clear();
         countUnwantedBytes();

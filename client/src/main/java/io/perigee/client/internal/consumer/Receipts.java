@@ -49,7 +49,8 @@ final class Receipts
     long rewind(final long nextOffset, final boolean isOrderly)
     {
         advance(nextOffset);
-        byOffset.values().removeIf(
+        // From the end, or a dispatcher could pass a recalled message and hand out the next one.
+        byOffset.descendingMap().values().removeIf(
             isOrderly || readOffset != lastRecallOffset ? Receipt::tryRecall : Receipt::isRecalled);
         lastRecallOffset = readOffset;
         return readOffset;

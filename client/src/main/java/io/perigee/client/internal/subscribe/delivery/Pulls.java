@@ -262,7 +262,7 @@ public final class Pulls
             }
             else if (isDue(queue))
             {
-                isRequestDue = null != queue.watch() && !queue.watch().mayPull() || !pull(queue, i);
+                isRequestDue = !pull(queue, i);
             }
             else if (queue.pull().isCreditDue())
             {
@@ -319,6 +319,10 @@ public final class Pulls
 
     private boolean pull(final QueueSubscription queue, final int index)
     {
+        if (null != queue.watch() && !queue.watch().mayPull())
+        {
+            return false;
+        }
         // The next message confirms the position. Without that, the application may be unable to make room.
         queue.pull().start(++pullCount << INDEX_BITS | index, queue.creditBytes(creditBytes), queue.commit().isHeld());
         // New messages are awaited at the master. After a refusal, an early end shows that the queue is readable.
