@@ -221,6 +221,31 @@ interface LastValueBehaviour extends Behaviour
         assertEquals(sorted(orders), sorted(events));
     }
 
+    @Test
+    default void shouldMergeTheReportsThatWaitForABusyWatchListener() throws Exception
+    {
+        final Application app = app();
+        final List<String> events = new CopyOnWriteArrayList<>();
+        final DefaultMQPushConsumer consumer = newConsumer(app, MessageSelector.byKeys(), events);
+        consumer.setMessageModel(MessageModel.BROADCASTING);
+        consumer.setWatchListener((topic, pattern) ->
+        {
+            events.add(pattern);
+            for (int i = 0; i < 20 && "first".equals(pattern); i++)
+            {
+                final String next = i < 19 ? "again" : "last";
+                assertDoesNotThrow(() -> consumer.watch(topic, next));
+                app.cluster.pause();
+            }
+        });
+        consumer.start();
+
+        consumer.watch(app.topic, "first");
+
+        app.cluster.await("the last pattern is reported", () -> events.contains("last"));
+        assertTrue(events.size() <= 4, events::toString);
+    }
+
     /** Each message of the key "new" names the key of the next one. */
     private static List<String> sendAnnouncedOrders(final Application app) throws Exception
     {

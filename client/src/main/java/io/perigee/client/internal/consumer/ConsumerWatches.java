@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -36,6 +37,8 @@ public final class ConsumerWatches
     /** Messages that were with the dispatcher when their keys were removed. They stay so if a key returns. */
     private final Set<MessageExt> unwatched =
         Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    /** While the listener has calls to finish, further patterns wait in their sets, where they merge. */
+    private final AtomicInteger unreportedCount = new AtomicInteger();
     private volatile boolean hasUnwatched;
     private String lastRefusal = "";
 
@@ -110,7 +113,8 @@ public final class ConsumerWatches
         {
             findArrived(topic, keys);
         }
-        if (!keys.arrived.isEmpty() && keys.unconsumed.stream().allMatch(BooleanSupplier::getAsBoolean))
+        if (!keys.arrived.isEmpty() && 0 == unreportedCount.get() &&
+            keys.unconsumed.stream().allMatch(BooleanSupplier::getAsBoolean))
         {
             keys.arrived.forEach((pattern) -> report((listener) -> listener.onWatching(topic, pattern)));
             keys.arrived.clear();
@@ -207,6 +211,7 @@ public final class ConsumerWatches
         final WatchListener listener = settings.watchListener();
         if (null != listener)
         {
+            unreportedCount.incrementAndGet();
             listenerThread.execute(() ->
             {
                 try
@@ -217,6 +222,10 @@ public final class ConsumerWatches
                 {
                     ClientRuntime.current().onListenerFailure(ex);
                     LOGGER.log(System.Logger.Level.WARNING, "the WatchListener threw", ex);
+                }
+                finally
+                {
+                    unreportedCount.decrementAndGet();
                 }
             });
         }
