@@ -255,9 +255,12 @@ public final class LastValueKeys implements ReplicatedTable
         {
             topics.put(new TopicKeys(topicId, limits));
         }
-        else
+        else if (null != known)
         {
             topics.remove(topicId);
+            // Pooled changes still refer to the topic.
+            known.hashes.clear();
+            known.hashes.compact();
         }
     }
 

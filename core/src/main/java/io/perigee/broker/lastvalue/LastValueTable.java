@@ -67,7 +67,7 @@ public final class LastValueTable implements ReplicatedTable
         }
         else if (RecordType.TOPIC_DELETE == record.type())
         {
-            topics.remove(record.topicId());
+            remove(record.topicId());
         }
         else if (!topics.isEmpty())
         {
@@ -129,7 +129,7 @@ public final class LastValueTable implements ReplicatedTable
     {
         if (0 == limits.maxKeys())
         {
-            topics.remove(topicId);
+            remove(topicId);
         }
         else if (topics.containsKey(topicId))
         {
@@ -138,6 +138,15 @@ public final class LastValueTable implements ReplicatedTable
         else
         {
             topics.put(topicId, new TopicValues(topicId, limits));
+        }
+    }
+
+    private void remove(final int topicId)
+    {
+        final TopicValues removed = topics.remove(topicId);
+        if (null != removed)
+        {
+            removed.clear();
         }
     }
 

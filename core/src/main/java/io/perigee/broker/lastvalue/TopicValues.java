@@ -60,12 +60,31 @@ public final class TopicValues
         return queues[queueId];
     }
 
+    /** Free the values of a topic that keeps them no longer. A pull may still refer to it, or to one of them. */
+    void clear()
+    {
+        for (final LastValue value : slots)
+        {
+            value.next = null;
+            value.olderMarker = null;
+            value.newerMarker = null;
+        }
+        slots.clear();
+        slots.trimToSize();
+        queues = new QueueValues[0];
+        buckets = new LastValue[INITIAL_BUCKETS];
+        free = null;
+        oldestMarker = null;
+        newestMarker = null;
+        usedCount = 0;
+    }
+
     public LastValue slot(final int slot)
     {
         return slots.get(slot);
     }
 
-    /** With the free ones. It never falls. */
+    /** With the free ones. It falls only at {@link #clear()}. */
     public int slotCount()
     {
         return slots.size();

@@ -8,11 +8,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 import java.lang.management.ManagementFactory;
+import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 class LastValueTableTest
 {
@@ -65,6 +67,24 @@ class LastValueTableTest
         }
         assertEquals(expected, held);
         assertEquals(expected.size(), keys.topic(TOPIC).count());
+    }
+
+    @Test
+    void shouldFreeTheValuesOfADeletedTopicThatAPullRefersTo()
+    {
+        append(1, false);
+        final TopicValues pulled = table.topic(TOPIC);
+        final TopicKeys changed = keys.topic(TOPIC);
+        final WeakReference<LastValue> value = new WeakReference<>(pulled.slot(0));
+
+        header(RecordType.TOPIC_DELETE, 0);
+        table.apply(view, position);
+        keys.apply(view, position);
+        System.gc();
+
+        assertNull(value.get());
+        assertEquals(0, pulled.slotCount());
+        assertEquals(0, changed.count());
     }
 
     @Test
