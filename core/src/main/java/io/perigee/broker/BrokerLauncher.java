@@ -23,6 +23,9 @@ import org.agrona.CloseHelper;
  */
 public final class BrokerLauncher implements AutoCloseable
 {
+    /** In slave timeouts: how long a promotion waits for another slave to repair a stretch of damage. */
+    private static final int PROMOTION_TIMEOUTS = 2;
+
     private final BrokerContext ctx;
     private StorageLock lock;
     private JournalUpgrade upgrade;
@@ -30,6 +33,7 @@ public final class BrokerLauncher implements AutoCloseable
     private SlaveSetup setup;
     private LogRepair repair;
     private JournalException damage;
+    private long promotionDeadlineNs;
     private Broker broker;
 
     /**
@@ -43,8 +47,7 @@ public final class BrokerLauncher implements AutoCloseable
             checkMayUpgrade();
             upgrade = new JournalUpgrade(ctx.journal(), ctx.noticeHandler());
         }
-        if (0 == ctx.replica().brokerId() && ctx.canFindMaster() &&
-            StoredRole.State.PROMOTED != ctx.roleFile().state())
+        if (0 == ctx.replica().brokerId() && ctx.canFindMaster() && !isPromoted())
         {
             nameCheck = new NameCheck(ctx);
         }
@@ -79,7 +82,7 @@ public final class BrokerLauncher implements AutoCloseable
             }
             return setup.doWork(ctx.nanoClock().nanoTime());
         }
-        if (null != repair && !repair.isDone())
+        if (isRepairing())
         {
             return repair.doWork(ctx.nanoClock().nanoTime());
         }
@@ -87,7 +90,7 @@ public final class BrokerLauncher implements AutoCloseable
         {
             if (!ctx.replica().isMember())
             {
-                throw damage;
+                throw isPromoted() ? cancelPromotion() : damage;
             }
             // The leader has all committed records.
             ctx.roleFile().store(StoredRole.State.OUTDATED);
@@ -156,9 +159,11 @@ public final class BrokerLauncher implements AutoCloseable
         catch (final JournalException ex)
         {
             final JournalContext journal = ctx.journal();
-            final LogIdentity identity = 0 != ctx.replica().brokerId() && ex.position() >= 0 ?
+            final boolean hasSources = 0 != ctx.replica().brokerId() || isPromoted() && ctx.canFindMaster();
+            final LogIdentity identity = hasSources && ex.position() >= 0 ?
                 LogIdentity.read(journal.storageIo(), journal.get(JournalContext.DIRECTORY)) : null;
-            if (null == identity)
+            // A log that has branched off is no longer that of the other slaves.
+            if (null == identity || isPromoted() && identity.epoch() >= ctx.roleFile().stored().epoch())
             {
                 throw ex;
             }
@@ -169,9 +174,32 @@ public final class BrokerLauncher implements AutoCloseable
                 JournalContext.ACCEPT_LOSS_FROM + "=" + ex.position());
             beginLoss();
             damage = ex;
-            repair = new LogRepair(ctx, SourceLookup.of(ctx),
+            promotionDeadlineNs =
+                ctx.nanoClock().nanoTime() + PROMOTION_TIMEOUTS * ctx.get(BrokerContext.SLAVE_TIMEOUT);
+            repair = new LogRepair(ctx, isPromoted() ? SourceLookup.ofOtherSlaves(ctx) : SourceLookup.of(ctx),
                 identity.logId(), ex.position(), ex.position() + identity.segmentLength(), true);
         }
+    }
+
+    private boolean isRepairing()
+    {
+        return null != repair && !repair.isDone() &&
+            (!isPromoted() || ctx.nanoClock().nanoTime() - promotionDeadlineNs < 0);
+    }
+
+    private boolean isPromoted()
+    {
+        return StoredRole.State.PROMOTED == ctx.roleFile().state();
+    }
+
+    /** Only a slave can take the records from the old master. */
+    private JournalException cancelPromotion()
+    {
+        ctx.roleFile().store(StoredRole.State.SLAVE);
+        return new JournalException(JournalException.Kind.CORRUPT, "the promotion is cancelled, because the log is " +
+            "damaged at position " + damage.position() + " and no other slave has sent that record: start the old " +
+            "master and then this slave, or start it with --accept-loss-from " + damage.position() +
+            " and promote it again").at(damage.position());
     }
 
     private boolean needsSetup()

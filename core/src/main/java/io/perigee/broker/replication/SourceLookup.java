@@ -14,6 +14,12 @@ public interface SourceLookup extends AutoCloseable
         return ctx.replica().isMember() ? MemberLookup.ofOthers(ctx) : new MasterLookup(ctx);
     }
 
+    /** For a slave that is being promoted. A master that has returned must not be replaced with its own help. */
+    static SourceLookup ofOtherSlaves(final BrokerContext ctx)
+    {
+        return new MasterLookup(ctx, MasterLookup.OTHER_SLAVES);
+    }
+
     /** Start or continue to look; true when that is over. */
     boolean poll(long nowNs);
 

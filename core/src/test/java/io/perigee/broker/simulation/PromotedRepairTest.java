@@ -1,12 +1,15 @@
 package io.perigee.broker.simulation;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.journal.replica.StoredRole;
 import io.perigee.protocol.Obstacle;
+import io.perigee.protocol.ReplicaRole;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Damage in the log of a promoted slave. */
@@ -63,6 +66,46 @@ class PromotedRepairTest extends WaitingFixture
 
         expect("next");
         assertTrue(errors.toString().contains("position " + position), errors::toString);
+    }
+
+    @Test
+    void shouldRepairDamageAfterTheCheckpointFromAnotherSlave()
+    {
+        start(false);
+        ((ReplicaSet)set).add(ReplicaRole.SLAVE, (ctx) -> {});
+        set.awaitEqualLogs();
+
+        promoteWithFreshDamage();
+        ((ReplicaSet)set).master = other;
+
+        expect("fresh");
+        assertTrue(other.isMaster());
+    }
+
+    @Test
+    void shouldStayASlaveIfOnlyTheOldMasterCanRepairItsStart()
+    {
+        start(false);
+
+        promoteWithFreshDamage();
+        final AssertionError refusal = assertThrows(AssertionError.class, () -> set.pass(6 * SECOND_NS));
+
+        assertTrue(refusal.getCause().getMessage().contains("the promotion is cancelled"));
+        assertEquals(StoredRole.State.SLAVE, StoredRole.read(other.context().journal()).state());
+    }
+
+    /** Without snapshots a start needs the whole log. */
+    private void promoteWithFreshDamage()
+    {
+        final long position = send("fresh", 0);
+        fill(3);
+        ReplicationFixture.stop(writer);
+        other.isHeld = true;
+        other.context().replica().isPromoted = true;
+        set.await(() -> null == other.broker(), "the slave does not stop");
+        other.deleteSnapshots();
+        damage(other, position);
+        other.isHeld = false;
     }
 
     private void promoteWithDamage(final long... positions)
