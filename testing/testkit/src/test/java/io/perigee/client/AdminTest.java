@@ -60,6 +60,42 @@ class AdminTest
         assertCode(ErrorCode.GROUP_NOT_FOUND, () -> admin.deleteGroup("g"));
     }
 
+    @PerigeeSimulation(topics = "orders", replicas = 1, settings = "perigee.broker.max.offsets=3")
+    void shouldResetNoQueueUnlessAllHaveRoom()
+    {
+        try (Subscriber member = client.addSubscriber(new Subscription().topic("orders").queue(3).group("g")))
+        {
+            member.awaitConnected(TIMEOUT);
+        }
+
+        assertCode(ErrorCode.LIMIT_REACHED, () -> admin.resetOffsets("g", "orders", 0));
+
+        assertTrue(admin.committedOffset("g", "orders", 0) < 0);
+    }
+
+    @Test
+    void shouldDeleteAGroupWhoseLastCloseArrivesAfterTheRequest(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient leaving = PerigeeClient.connect(new ClientContext()))
+        {
+            final Subscriber member = leaving.addSubscriber(new Subscription().topic("orders").group("g"));
+            member.awaitConnected(TIMEOUT);
+            final Instant arrival = cluster.now().plusMillis(200);
+            cluster.poll(leaving, () ->
+            {
+                if (cluster.now().isAfter(arrival))
+                {
+                    member.closeNow();
+                }
+                return 0;
+            });
+
+            admin.deleteGroup("g");
+        }
+
+        assertCode(ErrorCode.GROUP_NOT_FOUND, () -> admin.describeGroup("g"));
+    }
+
     @Test
     void shouldNotSendAChangeAfterItsCallHasFailed()
     {

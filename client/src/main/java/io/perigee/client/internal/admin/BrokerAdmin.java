@@ -22,6 +22,7 @@ import io.perigee.client.internal.Guard;
 import io.perigee.client.internal.session.BrokerQuery;
 import io.perigee.client.internal.session.Call;
 import io.perigee.client.internal.session.Connection;
+import io.perigee.client.internal.session.Deadline;
 import io.perigee.client.internal.session.PendingCall;
 import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.client.internal.session.Result;
@@ -56,6 +57,9 @@ import static io.perigee.client.internal.AccessRefusals.NEEDS_MONITOR;
  */
 public final class BrokerAdmin implements Admin
 {
+    /** How long a deletion waits for members: a close has no answer, and a request in another session can pass it. */
+    private static final long LEAVING_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long LEAVING_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long POLICY_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long CONNECTED_SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -217,7 +221,26 @@ public final class BrokerAdmin implements Admin
     @Override
     public void deleteGroup(final String group)
     {
-        delete(GroupCalls.delete(group), group, ErrorCode.GROUP_NOT_FOUND);
+        final Deadline leaving = new Deadline(context, Math.min(LEAVING_NS, Deadline.nanos(calls.timeout)));
+        while (true)
+        {
+            try
+            {
+                delete(GroupCalls.delete(group), group, ErrorCode.GROUP_NOT_FOUND);
+                return;
+            }
+            catch (final PerigeeException ex)
+            {
+                if (ErrorCode.GROUP_IN_USE != ex.code() || leaving.isOver())
+                {
+                    throw ex;
+                }
+            }
+            for (final Deadline pause = new Deadline(context, LEAVING_PAUSE_NS); !pause.isOver(); pause.idle(0))
+            {
+                pause.checkInterrupt();
+            }
+        }
     }
 
     @Override
