@@ -11,6 +11,7 @@ import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.admin.StartPoint;
 import io.perigee.server.command.message.SubscriptionReporter;
 import io.perigee.server.command.message.TopicReader;
+import io.perigee.server.command.message.TypedPatterns;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.Terminal;
 import io.perigee.server.terminal.TimeConverter;
@@ -153,6 +154,7 @@ final class ReadOptions
      */
     TopicReader open(final Terminal terminal, final PerigeeClient perigee, final UnaryOperator<Subscription> settings)
     {
+        keys.forEach((pattern) -> TypedPatterns.warn(pattern, terminal.err()));
         final Map<String, Subscriber> subscribers = new TreeMap<>();
         final TopicReader reader = new TopicReader(topic, subscribers, tags);
         try (BrokerAdmins brokers = BrokerAdmins.find(perigee, topic))

@@ -208,7 +208,7 @@ class MessageToolsSystemTest
         run("fx.a:1\nb:2\nfx.a:3\nc:4\n", "pub watched --key-separator : --queue 0");
 
         assertEquals("1\n2\n3\n", run("sub watched --key fx.> --key b --until end --raw"));
-        assertEquals("3\n", run("b\n+b>\n-c\n+fx.>\n", "sub watched --conflate --watch-stdin --count 1 --raw"));
+        assertEquals("3\n", run("b\n+b>\n-c\n + fx.>\t\n", "sub watched --conflate --watch-stdin --count 1 --raw"));
         assertTrue(Commands.runAt(server.nameServer(), "sub", "watched", "--key", "fx.*").err().contains("PG-1050"));
         Commands.runAt(server.nameServer(), "sub", "watched", "--watch-stdin", "--group", "g").expect(2);
     }

@@ -40,7 +40,7 @@ public final class WatchInput implements AutoCloseable
             lineCount++;
             try
             {
-                apply(lines.remove(), reader);
+                apply(TypedPatterns.strip(lines.remove()), reader);
             }
             catch (final PerigeeException ex)
             {
@@ -59,16 +59,23 @@ public final class WatchInput implements AutoCloseable
     {
         if (line.startsWith("+"))
         {
-            reader.watch(line.substring(1));
+            reader.watch(patternOf(line));
         }
         else if (line.startsWith("-"))
         {
-            reader.unwatch(line.substring(1));
+            reader.unwatch(patternOf(line));
         }
         else if (!line.isBlank())
         {
             err.println("line " + lineCount + " is ignored: write +PATTERN or -PATTERN");
         }
+    }
+
+    private String patternOf(final String line)
+    {
+        final String pattern = TypedPatterns.strip(line.substring(1));
+        TypedPatterns.warn(pattern, err);
+        return pattern;
     }
 
     private void read(final InputStream in)
