@@ -31,6 +31,7 @@ public final class EverythingRun implements Scene
 {
     private static final int ROUNDS = 12;
     private static final long MAX_ROUND_NS = MILLISECONDS.toNanos(500);
+    /** After the faults, each input must be processed within this time. */
     private static final long HEALING_NS = SECONDS.toNanos(20);
     /** Time that is left out at once while messages wait. */
     private static final long SKIP_NS = SECONDS.toNanos(10);
@@ -169,6 +170,7 @@ public final class EverythingRun implements Scene
         world.isHealed = true;
         settle();
 
+        workloads.forEach(Workload::onSettled);
         // A new reader shows that the queues still hold what was stored.
         workloads.addAll(Feature.SUBSCRIBE.create(world));
         settle();

@@ -18,6 +18,8 @@ public final class BrokerLog
     public final List<Stored> records = new ArrayList<>();
     public final List<Tap> taps = new ArrayList<>();
     public long endPosition;
+    /** Of the last start or election. */
+    public long termPosition;
     public int takeBackCount;
     /** Whether the log was taken back, or a term has begun after the deletion of a topic. */
     public boolean mayLackLeases;
@@ -46,8 +48,9 @@ public final class BrokerLog
         this.broker = broker;
     }
 
-    public void onTerm()
+    public void onTerm(final long position)
     {
+        termPosition = position;
         termErrorsMs.merge(checker.nowMs(), clockErrorMs, Long::sum);
         mayLackLeases |= !topics.values().stream().allMatch(StoredTopic::exists);
     }

@@ -30,8 +30,6 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
     final ServiceNames names;
     final String inputs;
     final String outputs;
-    /** Of the last input that any instance has applied. */
-    long appliedPosition;
 
     private final List<Entry> entries = new ArrayList<>();
     private final List<String> expected = new ArrayList<>();
@@ -179,7 +177,8 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
     @Override
     public String toString()
     {
-        return storedCount + " of " + expected.size() + " outputs are stored, and " + timers.size() + " timers wait";
+        return storedCount + " of " + expected.size() + " outputs are stored, and " + timers.size() + " timers wait" +
+            (isExpired(snapshotPosition()) ? "; retention has passed the snapshot at " + snapshotPosition() : "");
     }
 
     /** After a step back of the broker's clock, timers wait until it has caught up. */
@@ -189,16 +188,23 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
             (timers.isEmpty() || entries.get(entries.size() - 1).message.storeTimestampMs() < timeMs);
     }
 
-    /** Whether retention has removed an input before any instance has applied it. */
-    boolean hasLostInput()
+    /** The position from which the newest snapshot needs the log; -1 without a snapshot. */
+    long snapshotPosition()
     {
-        return null != start && entries.stream().anyMatch((entry) -> inputs.equals(entry.topic) &&
-            entry.position > Math.max(appliedPosition, start.position()) && entry.position < log.highestStartPosition);
+        return entries.stream().filter((entry) -> names.progress().equals(entry.topic)).map(Entry::message)
+            .filter((message) -> ServiceNames.MANIFEST_QUEUE == message.queueId())
+            .mapToLong((each) -> ServiceNames.snapshotPosition(each.buffer(), each.bodyOffset(), each.bodyLength()))
+            .max().orElse(-1);
     }
 
-    boolean hasStarted()
+    /**
+     * Whether retention has removed a message of the service after a position. After a start or an election a broker
+     * must assume that of any removed part of the log.
+     */
+    boolean isExpired(final long position)
     {
-        return null != start;
+        return position < log.highestStartPosition && (position < log.termPosition ||
+            entries.stream().anyMatch((each) -> each.position >= position && each.position < log.highestStartPosition));
     }
 
     private void restart()

@@ -31,9 +31,13 @@ final class Serving extends Workload
 
     private final OddService.Method oddMethod;
     private final String broker;
+    /** Whether retention comes before a snapshot is due by its distance. */
+    private final boolean hasRareSnapshots;
     private ServiceInstance instance;
-    /** Whether a fault has destroyed inputs or snapshots for good. */
+    /** Whether a start after the faults has failed, because inputs or snapshots are destroyed. */
     private boolean isRuined;
+    /** Of the newest snapshot when the instance was started. */
+    private long snapshotPosition;
     /** The trait for which the instance has stopped. It starts again when that is corrected. */
     private Trait stoppedBy;
 
@@ -45,6 +49,7 @@ final class Serving extends Workload
         oddMethod =
             OddService.Method.values()[world.simulation.random("method").nextInt(methodCount + 1) % methodCount];
         this.broker = broker;
+        hasRareSnapshots = 0 == world.simulation.random("snapshots " + program.name).nextInt(3);
         this.history = history;
     }
 
@@ -98,11 +103,18 @@ final class Serving extends Workload
         super.start();
     }
 
+    /** All instances end, so the log alone must have the state. */
+    @Override
+    public void onSettled()
+    {
+        process.kill();
+    }
+
     @Override
     Stream<Violation> unprocessed(final Predicate<Place> queues)
     {
-        final boolean isDone = !queues.test(new Place(broker, history.inputs, 0)) || isRuined ||
-            instance.isConfirmed() && history.isComplete();
+        final boolean isDone = !queues.test(new Place(broker, history.inputs, 0)) || isRuined() ||
+            instance.isConfirmed() && history.isComplete() && !history.isExpired(history.snapshotPosition());
         return isDone ? Stream.empty() : Stream.of(new Violation(
             Verdict.STUCK, process.name + " is " + instance.role() + " with " + instance.fault() + "; " + history));
     }
@@ -113,11 +125,14 @@ final class Serving extends Workload
         final PerigeeClient client = process.connect();
         final boolean isAfterFaults = world.isHealed;
         client.context().set(ClientContext.SERVICE_GRACE, MILLISECONDS.toNanos(random.nextInt(1, 40)))
-            .set(ClientContext.SERVICE_SNAPSHOT_DISTANCE, random.nextLong(4_096, 16_384));
+            .set(ClientContext.SERVICE_SNAPSHOT_DISTANCE,
+                hasRareSnapshots ? 64L << 20 : random.nextLong(4_096, 16_384));
         final ServiceInstance own = client.addService(program.name,
             new Subscription().broker(broker).topic(history.inputs),
             new OddService(this, process, oddMethod, new ServiceHistory.Digest(history.outputs)));
         stoppedBy = null;
+        isRuined = false;
+        snapshotPosition = history.snapshotPosition();
         instance = own;
         process.onExit(own::close);
         process.poll(() -> poll(own, isAfterFaults));
@@ -126,7 +141,7 @@ final class Serving extends Workload
     @Override
     void act()
     {
-        if (ServiceInstance.Role.STOPPED == instance.role() && !isRuined && program.trait() != stoppedBy)
+        if (ServiceInstance.Role.STOPPED == instance.role() && !isRuined() && program.trait() != stoppedBy)
         {
             process.exit();
             start();
@@ -140,7 +155,6 @@ final class Serving extends Workload
         {
             final int workCount = ServiceInstance.Role.STOPPED == before ? 0 : own.poll();
             progress += own.isConfirmed() && own.position() > 0 ? 1 : 0;
-            history.appliedPosition = Math.max(history.appliedPosition, own.position());
             if (before != own.role())
             {
                 world.note(() -> process.name + " is " + own.role() + " at " + own.position());
@@ -157,13 +171,18 @@ final class Serving extends Workload
             }
             checker.require(isExplained(ex.code()), Verdict.REFUSED, () -> process.name + ": " + ex.getMessage());
             isRuined = isAfterFaults;
-            checker.require(!isRuined || mayBeRuined(ex.code()), Verdict.STUCK, () -> program +
-                (history.hasStarted() ? " cannot start again: " : " cannot start: ") + ex.getMessage());
+            checker.require(!isRuined || mayBeRuined(ex.code()), Verdict.STUCK,
+                () -> program + " cannot start from " + snapshotPosition + ": " + ex.getMessage());
             return 1;
         }
     }
 
-    /** Retention excuses a failed start only if it has removed an input that no instance had applied. */
+    /** An instance that still runs can store a new snapshot. */
+    private boolean isRuined()
+    {
+        return isRuined && snapshotPosition == history.snapshotPosition();
+    }
+
     private boolean mayBeRuined(final ErrorCode code)
     {
         final BrokerLog log = checker.log(broker);
@@ -171,7 +190,7 @@ final class Serving extends Workload
         {
             case TOPIC_DELETED -> log.hasDeleted(history.inputs);
             case LOG_DAMAGED, BOOKMARK_EXPIRED, SNAPSHOT_MISSING ->
-                history.hasLostInput() || log.records.stream().anyMatch((record) -> record.wasHit);
+                history.isExpired(snapshotPosition) || log.records.stream().anyMatch((record) -> record.wasHit);
             default -> false;
         };
     }
@@ -185,7 +204,7 @@ final class Serving extends Workload
 
         return switch (code)
         {
-            case TOPIC_DELETED, TOPIC_NOT_FOUND, BOOKMARK_OF_OTHER_LOG -> checker.mayLoseQueues();
+            case TOPIC_DELETED, TOPIC_NOT_FOUND -> checker.mayLoseQueues();
             case LOG_DAMAGED -> isDamaged;
             case BOOKMARK_EXPIRED -> hasRemoved;
             case SNAPSHOT_MISSING -> hasRemoved || isDamaged || log.takeBackCount > 0;

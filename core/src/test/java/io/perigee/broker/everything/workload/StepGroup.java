@@ -48,7 +48,7 @@ final class StepGroup
         }
         else if (Trait.FORWARDS == program.trait())
         {
-            workloads.add(world.random.nextBoolean() ? new CompressedProducing(world) : new DelayedProducing(world));
+            workloads.add(world.random.nextBoolean() ? new CompressedProducing(world) : new TimedProducing(world));
         }
         return workloads;
     }

@@ -70,6 +70,11 @@ public abstract class Workload
     {
     }
 
+    /** The faults have ended and all debts are paid. New debts must be paid in turn. */
+    public void onSettled()
+    {
+    }
+
     /** Whether faults may end the process. */
     public boolean mayEnd()
     {

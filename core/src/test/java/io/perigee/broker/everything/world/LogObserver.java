@@ -130,7 +130,7 @@ public final class LogObserver
         final RecordView record = view.wrap(reader.buffer(), reader.offset());
         switch (record.type())
         {
-            case RecordType.TERM -> log.onTerm();
+            case RecordType.TERM -> log.onTerm(position);
             case RecordType.TOPIC -> log.onTopic(record.topicId(), record.buffer().getStringWithoutLengthAscii(
                 record.bodyOffset() + Long.BYTES, record.bodyLength() - Long.BYTES), position);
             case RecordType.TOPIC_DELETE -> log.onTopicDeleted(record.topicId(), position);
