@@ -24,7 +24,10 @@ public final class BrokerLog
     /** Whether the log was taken back, or a term has begun after the deletion of a topic. */
     public boolean mayLackLeases;
 
-    public long highestStartPosition;
+    /** Of the master or leader. A restore or an election can lower it. */
+    public long startPosition;
+
+    long highestStartPosition;
 
     private final Checker checker;
     private final Map<Integer, StoredTopic> topics = new TreeMap<>();
@@ -117,6 +120,7 @@ public final class BrokerLog
     /** Retention has removed the records before a position. */
     public void onRemoved(final long position)
     {
+        startPosition = position;
         highestStartPosition = Math.max(highestStartPosition, position);
         while (removedCount < records.size() && records.get(removedCount).position < position)
         {

@@ -51,6 +51,12 @@ public final class Derivation
         outputs.forEach((output) -> output.refusal = ErrorCode.REQUEST_INVALID);
     }
 
+    /** The program passes a failed input. Only this one may lack its outputs. */
+    public void onSkipped(final Sent input)
+    {
+        input.records.forEach(reading::waive);
+    }
+
     /** A processor reports that the outputs of its last call for an input are stored. */
     public void onStored(final List<Sent> outputs)
     {

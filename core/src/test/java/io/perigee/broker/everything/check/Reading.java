@@ -108,6 +108,11 @@ public final class Reading
         seen.add(sent);
     }
 
+    void waive(final Stored record)
+    {
+        waived.add(record);
+    }
+
     boolean lacks(final Stored record)
     {
         return !seen.contains(record.sent) && wants(record);

@@ -40,7 +40,7 @@ final class OddPublishing extends Publishing
     @Override
     boolean isActive()
     {
-        return null != process && super.isActive();
+        return null != process && !process.isSleeping() && super.isActive();
     }
 
     @Override

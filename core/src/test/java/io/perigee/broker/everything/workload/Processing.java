@@ -9,6 +9,7 @@ import io.perigee.broker.everything.check.Violation;
 import io.perigee.broker.everything.world.Application;
 import io.perigee.broker.everything.world.ProgramFailure;
 import io.perigee.broker.everything.world.World;
+import io.perigee.client.FailedInput;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Processor;
@@ -81,10 +82,12 @@ final class Processing extends Workload
         private final Application life = process;
         private final String broker;
         private final boolean hasListeners = program.isPlain() || random.nextBoolean();
+        private final boolean skips = program.trait().hasBadCall() && 0 == random.nextInt(3);
         private final Processor processor;
         private final PublishedTopic output;
         /** The input of the last call. */
         private String lastInput;
+        private Sent badInput;
         /** By queue and offset, the outputs whose outcome was not reported yet. */
         private final Map<Integer, TreeMap<Long, List<Sent>>> open = new HashMap<>();
 
@@ -117,6 +120,7 @@ final class Processing extends Workload
             if (program.affects(sent, place, offset, (other) ->
                 Trait.STUCK == program.trait() ? place.broker().equals(other.broker()) : place.equals(other)))
             {
+                badInput = sent;
                 program.delayOrThrow(life);
                 program.addWrongOutputs(group.output, (topic, queueId, body) ->
                     step.send(processor.addTopic(topic), queueId, new UnsafeBuffer(body), 0, body.length));
@@ -177,6 +181,10 @@ final class Processing extends Workload
         {
             try
             {
+                if (skips && null != badInput)
+                {
+                    processor.failedInputs().stream().filter((input) -> input.attempts() > 1).forEach(this::skip);
+                }
                 return processor.poll(this, program.isPlain() ? random.nextInt(1, 16) : 64);
             }
             catch (final PerigeeException refusal)
@@ -192,6 +200,15 @@ final class Processing extends Workload
                 program.onThrown(life, "its own exception at " + lastInput);
             }
             return 1;
+        }
+
+        private void skip(final FailedInput input)
+        {
+            if (random.nextBoolean() ? processor.skip(input) : processor.deadLetter(input))
+            {
+                world.note(() -> life.name + " skips " + input);
+                derivation.onSkipped(badInput);
+            }
         }
 
         private TreeMap<Long, List<Sent>> open(final int queueId)

@@ -203,8 +203,8 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
      */
     boolean isExpired(final long position)
     {
-        return position < log.highestStartPosition && (position < log.termPosition ||
-            entries.stream().anyMatch((each) -> each.position >= position && each.position < log.highestStartPosition));
+        return position < log.startPosition && (position < log.termPosition ||
+            entries.stream().anyMatch((each) -> each.position >= position && each.position < log.startPosition));
     }
 
     private void restart()

@@ -61,7 +61,7 @@ final class StreamWatching extends Workload implements SubscriptionListener
     @Override
     public void burst()
     {
-        if (isOpen && !world.isHealed && process.isRunning() && 0 == random.nextInt(3))
+        if (isOpen && !world.isHealed && process.isRunning() && !process.isSleeping() && 0 == random.nextInt(3))
         {
             change();
         }

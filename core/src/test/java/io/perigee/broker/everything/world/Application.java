@@ -56,6 +56,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
     private boolean isWanted;
     private boolean hasExited;
     private boolean isExiting;
+    private int sleepingCount;
     private int callCount;
     private int clientCount;
     private long deadNs;
@@ -108,8 +109,16 @@ public final class Application implements SimulatedProcess, IdleStrategy
             return;
         }
         world.note(() -> name + " sleeps for " + durationMs + " ms");
+        sleepingCount++;
         ((ProgramThread)Thread.currentThread()).sleepNs(MILLISECONDS.toNanos(durationMs));
+        sleepingCount--;
         actor.wake();
+    }
+
+    /** Whether a call is in progress, so that no other thread may use its client. */
+    public boolean isSleeping()
+    {
+        return sleepingCount > 0;
     }
 
     public void report(final String text)
