@@ -21,6 +21,9 @@ public final class KeyStreams
     /** By watched key, the messages that the reader may have passed before the key was added. */
     private final Map<String, Set<Stored>> passed = new TreeMap<>();
     private final Set<Stored> seen = new HashSet<>();
+    private final Set<Stored> beforeStart = new HashSet<>();
+    /** The key of a change that has not returned. Its messages may arrive or not. */
+    private String changing;
 
     public KeyStreams(final Checker checker, final String name, final String topic)
     {
@@ -34,10 +37,16 @@ public final class KeyStreams
         return passed.containsKey(key);
     }
 
+    public void onChangeStart(final String key)
+    {
+        changing = key;
+    }
+
     /** @param isFromStart whether the reader is still before the first stored message. */
     public void watch(final String key, final boolean isFromStart)
     {
         checker.note(() -> name + " watches " + key);
+        changing = null;
         passed.put(key, records().filter((record) -> !isFromStart && key.equals(record.sent.key))
             .collect(Collectors.toCollection(HashSet::new)));
     }
@@ -45,21 +54,24 @@ public final class KeyStreams
     public void unwatch(final String key)
     {
         checker.note(() -> name + " unwatches " + key);
+        changing = null;
         passed.remove(key);
     }
 
     /** The reader has started at the latest message of a broker. */
     public void onStartedAtEnd(final String broker)
     {
-        seen.addAll(checker.log(broker).records);
+        beforeStart.addAll(checker.log(broker).records);
     }
 
     /** @param handler can change the list. */
     public void onMessage(final Sent sent, final Place place, final long offset, final Runnable handler)
     {
         final Stored record = checker.delivered(name, sent, place, offset);
-        checker.require(has(sent.key), Verdict.UNSELECTED, () -> name + " has got " + sent.key);
-        seen.add(record);
+        checker.require(
+            has(sent.key) || sent.key.equals(changing), Verdict.UNSELECTED, () -> name + " has got " + sent.key);
+        checker.require(seen.add(record) || record.topic.log.takeBackCount > 0, Verdict.DOUBLED,
+            () -> name + " has got " + record + " again");
         handler.run();
         if (!record.isTakenBack)
         {
@@ -80,7 +92,7 @@ public final class KeyStreams
     private boolean isOwed(final Stored record)
     {
         return has(record.sent.key) && !passed.get(record.sent.key).contains(record) && !seen.contains(record) &&
-            !record.isGone();
+            !beforeStart.contains(record) && !record.isGone();
     }
 
     private Stream<Stored> records()

@@ -171,6 +171,11 @@ final class Program
         }
     }
 
+    boolean namesObstacle(final String report)
+    {
+        return null != obstacle && obstacle.isNamedBy().test(report);
+    }
+
     boolean hasReport(final Predicate<String> condition)
     {
         return reports().stream().anyMatch(condition);

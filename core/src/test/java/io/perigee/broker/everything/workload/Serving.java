@@ -166,7 +166,7 @@ final class Serving extends Workload
             process.report(ex.getMessage());
             if (program.explainsRefusals() && OWN_FAULTS.contains(ex.code()))
             {
-                stoppedBy = program.trait().hasBadCall() ? program.trait() : null;
+                stoppedBy = program.namesObstacle(ex.getMessage()) ? program.trait() : null;
                 return 1;
             }
             checker.require(isExplained(ex.code()), Verdict.REFUSED, () -> process.name + ": " + ex.getMessage());

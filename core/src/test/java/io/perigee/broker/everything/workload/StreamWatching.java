@@ -34,6 +34,8 @@ final class StreamWatching extends Workload implements SubscriptionListener
     private boolean awaitsStart;
     private boolean isOpen;
     private boolean isBusy;
+    /** A change of a consumer waits, while its listener runs for other queues. */
+    private boolean isChanging;
 
     private StreamWatching(final World world, final String broker)
     {
@@ -61,9 +63,12 @@ final class StreamWatching extends Workload implements SubscriptionListener
     @Override
     public void burst()
     {
-        if (isOpen && !world.isHealed && process.isRunning() && !process.isSleeping() && 0 == random.nextInt(3))
+        final boolean mayChange = isOpen && !isChanging && process.isRunning() && !process.isSleeping();
+        if (mayChange && !world.isHealed && 0 == random.nextInt(3))
         {
+            isChanging = true;
             change();
+            isChanging = false;
         }
     }
 
@@ -156,17 +161,18 @@ final class StreamWatching extends Workload implements SubscriptionListener
     private void change()
     {
         final String key = ValuePublishing.key(random.nextInt(1, ValuePublishing.KEYS));
+        streams.onChangeStart(key);
         if (streams.has(key))
         {
-            streams.unwatch(key);
             assertDoesNotThrow(isClassic ?
                 () -> consumer.unwatch(World.PRICES, key) : (Executable)() -> subscriber.unwatch(World.PRICES, key));
+            streams.unwatch(key);
         }
         else
         {
-            streams.watch(key, false);
             assertDoesNotThrow(isClassic ?
                 () -> consumer.watch(World.PRICES, key) : (Executable)() -> subscriber.watch(World.PRICES, key));
+            streams.watch(key, false);
         }
     }
 }
