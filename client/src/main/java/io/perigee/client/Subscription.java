@@ -390,7 +390,8 @@ public final class Subscription implements Cloneable
     /**
      * Set whether the handler gets the original of a body that its producer has compressed, which allocates. By default
      * processors, services and responders do. A {@link Subscriber} gets the stored bytes, and logs a warning unless
-     * this is set. A poll throws MESSAGE_UNDECODABLE for a body that cannot be restored.
+     * this is set. A poll throws MESSAGE_UNDECODABLE if a library is missing. A body that does not fit its mark is a
+     * failed input of a processor; other readers get it as stored, with the mark and a warning.
      *
      * @return this.
      */

@@ -114,6 +114,13 @@ public final class BodyCompression
     /** Why a body with a mark could not be restored, and the fix if there is one. Safe for arbitrary input. */
     public static String explainFailure(final String mark)
     {
+        return lacksLibrary(mark) ? libraryHint(CompressionType.valueOf(mark.substring(0, mark.indexOf(SEPARATOR)))) :
+            "The body is too long, or does not match its compression mark.";
+    }
+
+    /** Whether a mark names an algorithm whose library cannot be loaded. */
+    static boolean lacksLibrary(final String mark)
+    {
         for (final CompressionType type : CompressionType.values())
         {
             try
@@ -125,10 +132,10 @@ public final class BodyCompression
             }
             catch (final LinkageError ex)
             {
-                return libraryHint(type);
+                return true;
             }
         }
-        return "The body is too long, or does not match its compression mark.";
+        return false;
     }
 
     /** What to do when the library of an algorithm cannot be loaded. */

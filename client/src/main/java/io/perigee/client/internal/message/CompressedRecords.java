@@ -1,6 +1,7 @@
 package io.perigee.client.internal.message;
 
 import io.perigee.client.PerigeeException;
+import io.perigee.client.internal.CallGuard;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordLayout;
@@ -37,6 +38,33 @@ public final class CompressedRecords
     public static RecordView restore(final RecordView record)
     {
         return isCompressed(record) ? restoreCopy(record) : record;
+    }
+
+    /**
+     * As {@link #restore}, for a reader that cannot wait at one message: a body that does not fit its mark stays as it
+     * is, with the mark, and is logged once.
+     *
+     * @param needsLibrary whether to throw if the library is missing, because other processes may restore the body.
+     */
+    public static RecordView restoreOrKeep(final RecordView record, final CallGuard guard, final boolean needsLibrary)
+    {
+        try
+        {
+            return restore(record);
+        }
+        catch (final PerigeeException ex)
+        {
+            if (needsLibrary && BodyCompression.lacksLibrary(record.property(MessageConst.PROPERTY_COMPRESSED)))
+            {
+                throw ex;
+            }
+            if (guard.reporter().isNew(ex.code(), ""))
+            {
+                guard.reporter().warn(ex.getMessage() + ". It is passed on as it is stored, like further ones. (" +
+                    ex.code().label() + ")");
+            }
+            return record;
+        }
     }
 
     private static RecordView restoreCopy(final RecordView record)

@@ -257,7 +257,7 @@ public final class BrokerRequester implements Requester
         else
         {
             guard.beginCallback("onReply", reply.topicId(), reply.queueId(), reply.queueOffset());
-            handler.onReply(id, CompressedRecords.restore(reply));
+            handler.onReply(id, CompressedRecords.restoreOrKeep(reply, guard, false));
             guard.endCallback();
         }
     }

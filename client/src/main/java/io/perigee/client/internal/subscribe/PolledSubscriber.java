@@ -124,7 +124,7 @@ public abstract class PolledSubscriber implements Subscriber
         {
             warnOfCompression(message);
         }
-        handler.onMessage(decompresses ? CompressedRecords.restore(message) : message);
+        handler.onMessage(decompresses ? CompressedRecords.restoreOrKeep(message, guard, true) : message);
         guard.endCallback();
     }
 

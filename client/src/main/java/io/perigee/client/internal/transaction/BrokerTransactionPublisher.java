@@ -267,7 +267,7 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
         TransactionDecision decision = TransactionDecision.UNKNOWN;
         try
         {
-            decision = handler.onCheck(transaction, CompressedRecords.restore(message));
+            decision = handler.onCheck(transaction, CompressedRecords.restoreOrKeep(message, guard, false));
         }
         catch (final Throwable failure)
         {
