@@ -5,6 +5,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Step;
 import io.perigee.client.Subscriber;
+import io.perigee.protocol.ErrorCode;
 
 import java.util.function.Consumer;
 
@@ -44,6 +45,9 @@ public interface StepSubscriber
      * @return false if the step takes no input now, or the outputs are refused.
      */
     boolean tryAdd(int topicId, int queueId, long firstOffset, long nextOffset, Consumer<Step> outputs);
+
+    /** Why the step waits for the route of an output; OK if it does not. */
+    ErrorCode routeFault();
 
     int maxLengthBytes();
 

@@ -172,6 +172,14 @@ final class ConsumerLog
         warn("waits in one queue at " + broker.name() + ", and tries again: " + refusal.describe());
     }
 
+    void onOutputRoute(final ErrorCode fault)
+    {
+        if (ErrorCode.OK != fault)
+        {
+            warn("waits for the route of an output with last values: " + describe(fault, fault.hint()));
+        }
+    }
+
     void onMessageDamaged(final MessageQueue queue, final long queueOffset, final long position, final String file)
     {
         warn("skips the message at offset " + queueOffset + " in " + name(queue) + ": it is damaged, at position " +

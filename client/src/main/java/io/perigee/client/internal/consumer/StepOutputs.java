@@ -23,6 +23,7 @@ final class StepOutputs implements StepSubscriber.Listener
     private final QueueOwnership ownership;
     /** Whether the set of intakes has changed during {@link #send}. */
     private boolean isRestarted;
+    private ErrorCode routeFault = ErrorCode.OK;
 
     StepOutputs(final StepSubscriber steps, final QueueOwnership ownership)
     {
@@ -49,6 +50,11 @@ final class StepOutputs implements StepSubscriber.Listener
         while (count > countBefore);
 
         steps.sendStep();
+        if (routeFault != steps.routeFault())
+        {
+            routeFault = steps.routeFault();
+            ownership.log.onOutputRoute(routeFault);
+        }
         return count;
     }
 

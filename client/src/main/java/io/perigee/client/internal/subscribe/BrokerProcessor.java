@@ -175,7 +175,7 @@ public final class BrokerProcessor implements Processor, StepSubscriber
     @Override
     public boolean skip(final FailedInput input)
     {
-        return commits.failures().skip(input);
+        return subscriber.guard.run(() -> commits.failures().skip(input));
     }
 
     @Override
@@ -279,6 +279,12 @@ public final class BrokerProcessor implements Processor, StepSubscriber
         }
         commits.endInput(nextOffset);
         return true;
+    }
+
+    @Override
+    public ErrorCode routeFault()
+    {
+        return commits.channel().routeFault();
     }
 
     @Override
@@ -390,10 +396,9 @@ public final class BrokerProcessor implements Processor, StepSubscriber
     {
         final FaultReporter reporter = subscriber.guard.reporter();
         final PerigeeException error = input.error();
-        if (reporter.isNew(error.code(), input.topic() + '/' + input.queueId() + '/' + input.queueOffset()))
-        {
-            reporter.log(error.code(), error.getMessage());
-        }
+        // The lasting fault with this code needs no further line, but each input does.
+        reporter.isNew(error.code(), "");
+        reporter.log(error.code(), error.getMessage());
     }
 
     private void commitPositions()

@@ -132,9 +132,13 @@ final class StepCommits implements OffsetCommits
         return inFlight.size() + (rows.isEmpty() ? 0 : 1);
     }
 
-    /** Why all steps are refused, or one queue waits; null if neither is the case. */
+    /** Why all steps wait, or one queue does; null if neither is the case. */
     PerigeeException refusal()
     {
+        if (null == refusal && ErrorCode.OK != channel.routeFault() && !rows.isEmpty())
+        {
+            return new PerigeeException(channel.routeFault(), "the keys of the outputs need the route of their topic");
+        }
         return null == refusal ? failures.error() : refusal;
     }
 
@@ -266,10 +270,6 @@ final class StepCommits implements OffsetCommits
         {
             // A topic has changed since the check of an input. The next check finds that input.
             session.end(channel.refusal(result).code(), channel.refusal(result).getMessage());
-        }
-        else if (ErrorCode.NAMESERVER_UNREACHABLE == channel.routeFault() && null == refusal)
-        {
-            refusal = new PerigeeException(channel.routeFault(), "the keys of the outputs need a route");
         }
     }
 
