@@ -10,7 +10,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -78,6 +81,30 @@ class ProcessorProgressTest extends ClientFixture implements ProcessorListener
         assertFills("a", "b");
         assertEquals(List.of("a", "b"), calls);
         assertEquals(List.of(), rewinds);
+    }
+
+    @Test
+    void shouldServeAllQueuesAlthoughEachCallEndsTheSession()
+    {
+        start();
+        IntStream.range(0, 4)
+            .forEach((id) -> broker.store(id, Collections.nCopies(9, "q" + id).toArray(String[]::new)));
+
+        passMs(5_000, () -> processor.poll(taking(6_000, () -> {}), calls.size() < 8 ? 1 : 0));
+
+        assertEquals(Set.of("q0", "q1", "q2", "q3"), Set.copyOf(calls));
+    }
+
+    @Test
+    void shouldReportOutputsThatWaitForTheRouteOfTheirKey()
+    {
+        start();
+        broker.store(0, "a");
+        nameServer.actor().pause(TimeUnit.MINUTES.toNanos(1));
+
+        run(8_000, (input, step) -> step.send(fills, new OutgoingMessage().keys(bytes("k"), 0, 1).queueByKey()));
+
+        assertEquals(ErrorCode.NAMESERVER_UNREACHABLE, processor.fault());
     }
 
     @Test

@@ -342,8 +342,10 @@ final class QueueLeases
         final boolean isReleasing = hasMembers && !isAwaitingMembers();
         boolean areAllRead = hasMembers;
         boolean isAnyHeld = false;
-        for (final QueueSubscription queue : topics.queues())
+        final QueueSubscription[] queues = topics.queues();
+        for (int i = 0; i < queues.length; i++)
         {
+            final QueueSubscription queue = queues[membership.queueIndex(i, queues.length)];
             final QueueLease lease = queue.lease();
             if (lease.isHeld() && (lease.isEnding() || isReleasing && !lease.isAssigned()))
             {

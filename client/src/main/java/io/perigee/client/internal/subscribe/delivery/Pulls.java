@@ -251,7 +251,8 @@ public final class Pulls
         int room = room();
         for (int i = 0; i < queues.length && !isRequestDue; i++)
         {
-            final QueueSubscription queue = queues[i];
+            final int index = membership.queueIndex(i, queues.length);
+            final QueueSubscription queue = queues[index];
             if (isDue(queue) && ErrorCode.OK != queue.topic().sqlRefusal())
             {
                 refusals.refuse(queue, queue.topic().sqlRefusal(), queue.topic().sqlRefusalDetail());
@@ -262,7 +263,7 @@ public final class Pulls
             }
             else if (isDue(queue))
             {
-                isRequestDue = !pull(queue, i);
+                isRequestDue = !pull(queue, index);
             }
             else if (queue.pull().isCreditDue())
             {

@@ -23,6 +23,7 @@ public final class GroupMembership
     private int orderlyMs;
     private long slowPollNs;
     private long slowEndNs;
+    private int slowPollCount;
     private volatile boolean hasLeases;
     private volatile long leaseEndNs;
 
@@ -96,8 +97,18 @@ public final class GroupMembership
     /** A poll has taken about as long as a session lasts without one, or longer. */
     public void onSlowPoll(final long durationNs, final long nowNs)
     {
+        slowPollCount++;
         slowPollNs = durationNs;
         slowEndNs = nowNs + SLOW_PERIOD_FACTOR * durationNs;
+    }
+
+    /**
+     * The index of the queue that is leased and pulled in a given place. A slow poll can end its session after one
+     * message, so the next session starts with another queue.
+     */
+    public int queueIndex(final int place, final int queueCount)
+    {
+        return 0 == slowPollCount ? place : Math.floorMod(place + slowPollCount, queueCount);
     }
 
     public boolean isSlow()
