@@ -392,6 +392,15 @@ public final class BrokerProcessor implements Processor, StepSubscriber
         }
     }
 
+    /** An input topic can have had the same fault, which would hide this one. */
+    private void reportOutput(final PublishedTopic refused)
+    {
+        if (null != refused && subscriber.guard.reporter().isNew(refused.fault(), refused.name()))
+        {
+            subscriber.guard.reporter().log(refused.fault(), faultDetail(refused));
+        }
+    }
+
     private void onWaiting(final FailedInput input)
     {
         final FaultReporter reporter = subscriber.guard.reporter();
@@ -408,6 +417,7 @@ public final class BrokerProcessor implements Processor, StepSubscriber
         {
             nextCommitNs = nowNs + commitIntervalNs;
             commits.commitPositions();
+            reportOutput(refusedOutput());
         }
     }
 
