@@ -40,8 +40,6 @@ data:
     perigee.security.credentials = /etc/credentials/broker.pem
     perigee.journal.directory = /var/lib/perigee/broker
     perigee.transport.bind.host = ${POD_IP}
-    # Routes name the address, because the cluster's DNS can keep that of the former pod for 30 s.
-    perigee.transport.advertised.host = ${POD_IP}
     perigee.raft.members = "1=perigee-broker-0.perigee-broker:10911,2=perigee-broker-1.perigee-broker:10911,3=perigee-broker-2.perigee-broker:10911"
 ---
 apiVersion: apps/v1
@@ -143,7 +141,7 @@ spec:
             capabilities: {drop: [ALL]}
           readinessProbe:
             httpGet: {path: /health, port: 10911}
-            # The other members need the new address from DNS before the next one stops.
+            # DNS can keep the former address for 30 s. Clients and members need the new one before the next pod stops.
             initialDelaySeconds: 35
             periodSeconds: 2
           command:
