@@ -1,6 +1,7 @@
 package io.perigee.api;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.transport.idle.Doorbell;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -11,8 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Compiles a sample before and after changes, and checks which of them count as breaks.
@@ -87,22 +91,33 @@ class JavaApiTest
             changed.unlisted(listed));
     }
 
+    @Test
+    void shouldListTypesThatMembersExpose() throws Exception
+    {
+        final String member = "public java.util.List<? extends io.perigee.transport.ServerTransport[]> all;";
+        final String ofSecondHand = "java transport.idle.Doorbell#ring(): void";
+
+        assertTrue(read(member).unlisted(Set.of()).contains(ofSecondHand));
+        assertFalse(read("@Internal " + member).unlisted(Set.of()).contains(ofSecondHand));
+    }
+
     private Api read(final String members) throws Exception
     {
         final Path output = Files.createTempDirectory(directory, "sample");
         final Path source = Files.writeString(output.resolve("Sample.java"),
             "package io.perigee.client; import " + Internal.class.getName() + ";" +
             "public class Sample {" + members + "}");
-        final Path client = Path.of(Internal.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        final String classPath = System.getProperty("java.class.path");
         assertEquals(0, ToolProvider.getSystemJavaCompiler().run(
-            null, null, null, "-proc:none", "-cp", client.toString(), "-d", output.toString(), source.toString()));
+            null, null, null, "-proc:none", "-cp", classPath, "-d", output.toString(), source.toString()));
 
         try (URLClassLoader loader = new URLClassLoader(new URL[]{output.toUri().toURL()}, getClass().getClassLoader()))
         {
             final List<Class<?>> classes = List.of(loader.loadClass("io.perigee.client.Sample").getNestMembers());
             final ApiTypes types = new ApiTypes(classes, classes);
             final Api api = new Api();
-            classes.stream().filter(types::contains).forEach(new JavaApi(api, types)::add);
+            Stream.concat(classes.stream(), Stream.of(Doorbell.class)).filter(types::contains)
+                .forEach(new JavaApi(api, types)::add);
             return api;
         }
     }

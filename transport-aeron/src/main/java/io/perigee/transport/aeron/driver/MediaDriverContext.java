@@ -4,6 +4,7 @@ import io.aeron.driver.MediaDriver;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import static io.perigee.settings.Setting.choice;
@@ -63,6 +64,7 @@ public non-sealed class MediaDriverContext extends Settings<MediaDriverContext> 
     public static final Setting<Integer> COUNTERS_LENGTH = internal(2 * 1024 * 1024);
 
     private Supplier<MediaDriver.Context> supplier = MediaDriver.Context::new;
+    private BooleanSupplier isQuiet;
 
     /**
      * Check all settings. A second call does nothing, so that two transports may share one context.
@@ -93,5 +95,28 @@ public non-sealed class MediaDriverContext extends Settings<MediaDriverContext> 
     Supplier<MediaDriver.Context> mediaDriverContext()
     {
         return supplier;
+    }
+
+    /**
+     * The hint of {@link #isQuiet(BooleanSupplier)}; null if none was set.
+     *
+     * @deprecated the hint has no effect.
+     */
+    @Deprecated(since = "0.4")
+    public BooleanSupplier isQuiet()
+    {
+        return isQuiet;
+    }
+
+    /**
+     * Set a hint that the links carry only keep-alives.
+     *
+     * @deprecated the hint has no effect, because the driver detects silence itself.
+     */
+    @Deprecated(since = "0.4")
+    public MediaDriverContext isQuiet(final BooleanSupplier isQuiet)
+    {
+        this.isQuiet = isQuiet;
+        return this;
     }
 }
