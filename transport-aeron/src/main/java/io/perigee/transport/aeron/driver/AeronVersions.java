@@ -3,14 +3,17 @@ package io.perigee.transport.aeron.driver;
 import io.aeron.Aeron;
 import io.aeron.AeronVersion;
 import io.aeron.driver.Configuration;
+import io.aeron.driver.DefaultNameResolver;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.MediaDriverVersion;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 
-import java.lang.reflect.Method;
+import java.net.InetAddress;
+import java.util.List;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -67,26 +70,39 @@ public final class AeronVersions
     /** Let the conductor resolve addresses, without a further thread. From 1.52 on the threading mode decides that. */
     static MediaDriver.Context withoutAsyncThread(final MediaDriver.Context driver)
     {
-        if (!trySet(driver, "asyncExecutorEnabled", boolean.class, false))
+        if (!trySet(driver, AeronMember.ASYNC_EXECUTOR_ENABLED, false))
         {
-            trySet(driver, "asyncTaskExecutorThreads", int.class, 0);
+            trySet(driver, AeronMember.ASYNC_EXECUTOR_THREADS, 0);
         }
         return driver;
+    }
+
+    /** The setter takes another interface in 1.51 than in 1.49. The default resolver implements the right one. */
+    static void nameResolver(final MediaDriver.Context driver, final Function<String, InetAddress> addresses)
+    {
+        trySet(driver, AeronMember.NAME_RESOLVER, new DefaultNameResolver()
+        {
+            @Override
+            public InetAddress resolve(final String name, final String parameter, final boolean isRepeated)
+            {
+                return addresses.apply(name);
+            }
+        });
     }
 
     /** From 1.52 on, the dedicated mode has a fourth agent, which maps files. Earlier versions ignore this. */
     static void resourceThreadFactory(final MediaDriver.Context driver, final ThreadFactory factory)
     {
-        trySet(driver, "nativeResourceAgentThreadFactory", ThreadFactory.class, factory);
+        trySet(driver, AeronMember.RESOURCE_THREAD_FACTORY, factory);
     }
 
     /** Set how many commands of the conductor can wait for each other agent. */
     static void commandQueueCapacity(final MediaDriver.Context driver, final int capacity)
     {
-        for (final String agent : new String[] {"sender", "receiver", "nativeResourceAgent"})
+        for (final AeronMember setter :
+            List.of(AeronMember.SENDER_COMMANDS, AeronMember.RECEIVER_COMMANDS, AeronMember.RESOURCE_COMMANDS))
         {
-            trySet(driver, agent + "CommandQueue", OneToOneConcurrentArrayQueue.class,
-                new OneToOneConcurrentArrayQueue<>(capacity));
+            trySet(driver, setter, new OneToOneConcurrentArrayQueue<>(capacity));
         }
     }
 
@@ -96,14 +112,11 @@ public final class AeronVersions
         return driverVersion().startsWith("1.48.") ? Configuration.COUNTERS_VALUES_BUFFER_LENGTH_DEFAULT : wantedLength;
     }
 
-    private static boolean trySet(
-        final MediaDriver.Context driver, final String setter, final Class<?> type, final Object value)
+    private static boolean trySet(final MediaDriver.Context driver, final AeronMember setter, final Object value)
     {
         try
         {
-            final Method method = MediaDriver.Context.class.getDeclaredMethod(setter, type);
-            method.trySetAccessible();
-            method.invoke(driver, value);
+            setter.method().invoke(driver, value);
             return true;
         }
         catch (final ReflectiveOperationException ignore)

@@ -1,6 +1,5 @@
 package io.perigee.transport.aeron.driver;
 
-import io.aeron.driver.IpcPublication;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.Agent;
 
@@ -8,7 +7,6 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -46,11 +44,10 @@ final class BusyPublications
         wholeStepNs = nowNs;
         try
         {
-            listField = conductor.getClass().getDeclaredField("ipcPublications");
-            listField.setAccessible(true);
-            moveLimits = handle(conductor.getClass().getDeclaredMethod("trackStreamPositions", int.class, long.class))
+            listField = AeronMember.IPC_PUBLICATIONS.field();
+            moveLimits = MethodHandles.lookup().unreflect(AeronMember.TRACK_STREAM_POSITIONS.method())
                 .bindTo(conductor).asType(MethodType.methodType(int.class, int.class, long.class));
-            positionOf = handle(IpcPublication.class.getDeclaredMethod("consumerPosition"))
+            positionOf = MethodHandles.lookup().unreflect(AeronMember.CONSUMER_POSITION.method())
                 .asType(MethodType.methodType(long.class, Object.class));
             all = (ArrayList<?>)listField.get(conductor);
         }
@@ -135,11 +132,5 @@ final class BusyPublications
             LangUtil.rethrowUnchecked(failure);
             return 0;
         }
-    }
-
-    private static MethodHandle handle(final Method method) throws IllegalAccessException
-    {
-        method.setAccessible(true);
-        return MethodHandles.lookup().unreflect(method);
     }
 }

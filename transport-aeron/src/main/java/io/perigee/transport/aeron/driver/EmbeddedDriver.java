@@ -219,6 +219,7 @@ public final class EmbeddedDriver implements AutoCloseable
         final MediaDriver.Context driver = context.mediaDriverContext().get();
         final DriverIdling idling = DriverIdling.named(context.get(IDLE_STRATEGY));
         final LongSupplier datagramBytes = () -> datagramBytes(driver.systemCounters());
+        AeronVersions.nameResolver(driver, HostNames.SYSTEM::lastAddress);
 
         return AeronVersions.withoutAsyncThread(driver)
             .aeronDirectoryName(directory)
@@ -243,7 +244,6 @@ public final class EmbeddedDriver implements AutoCloseable
             .socketSndbufLength(sendBufferLength)
             .initialWindowLength(windowLength)
             .rejoinStream(false)
-            .nameResolver((name, parameter, isRepeated) -> HostNames.SYSTEM.lastAddress(name))
             .streamSessionLimit(sessionLimit)
             .counterValuesBufferLength(AeronVersions.countersLength(context.get(MediaDriverContext.COUNTERS_LENGTH)))
             .useConcurrentCountersManager(true)

@@ -25,8 +25,8 @@ final class PolledSockets extends ArrayList<Object> implements Iterator<Object>
     /** Before the first step of the agents. */
     static void install(final Agent sender, final Agent receiver)
     {
-        replace(sender, "controlTransportPoller", "transports");
-        replace(receiver, "dataTransportPoller", "channelAndTransports");
+        replace(sender, AeronMember.SENDER_POLLER, AeronMember.SENDER_SOCKETS);
+        replace(receiver, AeronMember.RECEIVER_POLLER, AeronMember.RECEIVER_SOCKETS);
     }
 
     @Override
@@ -48,24 +48,17 @@ final class PolledSockets extends ArrayList<Object> implements Iterator<Object>
         return get(next++);
     }
 
-    private static void replace(final Agent agent, final String pollerName, final String listName)
+    private static void replace(final Agent agent, final AeronMember pollerField, final AeronMember listField)
     {
         try
         {
-            final Object poller = field(agent, pollerName).get(agent);
-            final Field list = field(poller, listName);
+            final Object poller = pollerField.field().get(agent);
+            final Field list = listField.field();
             list.set(poller, new PolledSockets((Collection<?>)list.get(poller)));
         }
         catch (final ReflectiveOperationException | RuntimeException ignore)
         {
             // An application may bring another version of Aeron, which then keeps its own list.
         }
-    }
-
-    private static Field field(final Object owner, final String name) throws NoSuchFieldException
-    {
-        final Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
     }
 }

@@ -2,6 +2,7 @@ package io.perigee.transport.aeron.driver;
 
 import io.aeron.driver.MediaDriver;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.TransportException;
 import org.agrona.concurrent.Pipe;
 import org.junit.jupiter.api.Test;
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.function.Supplier;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -71,5 +73,23 @@ class AeronVersionsTest
             getter.setAccessible(true);
             assertEquals(4096, ((Pipe<?>)getter.invoke(driver)).capacity());
         }
+    }
+
+    @Test
+    void shouldLackOnlyTheMembersOfOtherVersions()
+    {
+        assertEquals(
+            List.of(AeronMember.ASYNC_EXECUTOR_THREADS, AeronMember.RESOURCE_THREAD_FACTORY,
+            AeronMember.RESOURCE_COMMANDS),
+            List.of(AeronMember.values()).stream().filter(AeronMember::isMissing).toList());
+    }
+
+    @Test
+    void shouldReplaceTheNameResolver()
+    {
+        final MediaDriver.Context driver = new MediaDriver.Context();
+        AeronVersions.nameResolver(driver, (name) -> HostNames.literal(name + "7"));
+
+        assertEquals("127.0.0.17", driver.nameResolver().resolve("127.0.0.1", "endpoint", false).getHostAddress());
     }
 }
