@@ -1,47 +1,36 @@
 package io.perigee.broker;
 
-import io.perigee.broker.config.FlushMode;
-import io.perigee.broker.state.BrokerCounters;
-import io.perigee.sim.SimulatedHost;
-import io.perigee.transport.HeapCounters;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ThreadAllocationsTest
 {
     @Test
-    void shouldPublishWhatTheThreadsOfTheTransportAllocate()
+    void shouldMeasureInThisJvm()
     {
-        final HeapCounters counters = new HeapCounters();
-        try (BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC, (ctx) -> ctx.counterFactory(counters)))
-        {
-            fixture.pass(TimeUnit.SECONDS.toNanos(1));
-            final Map<String, Long> first = allocatedBytes(counters);
-            assertEquals(1, first.size(), "no thread but the transport's: " + first);
-            fixture.pass(TimeUnit.SECONDS.toNanos(1));
-
-            final String label = "allocated bytes: " + SimulatedHost.THREAD_NAME;
-            assertTrue(allocatedBytes(counters).get(label) > first.get(label));
-        }
+        assertTrue(ThreadAllocations.meterOf(ManagementFactory.getThreadMXBean())
+            .applyAsLong(Thread.currentThread().getId()) > 0);
     }
 
-    private static Map<String, Long> allocatedBytes(final HeapCounters counters)
+    @ParameterizedTest
+    @ValueSource(classes = {ThreadMXBean.class, com.sun.management.ThreadMXBean.class})
+    void shouldNotMeasureInJvmThatDoesNotCountAllocations(final Class<?> beanType)
     {
-        final Map<String, Long> bytes = new TreeMap<>();
-        counters.reader().forEach((counterId, typeId, keyBuffer, label) ->
+        final InvocationHandler unsupported = (proxy, method, arguments) ->
         {
-            if (BrokerCounters.TYPE_ALLOCATED_BYTES == typeId)
-            {
-                bytes.put(label, counters.reader().getCounterValue(counterId));
-            }
-        });
+            throw new UnsupportedOperationException();
+        };
 
-        return bytes;
+        assertNull(ThreadAllocations.meterOf(
+            (ThreadMXBean)Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {beanType}, unsupported)));
     }
 }
