@@ -94,9 +94,20 @@ class ReleasedProgramsSystemTest
     }
 
     @Test
-    void shouldRunTradingExampleOfThirdVersion() throws Exception
+    void shouldRunProgramOnExposedTypesOfThirdVersion() throws Exception
     {
-        try (ReleasedPrograms programs = ReleasedPrograms.compile("0.3", server.nameServer(), directory))
+        try (ReleasedPrograms programs = ReleasedPrograms.compile("0.3-api", server.nameServer(), directory))
+        {
+            assertEquals(List.of("quiet true", "waited false", "work", "work", "end", "woken"),
+                programs.run("ExposedTypes"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.3", "0.4"})
+    void shouldRunTradingExampleOfVersion(final String version) throws Exception
+    {
+        try (ReleasedPrograms programs = ReleasedPrograms.compile(version, server.nameServer(), directory))
         {
             final List<String> lines = programs.run(EXAMPLE + "trading.Market");
             for (final String text : List.of(

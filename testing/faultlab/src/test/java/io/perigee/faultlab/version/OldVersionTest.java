@@ -55,32 +55,40 @@ class OldVersionTest
 
     private static Release second;
     private static Release third;
+    private static Release fourth;
 
     @TempDir
     Path directory;
 
     @BeforeAll
-    @Timeout(800)
+    @Timeout(1200)
     static void build() throws IOException
     {
         second = Release.build("0.2", "c258acd7");
         third = Release.build("0.3", "f742ee05");
+        fourth = Release.fourth();
     }
 
     static List<Release> releases()
     {
-        return List.of(second, third);
+        return List.of(second, third, fourth);
     }
 
-    @Test
-    void shouldRunTheLoadOfPerfOnTheClientOfTheLastRelease() throws IOException
+    static List<Release> releasesFromThird()
+    {
+        return List.of(third, fourth);
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesFromThird")
+    void shouldRunTheLoadOfPerfOnOldClients(final Release old) throws IOException
     {
         try (BrokerCluster cluster = new BrokerCluster(directory, 1, 1, (broker) -> broker.option("--idle", "backoff")))
         {
             final Path file = directory.resolve("load.properties");
             Rows.async().workload(Workload.SOAK).messages(100).window(10).nameserver(cluster.nameServers())
                 .resultDirectory(directory).write(file);
-            Shell.run(JavaCommand.of(third.distribution().resolve("lib/*") + File.pathSeparator +
+            Shell.run(JavaCommand.of(old.distribution().resolve("lib/*") + File.pathSeparator +
                 System.getProperty("java.class.path"), List.of(), LoadProcess.class.getName(), List.of(file + "")));
 
             final String result = Files.readString(directory.resolve(LoadProcess.RESULT_FILE));
@@ -132,14 +140,15 @@ class OldVersionTest
         assertContains("brokers downgraded", out);
     }
 
-    @Test
-    void shouldServeLastValuesAndDelaysToOldClients()
+    @ParameterizedTest
+    @MethodSource("releasesFromThird")
+    void shouldServeLastValuesAndDelaysToOldClients(final Release old)
     {
         try (BrokerCluster cluster = new BrokerCluster(directory, 1, 1, (broker) -> broker.option("--idle", "backoff")))
         {
             // The program creates this topic with its own number of queues.
-            new OldClients(third, cluster.nameServers(), "udp").command("topics", "delete", TOPIC);
-            final String out = third.run(List.of("-Dperigee.namesrv.addr=" + cluster.nameServers()),
+            new OldClients(old, cluster.nameServers(), "udp").command("topics", "delete", TOPIC);
+            final String out = old.run(List.of("-Dperigee.namesrv.addr=" + cluster.nameServers()),
                 "io.perigee.example.trading.Market", List.of());
 
             List.of("snapshot of 4 values", "A is filled at ", "B is cancelled", "has expired")

@@ -5,12 +5,15 @@ import io.perigee.testkit.process.Shell;
 import org.agrona.IoUtil;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -19,6 +22,12 @@ record Release(Path checkout)
 {
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration RUN_TIMEOUT = Duration.ofSeconds(40);
+
+    /** Version 0.4, the first with services. */
+    static Release fourth() throws IOException
+    {
+        return build("0.4", "2c0d6416");
+    }
 
     /** Skips the calling tests if the clone lacks the commit. */
     static Release build(final String name, final String commit) throws IOException
@@ -34,6 +43,18 @@ record Release(Path checkout)
         assumeTrue(hasCommit, lack);
 
         final Path checkout = Path.of("target", "release-" + name).toAbsolutePath();
+        // Test classes in other JVMs may need the same release.
+        try (FileChannel lock = FileChannel.open(Path.of(checkout + ".lock"), CREATE, WRITE))
+        {
+            lock.lock();
+            buildIfMissing(checkout, commit);
+        }
+
+        return new Release(checkout);
+    }
+
+    private static void buildIfMissing(final Path checkout, final String commit) throws IOException
+    {
         final Path marker = checkout.resolve(commit);
         if (!Files.exists(marker))
         {
@@ -45,8 +66,6 @@ record Release(Path checkout)
                 "package"), BUILD_TIMEOUT);
             Files.createFile(marker);
         }
-
-        return new Release(checkout);
     }
 
     Path distribution()
@@ -57,11 +76,18 @@ record Release(Path checkout)
     /** Run one of its programs with its jars; returns the output. */
     String run(final List<String> flags, final String mainClass, final List<String> arguments)
     {
-        final String classPath = checkout.resolve("examples/target/classes") + ":" + distribution() + "/lib/*";
+        return run(command(distribution() + "/lib/*", flags, mainClass, arguments), RUN_TIMEOUT);
+    }
+
+    /** The command line of one of its compiled programs, with the libraries of any version. */
+    List<String> command(
+        final String libraries, final List<String> flags, final String mainClass, final List<String> arguments)
+    {
+        final String classPath = checkout.resolve("examples/target/classes") + ":" + libraries;
         final List<String> all = new ArrayList<>(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         all.addAll(flags);
 
-        return run(JavaCommand.of(classPath, all, mainClass, arguments), RUN_TIMEOUT);
+        return JavaCommand.of(classPath, all, mainClass, arguments);
     }
 
     private static String run(final List<String> command, final Duration timeout)
