@@ -31,6 +31,7 @@
     <module>testing/testkit</module>
     <module>examples</module>
     <module>examples/spring-boot</module>
+    <module>examples/own-aeron</module>
     <module>testing/faultlab</module>
     <module>perf</module>
     <module>dist</module>
@@ -262,6 +263,11 @@
   <build>
     <pluginManagement>
       <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-dependency-plugin</artifactId>
+          <version>3.8.1</version>
+        </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>

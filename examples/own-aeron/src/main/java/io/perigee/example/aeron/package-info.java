@@ -1,0 +1,2 @@
+/** An application that uses its own Aeron beside Perigee. */
+package io.perigee.example.aeron;
