@@ -94,6 +94,7 @@ public final class Bridge
             read += count;
             idle.idle(count + stream.controlledPoll(toTopic, LIMIT) + publisher.poll());
         }
+        publisher.awaitAnswers(TIMEOUT);
         return sum.get();
     }
 }
