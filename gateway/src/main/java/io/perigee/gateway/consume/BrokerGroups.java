@@ -1,15 +1,19 @@
 package io.perigee.gateway.consume;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeException;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.client.Member;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.loop.Reports;
 import io.perigee.gateway.remoting.Budget;
 import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
+import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.GroupOffset;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.gateway.session.QueueName;
@@ -44,6 +48,7 @@ public final class BrokerGroups
     private final QueueReaders readers;
     private final StaleOffsets staleOffsets;
     private final Reports losses;
+    private final Reports failures;
     private final RetryCounts retryCounts = new RetryCounts();
     private final Map<String, Map<QueueName, GroupQueue>> groups = new HashMap<>();
     private final Budget budget = new Budget(MAX_QUEUES);
@@ -60,6 +65,7 @@ public final class BrokerGroups
         this.clients = clients;
         session = new GroupSession(context, broker.name(), this::onSessionOpen);
         losses = new Reports(loop);
+        failures = new Reports(loop);
         readers = new QueueReaders(context, session, memory, (line) -> reportLoss(line, line));
         staleOffsets = new StaleOffsets(loop, session, readers);
         loop.add((nowNs) -> readers.poll(nowNs) + session.poll(nowNs));
@@ -87,6 +93,15 @@ public final class BrokerGroups
         losses.add(subject, broker.name() + ": " + line);
     }
 
+    /** Log the failure of a request that the gateway has made for a group, and for which no client waits. */
+    public void reportFailure(final String group, final String action, final Throwable failure)
+    {
+        final RuntimeException cause = Futures.cause(failure);
+        failures.add(group + ' ' + action + ' ' + Futures.code(failure),
+            broker.name() + ": group " + group + " cannot " + action + ": " +
+            (cause instanceof final PerigeeException error ? Refusals.of(error) : cause).getMessage());
+    }
+
     public GroupQueue queue(final Object owner, final String group, final QueueName name)
     {
         GroupQueue queue = find(group, name);
@@ -98,6 +113,7 @@ public final class BrokerGroups
                     "this client has its share of the " + MAX_QUEUES + " queues that the gateway's groups consume");
             }
             queue = new GroupQueue(owner, session, group, name);
+            queue.onFailedAdvance((failure) -> reportFailure(group, "commit in " + name.topic(), failure));
             groups.computeIfAbsent(group, (ignored) -> new HashMap<>()).put(name, queue);
             budget.take(owner, 1);
         }

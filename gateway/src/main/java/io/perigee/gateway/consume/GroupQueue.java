@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
@@ -49,6 +50,7 @@ public final class GroupQueue
     private long unsentOffset = NONE;
     private long resetOffset = NONE;
     private LongConsumer resetListener;
+    private Consumer<Throwable> failureListener = (failure) -> {};
 
     GroupQueue(final Object owner, final GroupSession session, final String group, final QueueName name)
     {
@@ -157,6 +159,12 @@ public final class GroupQueue
         resetListener = listener;
     }
 
+    /** The listener gets the failures of the commits after {@link #advance}, for which no request waits. */
+    void onFailedAdvance(final Consumer<Throwable> listener)
+    {
+        failureListener = listener;
+    }
+
     /** Where a reader at this offset must continue because of a reset; negative if it may read on. */
     long redirect(final long queueOffset)
     {
@@ -246,7 +254,11 @@ public final class GroupQueue
     {
         if (NONE != unsentOffset)
         {
-            commit(unsentOffset, false);
+            commit(unsentOffset, false).exceptionally((failure) ->
+            {
+                failureListener.accept(failure);
+                return null;
+            });
             unsentOffset = NONE;
         }
     }

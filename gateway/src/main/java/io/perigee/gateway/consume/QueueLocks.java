@@ -61,8 +61,17 @@ final class QueueLocks
         for (final Key key : keys(request, body))
         {
             final Lock held = locks.get(key);
-            if (request.caller().may(Right.READ, key.topic) &&
-                (null == held ? budget.hasRoom(wanted.share) : held.owner.equals(wanted.owner)))
+            if (!request.caller().may(Right.READ, key.topic))
+            {
+                request.logRefusal(ResultCode.NO_PERMISSION,
+                    "group " + key.group + " gets no lock in " + key.topic + ": give its user the right to read");
+            }
+            else if (null == held && !budget.hasRoom(wanted.share))
+            {
+                request.logRefusal(ResultCode.SYSTEM_BUSY,
+                    "group " + key.group + " gets no lock: its client has its share of the " + MAX_LOCKS + " locks");
+            }
+            else if (null == held || held.owner.equals(wanted.owner))
             {
                 remove(key);
                 locks.put(key, wanted);

@@ -2,6 +2,7 @@ package io.perigee.gateway.consume;
 
 import io.perigee.client.StoredMessage;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.loop.Reports;
 import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.session.Filter;
 import io.perigee.gateway.session.GroupOffset;

@@ -336,6 +336,10 @@ final class PopQueue
             {
                 delivered.isUnreadable = true;
             }
+            else
+            {
+                topic.groups.reportFailure(topic.group, "store a dead letter", failure);
+            }
         });
     }
 

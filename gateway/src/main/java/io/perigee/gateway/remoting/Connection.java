@@ -241,6 +241,14 @@ public final class Connection
         return isPaused;
     }
 
+    /**
+     * Whether requests may wait in the buffer or in the socket.
+     */
+    boolean hasUntakenInput()
+    {
+        return input.isReadable() || !isReading();
+    }
+
     void onTurn()
     {
         turn = Turn.GRANTED;

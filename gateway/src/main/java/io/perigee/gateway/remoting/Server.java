@@ -10,6 +10,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.loop.Reports;
 
 import java.nio.channels.ServerSocketChannel;
 import java.util.Collections;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
@@ -29,16 +31,15 @@ public final class Server
     /** Four heartbeats, as in RocketMQ. */
     private static final long IDLE_TIMEOUT_NS = SECONDS.toNanos(120);
     private static final long IDLE_CHECK_INTERVAL_MS = 10_000;
-    private static final long NOTICE_INTERVAL_NS = SECONDS.toNanos(10);
 
     final Turns turns;
 
     private final Set<Connection> connections = new HashSet<>();
     private final Loop loop;
+    private final Reports drops;
     private final int maxConnections;
     private final long maxHeldBytes;
     private long heldBytes;
-    private long nextNoticeNs;
 
     /**
      * Create without ports.
@@ -50,7 +51,7 @@ public final class Server
         this.loop = loop;
         this.maxConnections = maxConnections;
         this.maxHeldBytes = maxHeldBytes;
-        this.nextNoticeNs = loop.nowNs();
+        this.drops = new Reports(loop);
         this.turns = new Turns(loop);
         loop.every(IDLE_CHECK_INTERVAL_MS, this::closeIdle);
     }
@@ -118,11 +119,8 @@ public final class Server
 
     void drop(final Connection connection, final String reason)
     {
-        if (loop.nowNs() - nextNoticeNs >= 0)
-        {
-            nextNoticeNs = loop.nowNs() + NOTICE_INTERVAL_NS;
-            loop.notice("closed a connection from " + connection.remoteAddress().getHostString() + ": " + reason);
-        }
+        final String host = connection.remoteAddress().getHostString();
+        drops.add(host + ' ' + reason.replaceAll("-?\\d+", ""), "closed a connection from " + host + ": " + reason);
         connection.close();
     }
 
@@ -139,6 +137,19 @@ public final class Server
     {
         final long nowNs = loop.nowNs();
         connections.stream().filter((connection) -> nowNs - connection.lastActiveNs() > IDLE_TIMEOUT_NS).toList()
-            .forEach(Connection::close);
+            .forEach(this::expire);
+    }
+
+    private void expire(final Connection connection)
+    {
+        if (connection.hasUntakenInput())
+        {
+            drop(connection, "its next request was incomplete or held back for " +
+                NANOSECONDS.toSeconds(IDLE_TIMEOUT_NS) + " s, and one-way requests from there on are lost");
+        }
+        else
+        {
+            connection.close();
+        }
     }
 }

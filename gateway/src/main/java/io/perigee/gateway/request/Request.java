@@ -7,6 +7,7 @@ import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.function.BiConsumer;
@@ -22,7 +23,7 @@ public final class Request
     private final Connection connection;
     private final Command command;
     private final Broker broker;
-    private final OneWayRefusals oneWayRefusals;
+    private final RefusalLog refusalLog;
     private final int heldBytes;
     private final int bodyLengthBytes;
     private final long startNs;
@@ -37,9 +38,9 @@ public final class Request
         final Connection connection,
         final Command command,
         final Broker broker,
-        final OneWayRefusals oneWayRefusals)
+        final RefusalLog refusalLog)
     {
-        this.oneWayRefusals = oneWayRefusals;
+        this.refusalLog = refusalLog;
         this.loop = loop;
         this.connection = connection;
         this.command = command;
@@ -135,12 +136,21 @@ public final class Request
         {
             refund.run();
             bytesRefund.run();
-            if (command.isOneWay())
-            {
-                oneWayRefusals.add(this, remark);
-            }
+        }
+        // A heartbeat has one response, but each of its groups can be refused.
+        if (!isAnswered || RequestCode.HEART_BEAT == command.code())
+        {
+            logRefusal(resultCode, remark);
         }
         reply(Command.response(resultCode, remark));
+    }
+
+    /**
+     * Log a refusal without a response, for a part of the request whose reason the response cannot carry.
+     */
+    public void logRefusal(final int resultCode, final String remark)
+    {
+        refusalLog.add(this, resultCode, remark);
     }
 
     public void refuse(final ErrorCode code, final String detail)
@@ -203,7 +213,7 @@ public final class Request
      */
     public Request silentCopy()
     {
-        final Request copy = new Request(loop, connection, command, broker, oneWayRefusals);
+        final Request copy = new Request(loop, connection, command, broker, refusalLog);
         copy.caller = caller;
         copy.isAnswered = true;
         connection.hold(-heldBytes);

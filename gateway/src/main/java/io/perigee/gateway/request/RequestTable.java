@@ -32,7 +32,7 @@ public final class RequestTable
     private final Loop loop;
     private final Cluster cluster;
     private final Access access;
-    private final OneWayRefusals oneWayRefusals;
+    private final RefusalLog refusalLog;
     private Need commonNeed = Need.USER;
     private BiConsumer<Request, Command> observer = (request, response) -> {};
     private long requestCount;
@@ -42,7 +42,7 @@ public final class RequestTable
         this.loop = loop;
         this.cluster = cluster;
         this.access = access;
-        oneWayRefusals = new OneWayRefusals(loop);
+        refusalLog = new RefusalLog(loop);
     }
 
     public void requireOfAll(final Need need)
@@ -79,7 +79,7 @@ public final class RequestTable
         {
             requestCount++;
             final Broker target = null == broker ? namedBroker(command) : broker;
-            final Request request = new Request(loop, connection, command, target, oneWayRefusals);
+            final Request request = new Request(loop, connection, command, target, refusalLog);
             request.attempt(() -> dispatch(request));
             // A request that waits can outlive its connection, and with it the count of its memory.
             command.dropBody();
@@ -96,7 +96,7 @@ public final class RequestTable
      */
     public Map<String, Long> oneWayRefusals()
     {
-        return oneWayRefusals.counts();
+        return refusalLog.oneWayCounts();
     }
 
     /**

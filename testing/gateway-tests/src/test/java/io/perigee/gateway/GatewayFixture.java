@@ -29,6 +29,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -47,6 +49,7 @@ public final class GatewayFixture implements AutoCloseable
     private static GatewayFixture shared;
 
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
+    private final Queue<String> notices = new ConcurrentLinkedQueue<>();
     private final Path directory;
     private final PerigeeServer server;
     private final Consumer<GatewayContext> gatewaySetup;
@@ -95,7 +98,8 @@ public final class GatewayFixture implements AutoCloseable
         CloseHelper.close(gateway);
 
         final GatewayContext context = new GatewayContext().set(GatewayContext.PORT, 0)
-            .client(new ClientContext().nameServers(nameServer())).errorHandler(this::onError);
+            .client(new ClientContext().nameServers(nameServer())).errorHandler(this::onError)
+            .noticeHandler(notices::add);
         gatewaySetup.accept(context);
         gateway = Gateway.launch(context);
     }
@@ -169,6 +173,14 @@ public final class GatewayFixture implements AutoCloseable
     public List<Throwable> errors()
     {
         return errors;
+    }
+
+    /**
+     * The lines of the gateway's log that contain a text, unless the setup has replaced the handler.
+     */
+    public List<String> notices(final String text)
+    {
+        return notices.stream().filter((line) -> line.contains(text)).toList();
     }
 
     public <T> T admin(final Function<Admin, T> call)
