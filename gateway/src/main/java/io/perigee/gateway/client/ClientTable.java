@@ -112,6 +112,11 @@ public final class ClientTable
         }
     }
 
+    public void removeConsumers(final Broker broker)
+    {
+        consumers.removeAll(broker);
+    }
+
     public boolean hasPushConsumer(final Broker broker, final String group)
     {
         return consumers(broker, group).stream().anyMatch(Member::isPush);

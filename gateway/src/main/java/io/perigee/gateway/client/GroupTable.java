@@ -85,6 +85,12 @@ final class GroupTable
         }
     }
 
+    void removeAll(final Broker broker)
+    {
+        heartbeatsNs.values().stream().flatMap((seats) -> seats.keySet().stream())
+            .filter((seat) -> broker == seat.group.broker).toList().forEach(this::remove);
+    }
+
     /**
      * Remove the consumers that lack a right that their group needs.
      */

@@ -2,6 +2,8 @@ package io.perigee.gateway.cluster;
 
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.transport.HostPort;
 
 import java.net.InetSocketAddress;
@@ -97,6 +99,18 @@ public final class Broker
     public boolean isServedElsewhere()
     {
         return !ownAddress.equals(routeAddress);
+    }
+
+    /**
+     * Refuse a request of a consumer group, which a standby would take from the active gateway.
+     */
+    public void checkServedHere()
+    {
+        if (isServedElsewhere())
+        {
+            throw new Refusal(ResultCode.SERVICE_NOT_AVAILABLE,
+                "This gateway stands by; the next route of " + name() + " names " + routeAddress());
+        }
     }
 
     /**

@@ -88,6 +88,7 @@ final class Pull
         }
         try
         {
+            request.broker().checkServedHere();
             if (!key.connection().isOpen())
             {
                 end();

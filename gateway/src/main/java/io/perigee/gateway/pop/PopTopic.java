@@ -143,6 +143,7 @@ final class PopTopic
         }
         try
         {
+            pop.request.broker().checkServedHere();
             // The policy may have changed while the pop was held.
             Consuming.CONSUME.check(pop.request);
             // A reset ends the session, so the offsets are in doubt without one.

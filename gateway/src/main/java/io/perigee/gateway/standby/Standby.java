@@ -4,9 +4,7 @@ import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
-import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
-import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
 
@@ -14,7 +12,7 @@ import java.util.Set;
 
 /**
  * Keeps consumers with an old route away from a standby, which would take their groups from the active gateway. Sends
- * work at both.
+ * work at both. Connections stay open, because a client's producers share them, and a close drops one-way sends.
  */
 public final class Standby implements Need
 {
@@ -26,23 +24,16 @@ public final class Standby implements Need
     public Standby(final Loop loop, final Cluster cluster, final ClientTable clients)
     {
         cluster.onBroker((broker) ->
-            new Election(loop, cluster.client(), broker, () -> disconnect(clients, broker)).join());
+            new Election(loop, cluster.client(), broker, () -> clients.removeConsumers(broker)).join());
     }
 
     @Override
     public void check(final Request request)
     {
         final Broker broker = request.broker();
-        if (null != broker && broker.isServedElsewhere() && OF_GROUPS.contains(request.command().code()))
+        if (null != broker && OF_GROUPS.contains(request.command().code()))
         {
-            throw new Refusal(ResultCode.SERVICE_NOT_AVAILABLE,
-                "This gateway stands by; the next route of " + broker.name() + " names " + broker.routeAddress());
+            broker.checkServedHere();
         }
-    }
-
-    private static void disconnect(final ClientTable clients, final Broker broker)
-    {
-        clients.consumerGroups(broker).forEach(
-            (group) -> clients.consumers(broker, group).forEach((member) -> member.connection().close()));
     }
 }
