@@ -47,6 +47,7 @@ public final class Consuming
         cluster.onBroker((broker) ->
             brokers.put(broker, new BrokerGroups(loop, cluster.client().context(), broker, clients, memory)));
         clients.listen(this::announceMembers);
+        clients.listen(new AwaitedTopics(loop, cluster, clients, this::announceMembers)::onConsumersChanged);
     }
 
     public void addRequests(final RequestTable requests)
