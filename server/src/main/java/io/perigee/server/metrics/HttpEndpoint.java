@@ -19,14 +19,17 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import static java.net.HttpURLConnection.HTTP_BAD_METHOD;
+import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+import static java.net.HttpURLConnection.HTTP_OK;
+import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
+
 /**
  * Serves {@code /metrics} and {@code /health} on threads of its own. Thread-safe.
  */
 public final class HttpEndpoint implements AutoCloseable
 {
-    private static final String OK = "200 OK";
-    private static final String FORBIDDEN = "403 Forbidden";
-    private static final String UNAVAILABLE = "503 Service Unavailable";
     private static final String STARTING = "the server is starting";
     private static final int MAX_WAITING_SCRAPES = 4;
     private static final long SCRAPE_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
@@ -120,18 +123,27 @@ public final class HttpEndpoint implements AutoCloseable
     private void onConnection(final TcpConnection socket) throws IOException
     {
         final HttpConnection connection = new HttpConnection(socket);
-        final HttpRequest request = connection.read();
-        if (null == request)
+        connection.answerHeaders().set("Allow", "GET, HEAD");
+        try
         {
-            connection.answer("400 Bad Request", "this server speaks HTTP/1.1");
+            onRequest(socket, connection, connection.read());
         }
-        else if (!"GET".equals(request.method()) && !request.isHead())
+        catch (final HttpConnection.InvalidRequest ex)
         {
-            connection.answer("405 Method Not Allowed", "only GET and HEAD are served");
+            connection.answer(ex.status(), ex.getMessage());
         }
-        else if (isRebound(HttpListener.hostName(request.host())))
+    }
+
+    private void onRequest(final TcpConnection socket, final HttpConnection connection, final HttpRequest request)
+        throws IOException
+    {
+        if (!"GET".equals(request.method()) && !request.isHead())
         {
-            connection.answer(FORBIDDEN, "on loopback this server answers only to localhost and IP addresses");
+            connection.answer(HTTP_BAD_METHOD, "only GET and HEAD are served");
+        }
+        else if (isRebound(HttpListener.hostName(request.headers())))
+        {
+            connection.answer(HTTP_FORBIDDEN, "on loopback this server answers only to localhost and IP addresses");
         }
         else
         {
@@ -145,14 +157,14 @@ public final class HttpEndpoint implements AutoCloseable
         final HttpRoute route = HttpRoute.of(request.path());
         if (null == route)
         {
-            connection.answer("404 Not Found", "this server has /metrics and /health");
+            connection.answer(HTTP_NOT_FOUND, "this server has /metrics and /health");
             return;
         }
 
         final ErrorCode refusal = route.isOpen ? ErrorCode.OK : access.check(socket.identity(), socket.source());
         if (ErrorCode.OK != refusal)
         {
-            connection.answer(FORBIDDEN, refusal.label() + ": " + refusal.sentence() +
+            connection.answer(HTTP_FORBIDDEN, refusal.label() + ": " + refusal.sentence() +
                 ". Use HTTPS with the client certificate of an admin, or of a user with monitor = true.");
         }
         else if (HttpRoute.METRICS == route)
@@ -162,7 +174,7 @@ public final class HttpEndpoint implements AutoCloseable
         else
         {
             final String sentence = problem.get();
-            connection.answer(null == sentence ? OK : UNAVAILABLE, null == sentence ? "ok" : sentence);
+            connection.answer(null == sentence ? HTTP_OK : HTTP_UNAVAILABLE, null == sentence ? "ok" : sentence);
         }
     }
 
@@ -177,7 +189,7 @@ public final class HttpEndpoint implements AutoCloseable
     {
         if (!isScrapeLocked())
         {
-            connection.answer(UNAVAILABLE, "other scrapes are still running: scrape less often");
+            connection.answer(HTTP_UNAVAILABLE, "other scrapes are still running: scrape less often");
             return;
         }
         try
@@ -187,10 +199,10 @@ public final class HttpEndpoint implements AutoCloseable
             final Consumer<MetricsWriter> source = metrics;
             if (null == source || request.isHead())
             {
-                connection.answer(null == source ? UNAVAILABLE : OK, STARTING);
+                connection.answer(null == source ? HTTP_UNAVAILABLE : HTTP_OK, STARTING);
                 return;
             }
-            connection.startChunks(OK, "text/plain; version=0.0.4; charset=utf-8");
+            connection.startChunks(HTTP_OK, "text/plain; version=0.0.4; charset=utf-8");
             final MetricsWriter writer = new MetricsWriter(paced(connection));
             source.accept(writer);
             writer.flush();

@@ -1,9 +1,6 @@
 package io.perigee.server.metrics;
 
 import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.transport.HostPort;
@@ -28,44 +25,29 @@ public final class HttpListener
     }
 
     /**
-     * Create a server that is not started yet.
+     * Create a listener that accepts no connections yet.
      *
-     * @param https   null for plain HTTP.
-     * @param failure start of the sentence if that fails, up to the address.
-     * @param hint    how to choose another address.
+     * @param security null for no TLS.
+     * @param failure  start of the sentence if that fails, up to the address.
+     * @param hint     how to choose another address.
      */
-    public static HttpServer bind(
-        final InetSocketAddress address, final HttpsConfigurator https, final String failure, final String hint)
-    {
-        // Seconds. By default a client that stops in a request or a response keeps its thread for ever.
-        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "5");
-        System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "30");
-        // Without these bounds, clients can use up the files and the heap of a broker.
-        System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", "" + TcpListener.MAX_CONNECTIONS);
-        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqHeaderSize", "32768");
-        try
-        {
-            if (null == https)
-            {
-                return HttpServer.create(address, 0);
-            }
-            final HttpsServer server = HttpsServer.create(address, 0);
-            server.setHttpsConfigurator(https);
-            return server;
-        }
-        catch (final IOException ex)
-        {
-            throw bindFailure(address, failure, hint, ex);
-        }
-    }
-
-    /** The same for a listener of this project; the security is null for no TLS. */
     public static TcpListener listen(
         final InetSocketAddress address, final LinkSecurity security, final String failure, final String hint)
     {
+        return listen(address, security, true, failure, hint);
+    }
+
+    /** @param requestsCertificates whether TLS requests those of clients. */
+    public static TcpListener listen(
+        final InetSocketAddress address,
+        final LinkSecurity security,
+        final boolean requestsCertificates,
+        final String failure,
+        final String hint)
+    {
         try
         {
-            return new TcpListener(address, security);
+            return new TcpListener(address, security, requestsCertificates);
         }
         catch (final IOException ex)
         {
@@ -85,11 +67,7 @@ public final class HttpListener
     /** The host that a request is addressed to, in lower case; empty if it names none. */
     public static String hostName(final Headers request)
     {
-        return hostName(request.getFirst("Host"));
-    }
-
-    static String hostName(final String host)
-    {
+        final String host = request.getFirst("Host");
         return null == host ? "" : PORT.matcher(host.toLowerCase(Locale.ROOT)).replaceFirst("");
     }
 

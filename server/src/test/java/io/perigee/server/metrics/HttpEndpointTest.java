@@ -200,9 +200,9 @@ class HttpEndpointTest
     }
 
     @Test
-    void shouldCloseTheConnectionOfAHugeRequest()
+    void shouldAnswerAnOverlongUrl() throws IOException
     {
-        assertThrows(IOException.class, () -> get(address, "/" + "x".repeat(100_000)));
+        assertEquals(414, get(address, "/" + "x".repeat(1_000_000)).status());
     }
 
     @Test

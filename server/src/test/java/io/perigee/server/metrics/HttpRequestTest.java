@@ -1,9 +1,11 @@
 package io.perigee.server.metrics;
 
+import com.sun.net.httpserver.Headers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.List;
 import java.util.Random;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -17,9 +19,12 @@ class HttpRequestTest
     @Test
     void shouldFindPathHostAndVersion()
     {
-        assertEquals(new HttpRequest("GET", "/metrics", "localhost:80", true), HttpRequest.parse(HEAD));
-        assertEquals(
-            new HttpRequest("HEAD", "/health", null, false), HttpRequest.parse("HEAD http://b1/health HTTP/1.0\n\n"));
+        final Headers headers = new Headers();
+        assertEquals(new HttpRequest("HEAD", "/health", null, headers, false),
+            HttpRequest.parse("HEAD http://b1/health HTTP/1.0\n\n"));
+        headers.add("Accept", "*/*");
+        headers.add("Host", "localhost:80");
+        assertEquals(new HttpRequest("GET", "/metrics", "name=a", headers, true), HttpRequest.parse(HEAD));
         assertNull(HttpRequest.parse("PRI * HTTP/2.0\r\n\r\n"));
         assertNull(HttpRequest.parse("\n\n"));
     }
@@ -41,7 +46,8 @@ class HttpRequestTest
             final String text = head.toString();
             final HttpRequest request = HttpRequest.parse(text);
             assertTrue(null == request || text.startsWith(request.method() + " " + request.path()) &&
-                (null == request.host() || text.contains(request.host())), () -> "seed " + seed + ": " + text);
+                request.headers().values().stream().flatMap(List::stream).allMatch(text::contains),
+                () -> "seed " + seed + ": " + text);
         }
     }
 }

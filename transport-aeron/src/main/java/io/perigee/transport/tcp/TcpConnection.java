@@ -7,6 +7,10 @@ import io.perigee.transport.tls.Credentials;
 import io.perigee.transport.tls.CredentialsFile;
 import org.agrona.CloseHelper;
 
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSocket;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
@@ -21,10 +25,6 @@ import java.security.cert.X509Certificate;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSocket;
 
 /**
  * A blocking socket, with or without TLS. One thread reads and one writes; any thread may close it.
@@ -62,6 +62,11 @@ public final class TcpConnection implements AutoCloseable
         return (null == tls ? socket : tls).getOutputStream();
     }
 
+    public boolean hasTls()
+    {
+        return null != tls;
+    }
+
     /** Null if the other end has presented no certificate. */
     public Identity identity()
     {
@@ -72,6 +77,13 @@ public final class TcpConnection implements AutoCloseable
     public String source()
     {
         return HostPort.text(socket.getInetAddress().getHostAddress(), socket.getPort());
+    }
+
+    /** Have it closed after this time, unless the deadline is ended before. */
+    public void startDeadline(final long timeoutNs)
+    {
+        deadlineNs = System.nanoTime() + timeoutNs;
+        hasDeadline = true;
     }
 
     /** The awaited bytes have arrived in time. */
@@ -100,7 +112,8 @@ public final class TcpConnection implements AutoCloseable
      * @return the protocol that the client has chosen with ALPN; empty for none of these.
      * @throws TransportException if the client's certificate is refused.
      */
-    String accept(final CredentialsFile file, final Set<String> protocols) throws IOException
+    String accept(final CredentialsFile file, final boolean requestsCertificate, final Set<String> protocols)
+        throws IOException
     {
         configure();
         final int first = socket.getInputStream().read();
@@ -117,7 +130,7 @@ public final class TcpConnection implements AutoCloseable
 
         credentials = file.current();
         tls = (SSLSocket)credentials.sslContext().getSocketFactory().createSocket(socket, consumed, false);
-        tls.setWantClientAuth(true);
+        tls.setWantClientAuth(requestsCertificate);
         tls.setHandshakeApplicationProtocolSelector(
             (ignored, offered) -> offered.stream().filter(protocols::contains).findFirst().orElse(""));
         return handshake();
@@ -171,8 +184,7 @@ public final class TcpConnection implements AutoCloseable
     {
         if (!hasDeadline)
         {
-            deadlineNs = System.nanoTime() + TIMEOUT_NS;
-            hasDeadline = true;
+            startDeadline(TIMEOUT_NS);
         }
     }
 

@@ -45,6 +45,7 @@ public final class TcpListener implements AutoCloseable
 
     private final ServerSocket listener;
     private final LinkSecurity security;
+    private final boolean requestsCertificates;
     private final Map<String, Service> services = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool((task) -> new Thread(task, "perigee-tcp"));
     private final Thread acceptor = new Thread(this::acceptAll, "perigee-tcp-accept");
@@ -53,7 +54,15 @@ public final class TcpListener implements AutoCloseable
     /** @param security null for no TLS. The handlers decide about connections without an identity. */
     public TcpListener(final InetSocketAddress address, final LinkSecurity security) throws IOException
     {
+        this(address, security, true);
+    }
+
+    /** @param requestsCertificates false for browsers, which would prompt their users for one. */
+    public TcpListener(final InetSocketAddress address, final LinkSecurity security, final boolean requestsCertificates)
+        throws IOException
+    {
         this.security = security;
+        this.requestsCertificates = requestsCertificates;
         listener = new ServerSocket(address.getPort(), 2 * MAX_CONNECTIONS, address.getAddress());
     }
 
@@ -158,8 +167,8 @@ public final class TcpListener implements AutoCloseable
     {
         try
         {
-            final Service service =
-                services.get(connection.accept(null == security ? null : security.credentials(), services.keySet()));
+            final Service service = services.get(connection.accept(
+                null == security ? null : security.credentials(), requestsCertificates, services.keySet()));
             if (null != service && (service.host.isAnyLocalAddress() || service.host.equals(connection.localHost())))
             {
                 service.handler.serve(connection);

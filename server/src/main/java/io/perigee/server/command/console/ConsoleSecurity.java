@@ -1,17 +1,15 @@
 package io.perigee.server.command.console;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpsConfigurator;
 import io.perigee.broker.config.AuditEvent;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.AuditLog;
 import io.perigee.server.CredentialsWatch;
-import io.perigee.transport.HostPort;
+import io.perigee.server.metrics.HttpRequest;
 import io.perigee.transport.tls.CredentialsFile;
+import io.perigee.transport.tls.LinkSecurity;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.function.Consumer;
@@ -38,9 +36,9 @@ final class ConsoleSecurity implements AutoCloseable
         watch.start(audit::poll);
     }
 
-    HttpsConfigurator https()
+    LinkSecurity https()
     {
-        return RotatingTls.configurator(credentials);
+        return new LinkSecurity(credentials);
     }
 
     TokenFile tokenFile()
@@ -49,13 +47,11 @@ final class ConsoleSecurity implements AutoCloseable
     }
 
     /** Record a refusal, or with OK a change. The query is left out: a user may have put the token there. */
-    void audit(final HttpExchange exchange, final ErrorCode result)
+    void audit(final HttpRequest request, final String source, final ErrorCode result)
     {
-        final InetSocketAddress client = exchange.getRemoteAddress();
         final boolean isChange = ErrorCode.OK == result;
         audit.add(new AuditEvent(System.currentTimeMillis(), isChange ? "operator" : AuditLog.UNKNOWN, "",
-            HostPort.text(client.getAddress().getHostAddress(), client.getPort()), "console",
-            exchange.getRequestMethod() + " " + exchange.getRequestURI().getRawPath(), result, 1, isChange));
+            source, "console", request.method() + " " + request.path(), result, 1, isChange));
     }
 
     @Override

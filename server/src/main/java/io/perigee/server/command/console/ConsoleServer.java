@@ -1,16 +1,18 @@
 package io.perigee.server.command.console;
 
 import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.perigee.client.ClientContext;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.metrics.HttpConnection;
 import io.perigee.server.metrics.HttpListener;
+import io.perigee.server.metrics.HttpRequest;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.Failures;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.transport.HostNames;
 import io.perigee.transport.HostPort;
+import io.perigee.transport.tcp.TcpConnection;
+import io.perigee.transport.tcp.TcpListener;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 
@@ -19,8 +21,10 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -41,9 +45,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 public final class ConsoleServer implements AutoCloseable
 {
-    private static final int THREAD_COUNT = 16;
+    private static final int MAX_ANSWERS = 16;
+    private static final long TURN_WAIT_S = 10;
+    private static final long WRITE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
     private static final int MAX_PORT = 65_535;
-    private static final int SLICE_LENGTH = 8 * 1024;
     private static final String JSON = "application/json";
     private static final Pattern FILE = Pattern.compile("/[a-z]+\\.(html|css|js|svg)");
     private static final Map<String, String> FILE_TYPES =
@@ -58,8 +63,12 @@ public final class ConsoleServer implements AutoCloseable
     /** Both null without credentials. */
     private final ConsoleSecurity security;
     private final Logins logins;
-    private final HttpServer http;
-    private final ExecutorService threads;
+    private final InetSocketAddress address;
+    private final TcpListener listener;
+
+    /** Bounds the memory of answers, and the connections that newer ones cannot displace. */
+    private final Semaphore turns = new Semaphore(MAX_ANSWERS, true);
+    private final Set<Thread> answering = ConcurrentHashMap.newKeySet();
     private volatile ConsoleApi api;
 
     ConsoleServer(
@@ -73,13 +82,12 @@ public final class ConsoleServer implements AutoCloseable
         this.security = security;
         this.access = access;
         this.schemas = schemas;
-        this.http = bind(bindHost, port, portOption);
+        this.address = resolve(bindHost, port, portOption);
+        this.listener = HttpListener.listen(address, null == security ? null : security.https(), false,
+            "the console cannot listen on", "Choose an address of this host, and a free port with " + portOption + ".");
         this.logins = null == security ? null :
-            new Logins(security.tokenFile().token(), http.getAddress().getPort(), SystemEpochClock.INSTANCE);
-        this.threads = Executors.newFixedThreadPool(THREAD_COUNT, (task) -> new Thread(task, "perigee-console"));
-        http.setExecutor(threads);
-        http.createContext("/", this::onRequest);
-        http.start();
+            new Logins(security.tokenFile().token(), listener.port(), SystemEpochClock.INSTANCE);
+        listener.serve(TcpListener.DEFAULT_PROTOCOL, address.getAddress(), this::onConnection);
     }
 
     /**
@@ -103,11 +111,10 @@ public final class ConsoleServer implements AutoCloseable
     /** The link for the operator. Browsers do not send its fragment, so the token appears in no log of a proxy. */
     public String link()
     {
-        final InetSocketAddress address = http.getAddress();
         final String host =
             address.getAddress().isAnyLocalAddress() ? ConsoleOptions.LOOPBACK : address.getHostString();
 
-        return (null == security ? "http://" : "https://") + HostPort.text(host, address.getPort()) + "/" +
+        return (null == security ? "http://" : "https://") + HostPort.text(host, listener.port()) + "/" +
             (null == access.token() || null != security ? "" : "#token=" + access.token().text());
     }
 
@@ -126,56 +133,89 @@ public final class ConsoleServer implements AutoCloseable
     @Override
     public void close()
     {
-        http.stop(0);
-        threads.shutdownNow();
+        listener.close();
+        answering.forEach(Thread::interrupt);
         CloseHelper.closeAll(security, this::disconnect);
     }
 
-    private HttpServer bind(final String host, final int port, final String portOption)
+    private static InetSocketAddress resolve(final String host, final int port, final String portOption)
     {
         if (port < 0 || port > MAX_PORT)
         {
             throw new CommandException(ErrorCode.COMMAND_INVALID, portOption + " is 0 to 65535, not " + port);
         }
 
-        return HttpListener.bind(HostNames.SYSTEM.await(host, port), null == security ? null : security.https(),
-            "the console cannot listen on",
-            "Choose an address of this host, and a free port with " + portOption + ".");
+        return HostNames.SYSTEM.await(host, port);
     }
 
-    private void onRequest(final HttpExchange exchange) throws IOException
+    private void onConnection(final TcpConnection socket) throws IOException
     {
-        try (exchange)
+        final HttpConnection connection = new HttpConnection(socket);
+        try
         {
-            final Response response = respond(exchange);
-            final Headers headers = exchange.getResponseHeaders();
-            headers.set("Content-Type", response.type + "; charset=utf-8");
-            headers.set("Content-Security-Policy", CONTENT_POLICY);
-            headers.set("X-Content-Type-Options", "nosniff");
-            headers.set("Cross-Origin-Resource-Policy", "same-origin");
-            headers.set("Cache-Control", "no-store");
-            if ("HEAD".equals(exchange.getRequestMethod()))
+            final HttpRequest request = connection.read();
+            if (null != security && !socket.hasTls())
             {
-                exchange.sendResponseHeaders(response.status, -1);
-                return;
+                send(connection, Response.invalid(HTTP_BAD_REQUEST, "this console speaks only HTTPS: use https://"));
             }
-            exchange.sendResponseHeaders(response.status, response.body.length);
-            // Each open connection keeps a buffer of twice its longest write.
-            for (int offset = 0; offset < response.body.length; offset += SLICE_LENGTH)
+            else
             {
-                exchange.getResponseBody()
-                    .write(response.body, offset, Math.min(SLICE_LENGTH, response.body.length - offset));
+                answerInTurn(socket, connection, request);
             }
+        }
+        catch (final HttpConnection.InvalidRequest ex)
+        {
+            send(connection, Response.invalid(ex.status(), ex.getMessage()));
+        }
+        catch (final InterruptedException ignore)
+        {
+            Thread.currentThread().interrupt();
         }
     }
 
-    private Response respond(final HttpExchange exchange) throws IOException
+    private void answerInTurn(final TcpConnection socket, final HttpConnection connection, final HttpRequest request)
+        throws IOException, InterruptedException
     {
-        final String path = String.valueOf(exchange.getRequestURI().getRawPath());
-        final String method = exchange.getRequestMethod();
+        if (turns.getQueueLength() >= TcpListener.MAX_CONNECTIONS || !turns.tryAcquire(TURN_WAIT_S, TimeUnit.SECONDS))
+        {
+            send(connection, Response.json(HTTP_UNAVAILABLE, new CommandException(
+                ErrorCode.SEARCH_BUSY, "the console is answering other requests", "Try again.").json()));
+            return;
+        }
+
         try
         {
-            access.checkHost(exchange.getRequestHeaders());
+            answering.add(Thread.currentThread());
+            socket.keep();
+            final Response response = respond(new Exchange(request, socket.source(), connection.answerHeaders()));
+            socket.startDeadline(WRITE_TIMEOUT_NS);
+            send(connection, response);
+            socket.endDeadline();
+        }
+        finally
+        {
+            answering.remove(Thread.currentThread());
+            turns.release();
+        }
+    }
+
+    private static void send(final HttpConnection connection, final Response response) throws IOException
+    {
+        final Headers headers = connection.answerHeaders();
+        headers.set("Content-Security-Policy", CONTENT_POLICY);
+        headers.set("X-Content-Type-Options", "nosniff");
+        headers.set("Cross-Origin-Resource-Policy", "same-origin");
+        headers.set("Cache-Control", "no-store");
+        connection.answer(response.status, response.type + "; charset=utf-8", response.body);
+    }
+
+    private Response respond(final Exchange exchange) throws IOException
+    {
+        final String path = exchange.request.path();
+        final String method = exchange.request.method();
+        try
+        {
+            access.checkHost(exchange.request.headers());
             final boolean isRead = "GET".equals(method) || "HEAD".equals(method);
             final ApiRoute route = ApiRoute.of(isRead ? "GET" : method, path);
             if (null != route && (ApiRoute.Need.LOGIN != route.need || null != logins))
@@ -194,7 +234,7 @@ public final class ConsoleServer implements AutoCloseable
         catch (final Logins.LoginRequired ex)
         {
             audit(exchange, ErrorCode.NOT_AUTHORIZED);
-            exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer");
+            exchange.answerHeaders.set("WWW-Authenticate", "Bearer");
 
             return Response.json(HTTP_UNAUTHORIZED, ex.failure().json());
         }
@@ -210,9 +250,9 @@ public final class ConsoleServer implements AutoCloseable
         }
     }
 
-    private String call(final HttpExchange exchange, final ApiRoute route)
+    private String call(final Exchange exchange, final ApiRoute route)
     {
-        final Headers headers = exchange.getRequestHeaders();
+        final Headers headers = exchange.request.headers();
         final boolean hasLogin = null != logins;
         access.checkOrigin(headers);
         if (hasLogin)
@@ -233,7 +273,7 @@ public final class ConsoleServer implements AutoCloseable
         {
             throw new CommandException(ErrorCode.NO_BROKER, "the console has no broker yet", "Wait for its start.");
         }
-        final Query query = new Query(exchange.getRequestURI().getRawQuery());
+        final Query query = new Query(exchange.request.query());
         final String json = current.call(route, query, access.mayWrite(headers, hasLogin), hasLogin);
         if (ApiRoute.Need.WRITE == route.need)
         {
@@ -243,27 +283,27 @@ public final class ConsoleServer implements AutoCloseable
         return json;
     }
 
-    private String changeSession(final HttpExchange exchange, final ApiRoute route)
+    private String changeSession(final Exchange exchange, final ApiRoute route)
     {
         final JsonText json = new JsonText().beginObject();
         if (ApiRoute.LOGIN == route)
         {
-            json.field("session", logins.logIn(exchange.getRequestHeaders(), exchange.getResponseHeaders()));
+            json.field("session", logins.logIn(exchange.request.headers(), exchange.answerHeaders));
         }
         else
         {
-            logins.logOut(exchange.getRequestHeaders(), exchange.getResponseHeaders());
+            logins.logOut(exchange.request.headers(), exchange.answerHeaders);
         }
         audit(exchange, ErrorCode.OK);
 
         return json.endObject().toString();
     }
 
-    private void audit(final HttpExchange exchange, final ErrorCode result)
+    private void audit(final Exchange exchange, final ErrorCode result)
     {
         if (null != security)
         {
-            security.audit(exchange, result);
+            security.audit(exchange.request, exchange.source, result);
         }
     }
 
@@ -291,6 +331,10 @@ public final class ConsoleServer implements AutoCloseable
             case INTERNAL -> HTTP_INTERNAL_ERROR;
             default -> HTTP_UNAVAILABLE;
         };
+    }
+
+    private record Exchange(HttpRequest request, String source, Headers answerHeaders)
+    {
     }
 
     private record Response(int status, String type, byte[] body)

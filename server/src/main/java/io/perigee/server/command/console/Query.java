@@ -21,7 +21,7 @@ final class Query
 
     private final Map<String, String> values = new HashMap<>();
 
-    /** The text is the raw query of a valid URI, or null. */
+    /** The text is the raw query of a URL, or null. */
     Query(final String text)
     {
         for (final String pair : (null == text ? "" : text).split("&"))
@@ -29,7 +29,7 @@ final class Query
             final String[] parts = pair.split("=", 2);
             if (2 == parts.length && !parts[1].isEmpty())
             {
-                values.put(parts[0], URLDecoder.decode(parts[1], UTF_8));
+                values.put(parts[0], decode(parts[0], parts[1]));
             }
         }
     }
@@ -86,6 +86,18 @@ final class Query
         catch (final TypeConversionException ex)
         {
             throw invalid(ex.getMessage());
+        }
+    }
+
+    private static String decode(final String name, final String value)
+    {
+        try
+        {
+            return URLDecoder.decode(value, UTF_8);
+        }
+        catch (final IllegalArgumentException ignore)
+        {
+            throw invalid("the parameter '" + name + "' is not URL-encoded: write % as %25");
         }
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import javax.net.ssl.SSLContext;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -26,7 +27,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
 
 import static io.perigee.protocol.access.Principal.Kind.USER;
 import static io.perigee.server.SecuredServers.AUTHORITY;
@@ -74,6 +74,7 @@ class ConsoleLoginSystemTest extends SecuredFixture
     void shouldStayReadOnlyAndPresentARotatedCertificate() throws Exception
     {
         listen(false);
+        assertEquals(400, HttpAnswer.get(URI.create(console.link()).getAuthority(), "/").status());
         assertEquals(403, withToken(ApiRoute.RESET).status());
         final TestAuthority next = new TestAuthority("prod");
         TestAuthority.write(servers.file(USER, "ops"), next.issue(USER, "ops"));

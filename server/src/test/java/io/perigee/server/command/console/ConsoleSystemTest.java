@@ -8,6 +8,8 @@ import io.perigee.client.producer.SendResult;
 import io.perigee.common.message.Message;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.command.console.ConsoleFixture.Response;
+import io.perigee.transport.tcp.TcpListener;
+import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -16,6 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -277,6 +281,35 @@ class ConsoleSystemTest
                     response.status() + " " + ConsoleFixture.JSON.readTree(response.body()).get("message").asString();
                 assertTrue(actual.startsWith(expected), line + ": " + actual);
             });
+    }
+
+    @Test
+    void shouldAnswerRequestsThatItCannotRead()
+    {
+        assertPosted(414, "may have 32768 bytes", "messages?body=" + "x".repeat(1_000_000));
+        assertPosted(400, "write % as %25", "topic?name=%DLQ%g");
+        assertEquals(431, fixture.request("GET /", HOST, "Cookie: " + "x".repeat(40_000)).status());
+        assertEquals(400, fixture.request("GET /a b", HOST).status());
+    }
+
+    @Test
+    void shouldAnswerBesideIdleConnections() throws IOException
+    {
+        final List<Socket> sockets = new ArrayList<>();
+        try
+        {
+            for (int i = 0; i < TcpListener.MAX_CONNECTIONS + 12; i++)
+            {
+                sockets.add(new Socket("127.0.0.1", fixture.link().getPort()));
+                sockets.get(i).getOutputStream().write("GET".getBytes(UTF_8), 0, i % 2);
+            }
+
+            assertEquals(200, fixture.request("GET /api/v1/status", HOST).status());
+        }
+        finally
+        {
+            CloseHelper.closeAll(sockets);
+        }
     }
 
     private static String bounds(final String query)
