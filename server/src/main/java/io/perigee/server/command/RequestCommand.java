@@ -11,6 +11,7 @@ import io.perigee.client.internal.reply.Replies;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.command.admin.TypedTag;
 import io.perigee.server.command.print.MessageFormat;
 import io.perigee.server.command.print.MessagePrinter;
 import io.perigee.server.terminal.DurationConverter;
@@ -71,6 +72,7 @@ final class RequestCommand implements Callable<Integer>, ReplyHandler
     @Override
     public Integer call()
     {
+        TypedTag.flaw(tag).ifPresent((flaw) -> terminal.err().println("warning: " + flaw));
         printer = new MessagePrinter(
             terminal.out(), Replies.TOPIC, false, client.isJson() ? null : new MessageFormat("%v\n"), client.isJson());
         try (PerigeeClient perigee = client.connect())

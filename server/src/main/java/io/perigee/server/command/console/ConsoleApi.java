@@ -4,6 +4,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.SystemTopics;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.admin.DeadLetterResend;
 import io.perigee.server.command.admin.GroupReport;
@@ -13,6 +14,7 @@ import io.perigee.server.command.admin.StartPoint;
 import io.perigee.server.command.admin.TestMessage;
 import io.perigee.server.command.admin.TopicCreation;
 import io.perigee.server.command.admin.TopicQueues;
+import io.perigee.server.command.admin.TypedTag;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Table;
@@ -126,7 +128,7 @@ final class ConsoleApi implements AutoCloseable
 
     private String createTopic(final Query query)
     {
-        final String name = query.text("name");
+        final String name = checkOrdinary(query.text("name"));
         final int queues = (int)query.number("queues", QUEUES_DEFAULT, 1, Integer.MAX_VALUE);
 
         return request(1, "", (brokers) -> new JsonText().beginObject().field("topic", name).field("queues", queues)
@@ -135,10 +137,27 @@ final class ConsoleApi implements AutoCloseable
 
     private String send(final Query query)
     {
-        final TestMessage message =
-            new TestMessage(query.text("topic"), query.text("key", ""), query.text("tag", ""), query.text("body", ""));
+        final TestMessage message = new TestMessage(
+            checkOrdinary(query.text("topic")), query.text("key", ""), query.text("tag", ""), query.text("body", ""));
+        TypedTag.flaw(message.tag()).ifPresent((flaw) ->
+        {
+            throw Query.invalid(flaw);
+        });
 
         return request(1, message.topic(), (brokers) -> message.send(client, brokers));
+    }
+
+    /** A typed message lacks the properties of a retry, a dead letter or a gateway's setting. */
+    private static String checkOrdinary(final String topic)
+    {
+        if (SystemTopics.groupStart(topic) > 0 || SystemTopics.GATEWAY.equals(topic))
+        {
+            throw new CommandException(ErrorCode.TOPIC_NAME_INVALID, "topic '" + topic + "' is reserved for " +
+                (SystemTopics.GATEWAY.equals(topic) ? "gateways" : "the failed messages of a group"),
+                "Choose another name.");
+        }
+
+        return topic;
     }
 
     private static String settings(final BrokerAdmins brokers, final String broker)

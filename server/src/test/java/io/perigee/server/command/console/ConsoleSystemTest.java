@@ -312,6 +312,20 @@ class ConsoleSystemTest
         }
     }
 
+    @Test
+    void shouldRefuseReservedTopicsAndTagsThatNoConsumerCanSelect()
+    {
+        for (final String topic : List.of("%25DLQ%25g", "%25RETRY%25g", "PERIGEE_GATEWAY"))
+        {
+            assertPosted(400, "is reserved", "topic?name=" + topic);
+            assertPosted(400, "is reserved", "messages?topic=" + topic);
+        }
+        for (final String tag : List.of("a%7C%7Cb", "a||", "*", "a%20"))
+        {
+            assertPosted(400, "cannot select the tag", "messages?topic=orders&tag=" + tag);
+        }
+    }
+
     private static String bounds(final String query)
     {
         return fixture.get("messages?" + query).at("/result/bounds").toString();
