@@ -124,7 +124,8 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
 
     void close()
     {
-        sessions().forEach((session) -> end(session, ErrorCode.SHUTTING_DOWN));
+        final ErrorCode reason = conductor.isRestarting() ? ErrorCode.ROLE_CHANGED : ErrorCode.SHUTTING_DOWN;
+        sessions().forEach((session) -> end(session, reason));
         publisher.closeAll();
     }
 

@@ -251,7 +251,8 @@ public final class Fetch implements AutoCloseable
             throw refusal(code, refusal);
         }
 
-        if (code != reportedCode && ErrorCode.OK != code)
+        // A member restarts within its process to adopt the leader's log, as each follower of a new group does.
+        if (code != reportedCode && ErrorCode.OK != code && ErrorCode.ROLE_CHANGED != code)
         {
             reportedCode = code;
             ctx.noticeHandler().accept("waiting for " + session + ": " + switch (code)

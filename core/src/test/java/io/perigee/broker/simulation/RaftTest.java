@@ -30,6 +30,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class RaftTest extends RaftFixture
 {
     @Test
+    void shouldReportNoShutdownAtTheFirstStart()
+    {
+        start(AckLevel.DURABLE);
+
+        final String notices = List.of(leader.notices, first.notices, second.notices).toString();
+        assertTrue(notices.contains("adopting its log"), notices);
+        assertFalse(notices.contains(ErrorCode.SHUTTING_DOWN.label()), notices);
+        assertFalse(notices.contains(ErrorCode.ROLE_CHANGED.label()), notices);
+    }
+
+    @Test
     void shouldFailOverWithoutNameServers()
     {
         start(AckLevel.DURABLE);
