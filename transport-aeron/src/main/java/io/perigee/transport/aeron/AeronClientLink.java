@@ -35,6 +35,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
     private volatile String explanation = "";
     /** Null in shared memory. */
     private ConnectTurns turns;
+    private Runnable openAction = () -> {};
     private boolean needsTurn;
     private boolean hasWaited;
     private long startNs;
@@ -176,6 +177,12 @@ final class AeronClientLink extends AeronLink implements ClientLink
     void markRungByDriver()
     {
         isRungByDriver = true;
+    }
+
+    /** The polling thread runs the action once the broker has answered. Call it before the link is polled. */
+    void onOpen(final Runnable action)
+    {
+        openAction = action;
     }
 
     /** Connect in turn with the other links to the same broker. Call it before the link is polled. */
@@ -418,6 +425,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
         {
             turns.onOpened(this, nanoClock.nanoTime());
         }
+        openAction.run();
         return true;
     }
 

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
 import static io.perigee.transport.aeron.AeronClientContext.CONNECT_TIMEOUT;
@@ -58,7 +59,7 @@ public final class AeronClientTransport implements ClientTransport
     /** Lost connections that have not closed themselves. Links may still use their buffers. */
     private final ArrayList<AeronConnection> replaced = new ArrayList<>();
     private final ArrayList<AeronClientLink> links = new ArrayList<>();
-    private final Map<String, String> wayByBroker = new HashMap<>();
+    private final Map<String, String> wayByBroker = new ConcurrentHashMap<>();
     /** Of all drivers that were joined: clients of the process may still have the route of an earlier one. */
     private final Set<String> usedDirectories = new HashSet<>();
     private final ClientDoorbell doorbell;
@@ -135,9 +136,11 @@ public final class AeronClientTransport implements ClientTransport
 
         try
         {
-            final AeronClientLink link = isIpc(address) ?
+            final String obstacle = ipcObstacle(address);
+            final AeronClientLink link = null == obstacle ?
                 newLink(Media.IPC, connection(address.driverDirectory(), false), address, lane, termLength) :
                 newLink(Media.UDP, ownConnection(), address, lane, termLength);
+            link.onOpen(() -> logWay(address, obstacle));
             links.add(link);
             doorbell.watch(links);
             return null == tls || link.isSharedMemory() || link.isClosed() ?
@@ -253,7 +256,8 @@ public final class AeronClientTransport implements ClientTransport
         return link;
     }
 
-    private boolean isIpc(final BrokerAddress address)
+    /** Returns null if the link uses shared memory. */
+    private String ipcObstacle(final BrokerAddress address)
     {
         final ChannelPreference preference = context.get(CHANNEL);
         final boolean isSameHost = mayShareClock(address);
@@ -277,12 +281,11 @@ public final class AeronClientTransport implements ClientTransport
                 ErrorCode.BROKER_UNREACHABLE, "shared memory was requested, but " + obstacle);
         }
 
-        log(null != obstacle && isSameHost && ChannelPreference.AUTO == preference, address, obstacle);
         if (null == obstacle)
         {
             usedDirectories.add(address.driverDirectory());
         }
-        return null == obstacle;
+        return obstacle;
     }
 
     /**
@@ -296,12 +299,14 @@ public final class AeronClientTransport implements ClientTransport
             !DriverDirectories.isPresent(address.driverDirectory());
     }
 
-    private void log(final boolean isUnexpected, final BrokerAddress address, final String obstacle)
+    private void logWay(final BrokerAddress address, final String obstacle)
     {
         final String way = null == obstacle ? "shared memory in " + address.driverDirectory() : UDP_WAY + obstacle;
         final String before = wayByBroker.put(name(address), way);
         if (!way.equals(before))
         {
+            final boolean isUnexpected =
+                null != obstacle && mayShareClock(address) && ChannelPreference.AUTO == context.get(CHANNEL);
             final boolean isNews = isUnexpected || null != before && before.startsWith(UDP_WAY);
             LOGGER.log(isNews ? System.Logger.Level.INFO : System.Logger.Level.DEBUG,
                 "the broker at " + name(address) + " is reached through " + way);

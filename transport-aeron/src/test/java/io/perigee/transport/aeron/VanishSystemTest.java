@@ -3,6 +3,7 @@ package io.perigee.transport.aeron;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
+import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import io.perigee.transport.PrivateDirectory;
 import io.perigee.transport.TransportException;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 
 import static io.perigee.transport.aeron.AeronServerContext.REQUEST_PORT;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.DIRECTORY;
@@ -47,6 +49,31 @@ class VanishSystemTest
     void after()
     {
         pair.close();
+    }
+
+    @Test
+    void shouldLogTheWayToABrokerOnlyWhenItAnswers()
+    {
+        pair = new TransportPair(ChannelPreference.AUTO).launch();
+        final BrokerAddress real = pair.server.address();
+        final List<String> lines = new ArrayList<>();
+        final Logger logger = Logger.getLogger(AeronClientTransport.LOGGER.getName());
+        logger.setFilter((line) -> !lines.add(line.getMessage()));
+        try (ClientLink link = pair.client.connect(new BrokerAddress(real.bootIdHigh(), real.bootIdLow(),
+            real.driverDirectory() + "-gone", real.host(), real.requestPort(), real.controlPort()), Lane.REQUEST))
+        {
+            assertFalse(lines.toString().contains("is reached"), lines::toString);
+            pair.await("logged", () ->
+            {
+                pair.pollServer();
+                link.poll((from, buffer, offset, length) -> FrameAction.CONTINUE, 1);
+                return lines.toString().contains("is reached through UDP");
+            });
+        }
+        finally
+        {
+            logger.setFilter(null);
+        }
     }
 
     @ParameterizedTest
