@@ -365,6 +365,10 @@ public final class PerigeeServer implements AutoCloseable
         {
             problems.add("catching up: this member lacks records of its leader");
         }
+        else if (brokerContext.lacksMaster())
+        {
+            problems.add("no master: this replica copies no log; start its master, or run 'broker promote'");
+        }
         brokerContext.obstacles().forEach((obstacle) -> problems.add(obstacle.sentence()));
 
         return problems.isEmpty() ? null : String.join("\n", problems);

@@ -514,6 +514,12 @@ public class BrokerContext extends Settings<BrokerContext>
         return versions;
     }
 
+    /** Whether this is a slave or mirror that follows no master now. Any thread. */
+    public boolean lacksMaster()
+    {
+        return replica.isSlave() && 0 == replica.peerCount;
+    }
+
     /** Why the broker refuses sends now. Any thread. */
     public List<Obstacle> obstacles()
     {

@@ -3,6 +3,7 @@ package io.perigee.server.command;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.protocol.Obstacle;
+import io.perigee.protocol.ReplicaRole;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.Servers;
@@ -53,6 +54,25 @@ class HealthSystemTest
             run(server, ExitCode.OK, "cluster resume " + name);
             awaitHealth(server, 200, "ok");
             assertEquals(List.of("healthy"), run(server, ExitCode.OK, "cluster health"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void shouldFailAtASlaveWithoutItsMaster() throws IOException
+    {
+        final PerigeeServer master = Servers.launch(Servers.context(directory.resolve("master")));
+        try (PerigeeServer slave = Servers.launch(Servers.context(directory.resolve("slave"))
+            .set(PerigeeServerContext.NAMESERVERS, master.nameServer()).set(PerigeeServerContext.BROKER_PORT, 0)
+            .set(BrokerContext.ROLE, ReplicaRole.SLAVE).set(HTTP_ADDRESS, ":0")))
+        {
+            awaitHealth(slave, 200, "ok");
+            master.close();
+            awaitHealth(slave, 503, "no master: this replica copies no log; start its master, or run 'broker promote'");
+        }
+        finally
+        {
+            master.close();
         }
     }
 
