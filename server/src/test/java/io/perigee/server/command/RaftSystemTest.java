@@ -1,10 +1,17 @@
 package io.perigee.server.command;
 
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.FreePorts;
 import io.perigee.server.NameServerProcess;
 import io.perigee.server.Servers;
+import io.perigee.server.command.machine.Finding;
+import io.perigee.server.command.machine.NetworkChecks;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.testkit.process.Await;
+import io.perigee.transport.aeron.AeronClientContext;
+import io.perigee.transport.aeron.ChannelPreference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +57,7 @@ class RaftSystemTest
         succeed("cluster", "health", "--wait", "90s");
         succeed("topics", "create", "orders", "--queues", "1");
         succeed("cluster", "transfer-leader", "b1", "--to", "1");
+        assertDoctorFindsLeaderAtAddressOfFollower();
         final String one = succeed("pub", "orders", "one", "-o", "json").out().split("\"id\":\"|\"}")[1];
 
         members.get(1).close();
@@ -84,6 +92,22 @@ class RaftSystemTest
             "--data", directory.toString());
 
         assertTrue(result.err().contains("192.0.2.1 is no address of this machine"), result.err());
+    }
+
+    private void assertDoctorFindsLeaderAtAddressOfFollower()
+    {
+        final AeronClientContext mapped = new AeronClientContext()
+            .set(AeronClientContext.CHANNEL, ChannelPreference.UDP)
+            .set(AeronClientContext.ADDRESS_MAP, "127.0.0.1:" + (firstPort + 2) + "=127.0.0.1:" + firstPort);
+        try (PerigeeClient client =
+            PerigeeClient.connect(new ClientContext().nameServers(nameServer.address()).aeronContext(mapped)))
+        {
+            final List<String> expected =
+                List.of("b1 at 127.0.0.1:" + (firstPort + 2) + ": member 1 answers in its place");
+            Await.until(() -> expected.equals(new NetworkChecks(client, true).run().stream()
+                .filter((it) -> Finding.Result.FAILED == it.result())
+                .map(Finding::text).toList()));
+        }
     }
 
     private String member(final int id)

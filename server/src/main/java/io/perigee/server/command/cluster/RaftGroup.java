@@ -150,7 +150,9 @@ public final class RaftGroup
     {
         try (Admin admin = perigee.admin(member).timeout(timeout))
         {
-            return admin.members(ReplicaAction.QUERY, 0, "");
+            // A wrong address map or forwarded port can lead to another member.
+            final MemberState state = admin.members(ReplicaAction.QUERY, 0, "");
+            return member.memberId() == state.memberId() ? state : null;
         }
         catch (final PerigeeException ex)
         {

@@ -1,11 +1,13 @@
 package io.perigee.server.command.machine;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ReplicaAction;
 import io.perigee.server.terminal.Failures;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronClientTransport;
@@ -94,6 +96,11 @@ public final class NetworkChecks
         try (Admin admin = client.admin(broker.name()).timeout(ANSWER_TIMEOUT))
         {
             admin.listTopics();
+            final String other = otherName(admin, broker);
+            if (null != other)
+            {
+                return misdirected("broker", broker, other);
+            }
             final boolean isTls = null != client.context().credentials() && !AeronClientContext.CHANNEL.isConfigured();
             return Finding.ok("broker", name + " answers through " + (isTls ? "UDP with TLS" : wayTo(broker)));
         }
@@ -112,6 +119,12 @@ public final class NetworkChecks
         try (Admin admin = client.admin(replica).timeout(ANSWER_TIMEOUT))
         {
             admin.describeReplica();
+            final String otherName = otherName(admin, replica);
+            final String other = null != otherName || 0 == replica.memberId() ? otherName : otherMember(admin, replica);
+            if (null != other)
+            {
+                return misdirected("replica", replica, other);
+            }
         }
         catch (final PerigeeException ex)
         {
@@ -120,8 +133,44 @@ public final class NetworkChecks
                 replicas.remove(name(replica));
                 return Finding.warning("replica", name(replica) + ": " + ex.getMessage(), ex.code().hint());
             }
+            return Finding.ok("replica", name(replica) + " answers; a check of its id needs the right to monitor");
         }
+
         return Finding.ok("replica", name(replica) + " answers");
+    }
+
+    /** The broker that answers in the place of the expected one; null if the name is right, or not reported. */
+    private static String otherName(final Admin admin, final BrokerInfo expected)
+    {
+        try
+        {
+            return admin.listSettings().stream()
+                .filter((it) -> BrokerContext.NAME.name().equals(it.name()) && !expected.name().equals(it.value()))
+                .map((it) -> "broker " + it.value()).findAny().orElse(null);
+        }
+        catch (final PerigeeException ex)
+        {
+            if (ErrorCode.VERSION_UNSUPPORTED == ex.code() || ErrorCode.NOT_AUTHORIZED == ex.code() ||
+                Failures.isRefusal(ex.code()))
+            {
+                return null;
+            }
+            throw ex;
+        }
+    }
+
+    /** The member that answers in the place of a follower; null for none. */
+    private static String otherMember(final Admin admin, final BrokerInfo expected)
+    {
+        final int memberId = admin.members(ReplicaAction.QUERY, 0, "").memberId();
+        return expected.memberId() == memberId ? null : "member " + memberId;
+    }
+
+    private Finding misdirected(final String check, final BrokerInfo expected, final String other)
+    {
+        replicas.remove(name(expected));
+        return Finding.failed(check, name(expected) + ": " + other + " answers in its place",
+            "give it an address of its own, in " + AeronClientContext.ADDRESS_MAP + " and in forwarded ports");
     }
 
     private List<Finding> access(final String name, final BrokerInfo replica)
