@@ -90,9 +90,10 @@ final class SupportBundleCommand implements Callable<Integer>
             {
                 bundle.omit("settings.txt", "the settings are not valid");
             }
-            addVerb(bundle, "journal-ls.txt", "journal", "ls", data);
-            addVerb(bundle, "journal-verify.txt", "journal", "verify", data);
+            bundle.add("journal-ls.txt", () -> run("journal", "ls", data));
+            bundle.add("journal-verify.txt", () -> run("journal", "verify", data));
             addServers(bundle, context);
+            bundle.addStarted();
             bundle.missing().forEach(terminal.err()::println);
         }
 
@@ -121,7 +122,9 @@ final class SupportBundleCommand implements Callable<Integer>
         final String ofBroker = context.get(PerigeeServerContext.NAMESERVERS);
         final String nameServers = client.areNameServersGiven() ? client.nameServers() :
             ofBroker.isEmpty() ? "127.0.0.1:" + context.get(PerigeeServerContext.PORT) : ofBroker;
-        addClientVerb(bundle, "doctor.txt", nameServers, "doctor", "--data", context.get(DIRECTORY).toString());
+        startClientVerb(bundle, "doctor.txt", nameServers, "doctor", "--data", context.get(DIRECTORY).toString());
+        // The other verbs would disturb its measurements.
+        bundle.addStarted();
 
         final List<BrokerInfo> brokers = brokers(bundle, nameServers);
         final List<Integer> ports = brokers.stream().map(BrokerInfo::address)
@@ -146,10 +149,10 @@ final class SupportBundleCommand implements Callable<Integer>
         {
             for (final String verb : List.of("cluster", "topics", "groups", "stat"))
             {
-                addClientVerb(bundle, verb + ".txt", nameServers, verb);
+                startClientVerb(bundle, verb + ".txt", nameServers, verb);
             }
-            addClientVerb(bundle, "stat-latency.txt", nameServers, "stat", "latency");
-            addClientVerb(bundle, "access-status.txt", nameServers, "access", "status");
+            startClientVerb(bundle, "stat-latency.txt", nameServers, "stat", "latency");
+            startClientVerb(bundle, "access-status.txt", nameServers, "access", "status");
         }
     }
 
@@ -174,24 +177,21 @@ final class SupportBundleCommand implements Callable<Integer>
         }
     }
 
-    private void addClientVerb(
+    private void startClientVerb(
         final SupportBundle bundle, final String name, final String nameServers, final String... args)
     {
         final List<String> all = new ArrayList<>(List.of(args));
         all.addAll(List.of("-n", nameServers));
         Stream.ofNullable(client.givenCredentials()).forEach((path) -> all.add("--credentials=" + path));
-        addVerb(bundle, name, all.toArray(String[]::new));
+        bundle.start(name, () -> run(all.toArray(String[]::new)));
     }
 
-    private void addVerb(final SupportBundle bundle, final String name, final String... args)
+    private String run(final String... args)
     {
-        bundle.add(name, () ->
-        {
-            final ByteArrayOutputStream output = new ByteArrayOutputStream();
-            final PrintStream stream = new PrintStream(output, false, StandardCharsets.UTF_8);
-            final int exitCode = PerigeeCommand.execute(
-                new Terminal(InputStream.nullInputStream(), stream, stream, terminal.shutdownSignal()), args);
-            return output.toString(StandardCharsets.UTF_8) + "exit code " + exitCode + "\n";
-        });
+        final ByteArrayOutputStream output = new ByteArrayOutputStream();
+        final PrintStream stream = new PrintStream(output, false, StandardCharsets.UTF_8);
+        final int exitCode = PerigeeCommand.execute(
+            new Terminal(InputStream.nullInputStream(), stream, stream, terminal.shutdownSignal()), args);
+        return output.toString(StandardCharsets.UTF_8) + "exit code " + exitCode + "\n";
     }
 }

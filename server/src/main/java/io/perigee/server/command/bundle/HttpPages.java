@@ -2,6 +2,7 @@ package io.perigee.server.command.bundle;
 
 import io.perigee.server.access.SecretFile;
 
+import javax.net.ssl.HttpsURLConnection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -11,7 +12,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import javax.net.ssl.HttpsURLConnection;
 
 /**
  * Collects the pages of a server's HTTP endpoint.
@@ -28,8 +28,8 @@ public final class HttpPages
     /** @param credentials for the metrics of a secured server; null for none. */
     public static void collect(final SupportBundle bundle, final InetSocketAddress address, final Path credentials)
     {
-        bundle.add("health-" + address.getPort() + ".txt", () -> read(address, "/health", null));
-        bundle.add("metrics-" + address.getPort() + ".txt", () -> read(address, "/metrics", credentials));
+        bundle.start("health-" + address.getPort() + ".txt", () -> read(address, "/health", null));
+        bundle.start("metrics-" + address.getPort() + ".txt", () -> read(address, "/metrics", credentials));
     }
 
     private static String read(final InetSocketAddress address, final String page, final Path credentials)

@@ -14,8 +14,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -35,6 +40,7 @@ public final class SupportBundle implements AutoCloseable
 
     private final List<String> contents = new ArrayList<>();
     private final List<String> missing = new ArrayList<>();
+    private final Map<String, Future<String>> started = new LinkedHashMap<>();
     private final Path file;
     private final List<String> secrets;
     private final ShutdownSignal shutdownSignal;
@@ -76,11 +82,29 @@ public final class SupportBundle implements AutoCloseable
         }
         catch (final Exception ex)
         {
-            omit(name, reason(ex));
+            omit(name, reason(ex instanceof ExecutionException ? ex.getCause() : ex));
             return;
         }
         write(name, text);
         contents.add(name);
+    }
+
+    /** Collect a part on a thread of its own, so that the timeouts of a dead server do not add up. */
+    public void start(final String name, final Callable<String> source)
+    {
+        final FutureTask<String> task = new FutureTask<>(source);
+        started.put(name, task);
+        if (!shutdownSignal.isRequested())
+        {
+            new Thread(task, "perigee-bundle").start();
+        }
+    }
+
+    /** Wait for the started parts, and add them. */
+    public void addStarted()
+    {
+        started.forEach((name, task) -> add(name, task::get));
+        started.clear();
     }
 
     public void omit(final String name, final String reason)
@@ -108,7 +132,7 @@ public final class SupportBundle implements AutoCloseable
         }
     }
 
-    static String reason(final Exception failure)
+    static String reason(final Throwable failure)
     {
         return failure instanceof NoSuchFileException ? "no such file or directory" :
             failure instanceof AccessDeniedException ? "permission denied" :
