@@ -11,6 +11,7 @@ import io.perigee.protocol.ReplicaAction;
 import io.perigee.server.terminal.Failures;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronClientTransport;
+import io.perigee.transport.aeron.ChannelPreference;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -102,7 +103,9 @@ public final class NetworkChecks
                 return misdirected("broker", broker, other);
             }
             final boolean isTls = null != client.context().credentials() && !AeronClientContext.CHANNEL.isConfigured();
-            return Finding.ok("broker", name + " answers through " + (isTls ? "UDP with TLS" : wayTo(broker)));
+            final boolean isUdp = ChannelPreference.UDP == new AeronClientContext().get(AeronClientContext.CHANNEL);
+            final String way = isUdp ? "UDP" : wayTo(broker);
+            return Finding.ok("broker", name + " answers through " + (isTls ? "UDP with TLS" : way));
         }
         catch (final PerigeeException ex)
         {
