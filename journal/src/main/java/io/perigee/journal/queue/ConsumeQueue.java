@@ -78,6 +78,8 @@ public final class ConsumeQueue
     private long minPosition;
     /** No message from this position on was removed; 0 before the first trim of this run that finds a removal. */
     private volatile long completePosition;
+    /** Whether it was restored with entries that may lie before the start of the log, and was not trimmed since. */
+    private volatile boolean isTrimDue;
 
     ConsumeQueue(
         final String name,
@@ -224,7 +226,7 @@ public final class ConsumeQueue
      */
     public boolean isCompleteFrom(final long position)
     {
-        return 0 == completePosition ? 0 == minOffset : position >= completePosition;
+        return !isTrimDue && (0 == completePosition ? 0 == minOffset : position >= completePosition);
     }
 
     @Override
@@ -263,6 +265,7 @@ public final class ConsumeQueue
         if (restoredMinOffset < restoredNextOffset)
         {
             isFresh = false;
+            isTrimDue = true;
             minOffset = restoredMinOffset;
             files.restore(restoredMinOffset, restoredNextOffset);
         }
@@ -304,6 +307,16 @@ public final class ConsumeQueue
     void onRemoval(final long position)
     {
         completePosition = Math.max(completePosition, position);
+    }
+
+    /** Housekeeping: all removals before this start of the log are noted, except those of an earlier run. */
+    void onTrimmed(final long startPosition)
+    {
+        if (0 == completePosition && minOffset > 0)
+        {
+            completePosition = startPosition;
+        }
+        isTrimDue &= 0 == startPosition;
     }
 
     /** Housekeeping: delete all files. The dispatcher appends no more entries, and readers find the queue empty. */

@@ -489,17 +489,13 @@ public final class ConsumeQueueStore implements AutoCloseable
         for (int i = from; i < nextToTrim; i++)
         {
             trim(all.get(i));
+            all.get(i).onTrimmed(trimPosition);
         }
         return nextToTrim - from;
     }
 
     private void trim(final ConsumeQueue queue)
     {
-        if (!queue.isCompleteFrom(trimPosition))
-        {
-            // An earlier run has removed messages.
-            queue.onRemoval(trimPosition);
-        }
         if (queue.minOffset() >= queue.maxOffset() || queue.minPosition() >= trimPosition || dropped.contains(queue))
         {
             return;
