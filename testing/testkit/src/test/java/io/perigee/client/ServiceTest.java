@@ -16,6 +16,7 @@ import io.perigee.protocol.SendDecoder;
 import io.perigee.protocol.ServiceNames;
 import io.perigee.sim.SimulatedLink;
 import io.perigee.testkit.ServiceReplay;
+import io.perigee.transport.Lane;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -586,6 +587,26 @@ class ServiceTest extends ClientFixture
         broker.store(0, "a");
         await(() -> admin.queueOffsets("fills", 0).maxOffset() >= 26);
         assertTrue(fills().contains("2a"), fills().toString());
+    }
+
+    @Test
+    void shouldNotStoreAManifestAfterOneThatItHasNotRead()
+    {
+        context.set(ClientContext.SERVICE_SNAPSHOT_INTERVAL, SECONDS.toNanos(1));
+        final CountingService service = new CountingService();
+        final ServiceInstance instance = start(service);
+        apply("a");
+        // The last delivery link is that of the progress.
+        service.onSave = () ->
+        {
+            link(Lane.DELIVERY).peer().cut("silently");
+            broker.store(NAMES.progress(), message(1, "unread"));
+        };
+        await(() -> 2 == service.saveCount);
+        passMs(200, this::poll);
+        assertEquals(2, broker.admin().queueOffsets(NAMES.progress(), 1).maxOffset());
+        awaitSnapshot(instance);
+        assertEquals(2, service.saveCount);
     }
 
     @Test

@@ -36,6 +36,7 @@ final class Replica implements AutoCloseable
     private MessageHandler tickHandler = (tick) -> {};
     private Manifest newest;
     private long newestNs;
+    private long manifestEnd;
     private long inputCount;
     /** Queue offset after the last progress message that was checked. */
     private long progressEnd;
@@ -77,6 +78,7 @@ final class Replica implements AutoCloseable
         loaded = snapshot.manifest();
         loadedTerm = new Term(snapshot.nextManifest().logId(), snapshot.nextManifest().term());
         newest = loaded;
+        manifestEnd = snapshot.nextManifest().queueOffset();
         // Only this age depends on the clocks of two hosts, so a wrong clock causes at most one snapshot.
         final long ageMs = Math.max(0, setup.context().epochClock().time() - snapshot.manifestTimeMs());
         newestNs = setup.context().nanoClock().nanoTime() - MILLISECONDS.toNanos(ageMs);
@@ -220,6 +222,12 @@ final class Replica implements AutoCloseable
         return newest;
     }
 
+    /** Queue offset after the last manifest that was read. */
+    long manifestEnd()
+    {
+        return manifestEnd;
+    }
+
     long newestSnapshotNs()
     {
         return newestNs;
@@ -313,6 +321,7 @@ final class Replica implements AutoCloseable
 
     private void onManifest(final RecordView message)
     {
+        manifestEnd = message.queueOffset() + 1;
         final Manifest manifest = Manifest.decode(message.buffer(), message.bodyOffset(), message.bodyLength());
         if (null != manifest)
         {

@@ -140,11 +140,9 @@ final class SnapshotWriter
     {
         final UnsafeBuffer body = new Manifest(bookmark, null == replica ? 0 : replica.markedProgressEnd(),
             firstChunk, lastChunk, id, bytes.length(), crc, setup.topicsHash()).encode();
-        final Step step = publisher.newStep(term);
-        if (null == replica)
-        {
-            step.expectEnd(publisher.progress, ServiceNames.MANIFEST_QUEUE, 0);
-        }
+        // A start takes the last manifest, so this one must not follow a newer one that is still unread.
+        final Step step = publisher.newStep(term)
+            .expectEnd(publisher.progress, ServiceNames.MANIFEST_QUEUE, null == replica ? 0 : replica.manifestEnd());
         step.send(publisher.progress, ServiceNames.MANIFEST_QUEUE, message.clear().body(body, 0, body.capacity()));
         if (!publisher.send(step))
         {
@@ -172,7 +170,12 @@ final class SnapshotWriter
     {
         switch (status)
         {
-            case OK, CONDITION_FAILED, TERM_CHANGED, LOG_CHANGED -> isEnded = true;
+            case OK, TERM_CHANGED, LOG_CHANGED -> isEnded = true;
+            case CONDITION_FAILED ->
+            {
+                isEnded |= null == replica;
+                pauseAfter(status);
+            }
             default -> pauseAfter(status);
         }
     }
