@@ -154,6 +154,24 @@ class UnhandledErrorsTest extends ConsumerFixture
     }
 
     @Test
+    void shouldWarnOfCompressedInputsThatASnapshotKeepsAsStored() throws Exception
+    {
+        admin((admin) -> admin.createTopic("fills", 1));
+        producer.setCompressMsgBodyOverHowmuch(100);
+        send(FIRST, "x".repeat(1_000), "y".repeat(1_000));
+        final Subscription asStored = new Subscription().topic("orders").decompress(false);
+        for (final Subscription inputs : List.of(asStored, new Subscription().topic("orders")))
+        {
+            assertEquals(List.of(), logged);
+            final ServiceInstance instance = client.addService("counter", inputs, new CountingService());
+            instance.awaitReady(TIMEOUT);
+            run(instance::poll);
+            assertTrue(instance.isConfirmed() && instance.position() > 0);
+        }
+        assertOneLine("service 'counter'", "offset 0 of queue 0 of 'orders' is compressed");
+    }
+
+    @Test
     void shouldNameTheInputOfAStuckStepListener() throws Exception
     {
         send(SECOND, "a");

@@ -26,6 +26,9 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 record Manifest(
     Bookmark bookmark, long progressEnd, long firstChunk, long lastChunk, int id, int length, int crc, int topicsHash)
 {
+    /** In the flag of its message: the service gets its inputs decompressed. Version 0.4 neither sets nor reads it. */
+    static final int DECOMPRESSES = 1;
+
     /** "PGM" and the version. */
     private static final int FORMAT = 0x50474D01;
     private static final int LENGTH = Bookmark.LENGTH + 3 * Long.BYTES + 6 * Integer.BYTES;

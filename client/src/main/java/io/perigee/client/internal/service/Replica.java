@@ -4,6 +4,7 @@ import io.perigee.client.Bookmark;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
+import io.perigee.client.internal.message.CompressedRecords;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ServiceNames;
@@ -20,6 +21,8 @@ final class Replica implements AutoCloseable
 
     final String broker;
     final int chunksTopicId;
+    /** A replay must get the bodies that the first run got, so the snapshot decides unless the application does. */
+    final boolean decompresses;
 
     private final MessageHandler inputHandler = this::onInput;
     private final MessageHandler recordHandler = this::onRecord;
@@ -38,6 +41,7 @@ final class Replica implements AutoCloseable
     private long newestNs;
     private long manifestEnd;
     private long inputCount;
+    private boolean warnsOfCompression;
     /** Queue offset after the last progress message that was checked. */
     private long progressEnd;
     /** Of the progress queue when the replay had reached {@link #startEnd}; negative before. */
@@ -73,6 +77,8 @@ final class Replica implements AutoCloseable
         this.broker = broker;
         this.startEnd = startEnd;
         chunksTopicId = snapshot.chunksTopicId();
+        decompresses = setup.inputs().decompressesOr(snapshot.decompresses());
+        warnsOfCompression = setup.inputs().decompressesOr(true);
         state = new StateMachine(setup).load(snapshot.bytes());
         outputs = state.outputs();
         loaded = snapshot.manifest();
@@ -86,7 +92,7 @@ final class Replica implements AutoCloseable
         confirmedPosition = state.position();
         ticksTopic = setup.names().ticks();
 
-        inputs = setup.subscribe(setup.selection(broker).topic(ticksTopic)
+        inputs = setup.subscribe(setup.selection(broker).topic(ticksTopic).decompress(decompresses)
             .from(setup.topicsHash() == loaded.topicsHash() ? loaded.bookmark() : loaded.bookmark().forAnyTopics()));
         setup.guard().topics(inputs::topic);
         records = new ProgressReader(setup, broker, snapshot);
@@ -281,9 +287,22 @@ final class Replica implements AutoCloseable
         }
         else
         {
+            if (warnsOfCompression && CompressedRecords.isCompressed(input))
+            {
+                warnOfCompression(input, topic);
+            }
             state.apply(input, topic);
             inputCount++;
         }
+    }
+
+    private void warnOfCompression(final RecordView input, final String topic)
+    {
+        warnsOfCompression = false;
+        setup.guard().reporter().warn("offset " + input.queueOffset() + " of queue " + input.queueId() + " of '" +
+            topic + "' is compressed, and onMessage gets it as stored, " + (decompresses ?
+            "because it cannot be decoded. Add the library of its codec, or correct its producer." :
+            "as it did before the snapshot. Call decompress(true) or decompress(false) on the inputs."));
     }
 
     private void onRecord(final RecordView message)

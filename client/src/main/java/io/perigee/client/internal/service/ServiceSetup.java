@@ -81,8 +81,7 @@ public record ServiceSetup(
     /** The inputs without their start. */
     Subscription selection(final String broker)
     {
-        final Subscription copy = new Subscription().broker(broker).creditBytes(inputs.creditBytes())
-            .decompress(inputs.decompressesOr(true));
+        final Subscription copy = new Subscription().broker(broker).creditBytes(inputs.creditBytes());
         for (final TopicFilter topic : inputs.topics())
         {
             copy.topic(topic.name());

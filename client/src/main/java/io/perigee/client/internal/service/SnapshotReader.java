@@ -19,6 +19,7 @@ final class SnapshotReader implements SubscriptionListener, AutoCloseable
     private Subscriber subscriber;
     private Manifest manifest;
     private long manifestTimeMs;
+    private boolean decompresses;
     private Subscriber.Position nextManifest;
     private byte[] bytes;
     private int length;
@@ -116,6 +117,12 @@ final class SnapshotReader implements SubscriptionListener, AutoCloseable
         return nextManifest;
     }
 
+    /** Whether the instance that saved the state got its inputs decompressed. */
+    boolean decompresses()
+    {
+        return decompresses;
+    }
+
     int chunksTopicId()
     {
         return subscriber.topicId(setup.names().snapshots());
@@ -148,6 +155,7 @@ final class SnapshotReader implements SubscriptionListener, AutoCloseable
     private void onManifest(final RecordView message)
     {
         manifest = Manifest.decode(message.buffer(), message.bodyOffset(), message.bodyLength());
+        decompresses = 0 != (Manifest.DECOMPRESSES & message.userFlag());
         manifestTimeMs = message.storeTimestampMs();
         if (null == manifest)
         {

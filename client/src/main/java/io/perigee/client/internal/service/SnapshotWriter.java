@@ -143,7 +143,9 @@ final class SnapshotWriter
         // A start takes the last manifest, so this one must not follow a newer one that is still unread.
         final Step step = publisher.newStep(term)
             .expectEnd(publisher.progress, ServiceNames.MANIFEST_QUEUE, null == replica ? 0 : replica.manifestEnd());
-        step.send(publisher.progress, ServiceNames.MANIFEST_QUEUE, message.clear().body(body, 0, body.capacity()));
+        final boolean decompresses = null == replica ? setup.inputs().decompressesOr(true) : replica.decompresses;
+        message.clear().userFlag(decompresses ? Manifest.DECOMPRESSES : 0).body(body, 0, body.capacity());
+        step.send(publisher.progress, ServiceNames.MANIFEST_QUEUE, message);
         if (!publisher.send(step))
         {
             return 0;
