@@ -21,8 +21,8 @@ class GroupMembersTest
     @Test
     void shouldKeepMembersInTheOrderOfJoining()
     {
-        members.join(session, GROUP, 7, 0, 0);
-        members.join(other, GROUP, 8, 0, 0);
+        members.join(session, GROUP, 7, 0, 0, 0);
+        members.join(other, GROUP, 8, 0, 0, 0);
         assertEquals(List.of(session, other), sessions());
 
         members.leave(session, GROUP);
@@ -32,8 +32,8 @@ class GroupMembersTest
     @Test
     void shouldReplaceTheLastSessionOfAMember()
     {
-        members.join(session, GROUP, 7, 0, 0);
-        members.join(other, GROUP, 7, 0, 0);
+        members.join(session, GROUP, 7, 0, 0, 0);
+        members.join(other, GROUP, 7, 0, 0, 0);
         members.leave(session, GROUP);
 
         assertEquals(List.of(other), sessions());
@@ -42,8 +42,8 @@ class GroupMembersTest
     @Test
     void shouldAcceptOnlyTheLastGeneration()
     {
-        final long first = members.join(session, GROUP, 0, 0, 0);
-        final long second = members.join(session, GROUP, 0, 0, 0);
+        final long first = members.join(session, GROUP, 0, 0, 0, 0);
+        final long second = members.join(session, GROUP, 0, 0, 0, 0);
 
         assertFalse(members.isMember(session, GROUP, first));
         assertTrue(members.isMember(session, GROUP, second));
@@ -54,11 +54,11 @@ class GroupMembersTest
     void shouldBeginEachTermWithoutMembersAndWithHigherGenerations()
     {
         members.begin(7);
-        final long old = members.join(session, GROUP, 0, 0, 0);
+        final long old = members.join(session, GROUP, 0, 0, 0, 0);
         members.begin(8);
 
         assertEquals(List.of(), sessions());
-        assertTrue(members.join(session, GROUP, 0, 0, 0) > old);
+        assertTrue(members.join(session, GROUP, 0, 0, 0, 0) > old);
     }
 
     private List<ClientSession> sessions()
