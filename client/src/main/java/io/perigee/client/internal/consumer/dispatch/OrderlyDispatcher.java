@@ -272,7 +272,7 @@ public final class OrderlyDispatcher implements MessageDispatcher
         {
             ClientRuntime.current().onListenerFailure(ex);
             LOGGER.log(System.Logger.Level.WARNING, "a listener threw; its messages of " + line.window.queue() +
-                " will be consumed again", ex);
+                " will be consumed again, from offset " + batch.get(0).message().getQueueOffset(), ex);
         }
         return null == status ? ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT : status;
     }
