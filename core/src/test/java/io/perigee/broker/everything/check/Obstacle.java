@@ -22,6 +22,11 @@ public record Obstacle(String description, Predicate<String> isNamedBy, Predicat
             .reduce((text) -> true, Predicate::and);
     }
 
+    public static Predicate<String> namingInput(final String topic, final int queueId, final long offset)
+    {
+        return naming(topic, "(queue |queueId=|/)" + queueId, "(offset |#)" + offset);
+    }
+
     /**
      * The promise that the client has not kept yet.
      *

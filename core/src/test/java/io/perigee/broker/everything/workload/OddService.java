@@ -10,6 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.function.Predicate;
 
 /** The service of a {@link ServiceHistory}, with the trait of a program in one of its methods. */
 record OddService(Serving serving, Application life, Method method, Service digest) implements Service
@@ -22,40 +23,43 @@ record OddService(Serving serving, Application life, Method method, Service dige
     @Override
     public void onMessage(final RecordView message, final Outputs out)
     {
-        onCall(Method.ON_MESSAGE, serving.checker.sends.identifyInput(message), message.position(), out);
+        onCall(Method.ON_MESSAGE, serving.checker.sends.identifyInput(message), message, out);
         digest.onMessage(message, out);
     }
 
     @Override
     public void onTime(final long timeMs, final Outputs out)
     {
-        onCall(Method.ON_TIME, timeMs, serving.program.name, out);
+        onCall(Method.ON_TIME, timeMs, null, out);
         digest.onTime(timeMs, out);
     }
 
     @Override
     public void save(final OutputStream state) throws IOException
     {
-        onCall(Method.SAVE, method, serving.program.name, null);
+        onCall(Method.SAVE, method, null, null);
         digest.save(state);
     }
 
     @Override
     public void load(final InputStream state) throws IOException
     {
-        onCall(Method.LOAD, method, serving.program.name, null);
+        onCall(Method.LOAD, method, null, null);
         digest.load(state);
     }
 
-    /** @param word that a report of this call must have. */
-    private void onCall(final Method called, final Object call, final Object word, final Outputs out)
+    /** @param input that a report must name; with null it must name the service. */
+    private void onCall(final Method called, final Object call, final RecordView input, final Outputs out)
     {
         final Program program = serving.program;
         if (method == called && program.affects(call))
         {
             if (program.trait().hasBadCall())
             {
-                program.onObstacle(method + " of " + word, Obstacle.naming(word), (place) -> true);
+                final Predicate<String> named = null == input ? Obstacle.naming(program.name) :
+                    Obstacle.namingInput(serving.history.inputs, input.queueId(), input.queueOffset())
+                        .or(Obstacle.naming(input.position()));
+                program.onObstacle(method + " of " + call, named, (place) -> true);
             }
             program.delayOrThrow(life);
             program.addWrongOutputs(serving.history.outputs,

@@ -123,7 +123,7 @@ final class Program
         final boolean isAffected = affects(input);
         if (isAffected && trait.hasBadCall())
         {
-            final Predicate<String> named = Obstacle.naming(place.topic(), place.queueId(), firstOffset);
+            final Predicate<String> named = Obstacle.namingInput(place.topic(), place.queueId(), firstOffset);
             onObstacle(place + "#" + firstOffset, named, mayHold);
         }
         return isAffected;

@@ -188,7 +188,7 @@ final class Serving extends Workload
         final BrokerLog log = checker.log(broker);
         return switch (code)
         {
-            case TOPIC_DELETED -> log.hasDeleted(history.inputs);
+            case TOPIC_DELETED, BOOKMARK_OF_OTHER_LOG -> log.hasDeleted(history.inputs);
             case LOG_DAMAGED, BOOKMARK_EXPIRED, SNAPSHOT_MISSING ->
                 history.isExpired(snapshotPosition) || log.records.stream().anyMatch((record) -> record.wasHit);
             default -> false;
@@ -205,6 +205,8 @@ final class Serving extends Workload
         return switch (code)
         {
             case TOPIC_DELETED, TOPIC_NOT_FOUND -> checker.mayLoseQueues();
+            // In a restored log, a recreated topic cannot be told from that of another broker.
+            case BOOKMARK_OF_OTHER_LOG -> checker.mayLoseQueues() && log.hasDeleted(history.inputs);
             case LOG_DAMAGED -> isDamaged;
             case BOOKMARK_EXPIRED -> hasRemoved;
             case SNAPSHOT_MISSING -> hasRemoved || isDamaged || log.takeBackCount > 0;
