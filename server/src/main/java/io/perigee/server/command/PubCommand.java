@@ -3,6 +3,7 @@ package io.perigee.server.command;
 import io.perigee.client.PerigeeClient;
 import io.perigee.common.message.MessageConst;
 import io.perigee.protocol.Delay;
+import io.perigee.server.command.admin.TypedTag;
 import io.perigee.server.command.message.JsonInput;
 import io.perigee.server.command.message.LineInput;
 import io.perigee.server.command.message.LineSource;
@@ -156,6 +157,7 @@ final class PubCommand implements Callable<Integer>
         {
             throw new ParameterException(spec.commandLine(), "--json excludes --raw and --key-separator");
         }
+        TypedTag.flaw(tag).ifPresent((flaw) -> terminal.err().println("warning: " + flaw));
         final MessageTemplate template = new MessageTemplate(tag, headers(), key, queueId);
         setDelay(template);
         template.legacyMapping(hasLegacyMapping);
