@@ -2,6 +2,9 @@ package io.perigee.transport.idle;
 
 import org.agrona.collections.ArrayUtil;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
 /**
  * A time without messages, in which the background threads of a broker sleep longer. The hot thread, which gives them
  * their work, begins and ends it, and wakes them. The media driver also ends it, when a client comes or goes.
@@ -12,7 +15,7 @@ public final class Lull
     @Deprecated(since = "0.4")
     public static final long REST_NS = WaitPlan.LULL_NS;
 
-    private final ThreadLocal<Waiter> parked = ThreadLocal.withInitial(() -> add(new Waiter(WaitPlan.LULL)));
+    private final Map<Thread, Waiter> parked = new ConcurrentHashMap<>();
     private volatile Waiter[] waiters = {};
     private volatile Runnable workHandler = () -> {};
     private volatile Runnable endHandler = () -> {};
@@ -82,7 +85,8 @@ public final class Lull
     @Deprecated(since = "0.4")
     public void park(final long usualNs, final long lullNs)
     {
-        parked.get().idle(0, WaitPlan.every(isOn() ? lullNs : usualNs));
+        parked.computeIfAbsent(Thread.currentThread(), (thread) -> add(new Waiter(WaitPlan.LULL)))
+            .idle(0, WaitPlan.every(isOn() ? lullNs : usualNs));
     }
 
     /**
