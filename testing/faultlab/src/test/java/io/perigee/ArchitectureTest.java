@@ -431,7 +431,8 @@ abstract class ArchitectureTest
             {
                 return SliceIdentifier.ignore();
             }
-            if (ProductionCode.ROCKETMQ_SHAPED.test(javaClass))
+            // Both APIs use the enum of compression types, which depends on nothing.
+            if (ProductionCode.ROCKETMQ_SHAPED.test(javaClass) && !"CompressionType".equals(javaClass.getSimpleName()))
             {
                 return SliceIdentifier.of("RocketMQ's shape");
             }

@@ -50,14 +50,14 @@ final class ProductionCode
 
     /** Internal types of the client that other modules may use. */
     static final DescribedPredicate<JavaClass> CLIENT_SHARED = topLevelNames("io.perigee.client.internal.", Set.of(
-        "NameServerAddresses", "Names", "TagFilter", "message.BodyCompression", "testing.ClientObserver",
+        "NameServerAddresses", "Names", "TagFilter", "BodyCompression", "testing.ClientObserver",
         "testing.SimulatedProcess", "testing.SimulatorThread", "thread.ClientRuntime", "reply.Replies",
         "producer.RecallHandle", "service.Replay", "service.ServiceSetup"))
         .as("shared types of the client");
 
     /** Further ones for the gateway: the client's calls, send queue, pull stream and message formats. */
     static final DescribedPredicate<JavaClass> CLIENT_FOR_GATEWAY = topLevelNames("io.perigee.client.internal.", Set.of(
-        "AccessRefusals", "Namespace", "TopicFilter", "TopicRoutes", "TransactionSession",
+        "AccessRefusals", "KeyRoute", "Namespace", "TopicFilter", "TopicRoutes", "TransactionSession",
         "admin.AccessCalls", "admin.CallSession", "admin.GroupCalls", "admin.QueueCalls", "admin.TopicCalls",
         "admin.TransactionCalls", "session.Call", "session.Calls", "session.Connection", "session.Deadline",
         "session.PendingCall", "session.RequestProxy", "session.Result", "session.Retry", "session.Sessions",

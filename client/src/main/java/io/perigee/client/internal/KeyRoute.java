@@ -1,8 +1,8 @@
 package io.perigee.client.internal;
 
 import io.perigee.client.BrokerInfo;
+import io.perigee.client.GroupAssignment.Queue;
 import io.perigee.client.KeyQueues;
-import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.Permission;
 import org.agrona.DirectBuffer;
 
@@ -15,7 +15,7 @@ import java.util.List;
  */
 public final class KeyRoute
 {
-    private final List<MessageQueue> queues = new ArrayList<>();
+    private final List<Queue> queues = new ArrayList<>();
 
     /**
      * If no broker accepts messages, all count, so that the refusal is that of a broker.
@@ -30,7 +30,7 @@ public final class KeyRoute
         {
             for (int queueId = 0; queueId < broker.writeQueueCount(); queueId++)
             {
-                queues.add(new MessageQueue(topic, broker.name(), queueId));
+                queues.add(new Queue(topic, broker.name(), queueId));
             }
         }
     }
@@ -57,7 +57,7 @@ public final class KeyRoute
     }
 
     /** Allocates nothing. The route must not be empty. */
-    public MessageQueue queueOf(final DirectBuffer key, final int offset, final int length)
+    public Queue queueOf(final DirectBuffer key, final int offset, final int length)
     {
         return queues.get(KeyQueues.indexOf(key, offset, length, queues.size()));
     }

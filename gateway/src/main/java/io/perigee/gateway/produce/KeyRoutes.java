@@ -1,11 +1,11 @@
 package io.perigee.gateway.produce;
 
 import io.perigee.client.BrokerInfo;
+import io.perigee.client.GroupAssignment.Queue;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.internal.KeyRoute;
 import io.perigee.client.internal.TopicRoutes;
-import io.perigee.common.message.MessageQueue;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
@@ -76,8 +76,8 @@ final class KeyRoutes
         {
             return false;
         }
-        final MessageQueue queue = route.queueOf(message.keysBuffer(), message.keysOffset(), message.keysLength());
-        return address(send, cluster.broker(queue.getBrokerName()), queue.getQueueId());
+        final Queue queue = route.queueOf(message.keysBuffer(), message.keysOffset(), message.keysLength());
+        return address(send, cluster.broker(queue.broker()), queue.queueId());
     }
 
     /** @param broker null until the gateway serves it. */

@@ -3,7 +3,7 @@ package io.perigee.gateway;
 import io.perigee.client.Admin;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
-import io.perigee.client.internal.message.BodyCompression;
+import io.perigee.client.internal.BodyCompression;
 import io.perigee.client.internal.producer.RecallHandle;
 import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageExt;

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.message;
 
 import io.perigee.client.BrokerInfo;
+import io.perigee.client.internal.BodyCompression;
 import io.perigee.common.message.MessageAccessor;
 import io.perigee.common.message.MessageClientExt;
 import io.perigee.common.message.MessageClientIDSetter;

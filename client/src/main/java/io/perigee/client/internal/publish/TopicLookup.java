@@ -1,12 +1,12 @@
 package io.perigee.client.internal.publish;
 
 import io.perigee.client.BrokerInfo;
+import io.perigee.client.GroupAssignment.Queue;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.KeyRoute;
 import io.perigee.client.internal.session.Connection;
-import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.TopicReplyDecoder;
@@ -37,7 +37,7 @@ final class TopicLookup implements PublishedTopic
     /** Null until a complete route is known. */
     private KeyRoute route;
     private boolean hasOtherBrokers;
-    private MessageQueue lastKeyQueue;
+    private Queue lastKeyQueue;
 
     TopicLookup(final String name, final TopicLookups owner)
     {
@@ -102,7 +102,7 @@ final class TopicLookup implements PublishedTopic
             case ACCESS_DENIED -> connection.needs(Right.WRITE, name);
             case QUOTA_EXCEEDED -> AccessRefusals.WAITING_QUOTA;
             case KEY_AT_OTHER_BROKER -> null == lastKeyQueue ? "" :
-                "it is queue " + lastKeyQueue.getQueueId() + " of '" + name + "' at " + lastKeyQueue.getBrokerName();
+                "it is queue " + lastKeyQueue.queueId() + " of '" + name + "' at " + lastKeyQueue.broker();
             default -> "";
         };
     }
@@ -139,8 +139,8 @@ final class TopicLookup implements PublishedTopic
             return (int)Publisher.BACK_PRESSURED;
         }
         lastKeyQueue = route.queueOf(key, offset, length);
-        return isOwnBroker(lastKeyQueue.getBrokerName()) ?
-            lastKeyQueue.getQueueId() : (int)Publisher.KEY_AT_OTHER_BROKER;
+        return isOwnBroker(lastKeyQueue.broker()) ?
+            lastKeyQueue.queueId() : (int)Publisher.KEY_AT_OTHER_BROKER;
     }
 
     /** Follow the route of a topic with last values. Returns whether its keys wait for an answer that is due soon. */

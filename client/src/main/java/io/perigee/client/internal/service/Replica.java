@@ -4,7 +4,7 @@ import io.perigee.client.Bookmark;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
-import io.perigee.client.internal.message.CompressedRecords;
+import io.perigee.client.internal.CompressedRecords;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ServiceNames;

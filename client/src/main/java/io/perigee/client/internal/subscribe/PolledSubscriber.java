@@ -5,7 +5,7 @@ import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.CallGuard;
-import io.perigee.client.internal.message.CompressedRecords;
+import io.perigee.client.internal.CompressedRecords;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.message;
 
 import io.perigee.client.BrokerInfo;
+import io.perigee.client.internal.BodyCompression;
 import io.perigee.client.internal.consumer.TestRecords;
 import io.perigee.common.compression.CompressionType;
 import io.perigee.common.message.MessageClientExt;

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.message;
 
+import io.perigee.client.internal.BodyCompression;
 import io.perigee.common.compression.CompressionType;
 import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.xxhash.XXHashFactory;

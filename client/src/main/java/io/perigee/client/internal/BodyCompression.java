@@ -1,4 +1,4 @@
-package io.perigee.client.internal.message;
+package io.perigee.client.internal;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;

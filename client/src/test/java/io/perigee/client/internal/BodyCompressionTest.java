@@ -1,4 +1,4 @@
-package io.perigee.client.internal.message;
+package io.perigee.client.internal;
 
 import io.perigee.common.compression.CompressionType;
 import org.junit.jupiter.api.Test;

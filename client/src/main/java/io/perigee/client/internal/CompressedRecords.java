@@ -1,7 +1,6 @@
-package io.perigee.client.internal.message;
+package io.perigee.client.internal;
 
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.CallGuard;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordLayout;
