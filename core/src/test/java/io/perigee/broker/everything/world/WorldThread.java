@@ -50,6 +50,9 @@ public class WorldThread extends SimulatorThread implements ClientObserver
     public static void run(final World world, final Runnable script)
     {
         final WorldThread thread = new WorldThread(world, script);
+        // Other simulations in this JVM switch the log off, but its lines are reports here.
+        final Level level = CLIENT_LOG.getLevel();
+        CLIENT_LOG.setLevel(Level.INFO);
         ClientObserver.ALL.add(thread);
         thread.start();
         try
@@ -63,6 +66,7 @@ public class WorldThread extends SimulatorThread implements ClientObserver
         finally
         {
             ClientObserver.ALL.remove(thread);
+            CLIENT_LOG.setLevel(level);
         }
         if (null != thread.failure)
         {
