@@ -40,6 +40,10 @@ final class FailedInputs
         PAUSED,
         /** The queue waits until the broker has stored the dead letter. */
         COPYING,
+        /** The queue pauses after the refusal of the dead letter. */
+        COPY_REFUSED,
+        /** The queue is pulled after that pause. The application decides again if the input fails again. */
+        RECHECKING,
         /** The queue is pulled, and the input passes without the handler. */
         SKIPPED
     }
@@ -124,9 +128,9 @@ final class FailedInputs
             {
                 remove(failure.queue);
             }
-            else if (State.PAUSED == failure.state && nowNs - failure.retryNs >= 0)
+            else if (failure.isPaused() && nowNs - failure.retryNs >= 0)
             {
-                transition(failure, State.RETRYING);
+                transition(failure, State.PAUSED == failure.state ? State.RETRYING : State.RECHECKING);
             }
         }
     }
@@ -228,6 +232,8 @@ final class FailedInputs
             failure.count(
                 failure.input.queueOffset(), new PerigeeException(answer.status(), "the dead letter was refused"));
             pause(failure.queue, 0);
+            // Retention may have removed the input, which only the next pull shows.
+            transition(failure, State.COPY_REFUSED);
         }
     }
 
@@ -237,7 +243,7 @@ final class FailedInputs
         final StepInput input = StepInput.lastOf(failure.queue);
         if (null != input)
         {
-            input.isWaiting(State.PAUSED == next || State.COPYING == next);
+            input.isWaiting(failure.isPaused() || State.COPYING == next);
             pulls.get().resume();
         }
     }
@@ -286,6 +292,11 @@ final class FailedInputs
                 cause.getCause());
             final int attempts = null == input ? 1 : input.attempts() + 1;
             input = new FailedInput(topic, queue.queueId(), queueOffset, attempts, error);
+        }
+
+        boolean isPaused()
+        {
+            return State.PAUSED == state || State.COPY_REFUSED == state;
         }
 
         /** Whether the input is stored, or the queue belongs to another member. */
