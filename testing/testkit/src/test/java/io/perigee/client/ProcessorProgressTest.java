@@ -3,6 +3,7 @@ package io.perigee.client;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.SendBackEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -187,6 +188,38 @@ class ProcessorProgressTest extends ClientFixture implements ProcessorListener
 
         assertFills("a", "b");
         assertEquals(List.of(BAD), bodies(Admin.DEAD_LETTER_TOPIC_PREFIX + "g"));
+    }
+
+    @Test
+    void shouldReadAnInputAgainWhoseDeadLetterIsRefused()
+    {
+        start();
+        broker.store(0, BAD, "a");
+        edit(SendBackEncoder.TEMPLATE_ID, ALWAYS, (frame) -> new SendBackEncoder().wrap(frame, 0).position(8));
+
+        passMs(3_000, () ->
+        {
+            run(10, calls.isEmpty() ? making(Mistake.EXCEPTION) : this::copy);
+            processor.failedInputs().forEach(processor::deadLetter);
+        });
+
+        assertFills("a", BAD);
+    }
+
+    @Test
+    void shouldNameASlowInputAtItsFirstFailure()
+    {
+        start();
+        broker.store(0, BAD);
+        passMs(50);
+
+        run(10, (input, step) ->
+        {
+            passMs(6_000);
+            throw new ArithmeticException();
+        });
+
+        assertEquals(ErrorCode.HANDLER_FAILED, processor.fault());
     }
 
     @Test

@@ -114,9 +114,9 @@ public final class BrokerProcessor implements Processor, StepSubscriber
         {
             // The inputs before one that the handler has failed on are done.
             handler = null;
-            if (null != failed && failed.attempts() > 1)
+            if (null != failed && (failed.attempts() > 1 || commits.isSlow()))
             {
-                // After its first failure an input stays where it is, and the next poll hands it out again.
+                // After a first, quick failure an input stays where it is, and the next poll hands it out again.
                 commits.retryInput(failed);
             }
             failed = null;

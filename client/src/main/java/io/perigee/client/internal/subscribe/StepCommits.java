@@ -127,6 +127,12 @@ final class StepCommits implements OffsetCommits
         return failures;
     }
 
+    /** Whether a recent poll has outlasted its session. */
+    boolean isSlow()
+    {
+        return membership.isSlow();
+    }
+
     int inFlight()
     {
         return inFlight.size() + (rows.isEmpty() ? 0 : 1);
@@ -356,11 +362,12 @@ final class StepCommits implements OffsetCommits
     public void onHandled(final long durationNs, final boolean mayBeExpired)
     {
         callNs = durationNs;
-        if (mayBeExpired && !rows.isEmpty())
+        if (mayBeExpired)
         {
-            isHeld = true;
-            session.end(ErrorCode.SESSION_EXPIRED,
-                "the handler took " + TimeUnit.NANOSECONDS.toMillis(durationNs) + " ms; its outputs are kept");
+            isHeld = !rows.isEmpty();
+            session.end(ErrorCode.SESSION_EXPIRED, "a poll took " + TimeUnit.NANOSECONDS.toMillis(durationNs) +
+                " ms, with the input at offset " + currentOffset +
+                (null == current ? "" : " of " + name(current.queue().topic().topicId(), current.queue().queueId())));
         }
     }
 
@@ -369,7 +376,7 @@ final class StepCommits implements OffsetCommits
     public boolean isFull()
     {
         // A slow call can end the session, so the earlier steps must have reached the broker.
-        if (isPaused || isTrial || isHeld || membership.isSlow() && inFlight.size() > 0)
+        if (isPaused || isTrial || isHeld || isSlow() && inFlight.size() > 0)
         {
             return true;
         }
