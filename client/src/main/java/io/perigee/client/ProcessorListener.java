@@ -5,6 +5,7 @@ import io.perigee.protocol.ErrorCode;
 /**
  * Receives the outcomes of a {@link Processor}'s steps, for handlers with state or with effects outside the log. Called
  * by its poll only; it must not throw. After {@link SubscriptionListener#onQueueLost} no outcome of that queue follows.
+ * Other members may have processed inputs before each {@link SubscriptionListener#onQueueAcquired}.
  */
 public interface ProcessorListener
 {
