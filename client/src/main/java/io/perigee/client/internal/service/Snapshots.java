@@ -85,14 +85,19 @@ final class Snapshots
         // A snapshot that is longer than the retained log removes itself, and must not fill the log without end.
         final boolean hasRemovedItself = isExpired() && readBytes() < 2L * replica.newestSnapshot().length();
         pauseNs = hasRemovedItself ? Math.min(2 * pauseNs, intervalNs) : PAUSE_NS;
+        reportExpiry();
+        writer = SnapshotWriter.of(setup, publisher, replica);
+        return 1;
+    }
+
+    /** No poll reports the fault during a slow save. */
+    private void reportExpiry()
+    {
         if (isExpired() && setup.guard().reporter().isNew(ErrorCode.SNAPSHOT_MISSING, ""))
         {
-            // No poll reports the fault during a slow save.
             setup.guard().reporter().log(ErrorCode.SNAPSHOT_MISSING,
                 "retention has passed the last one; keep this instance running until it has stored the next");
         }
-        writer = SnapshotWriter.of(setup, publisher, replica);
-        return 1;
     }
 
     private int write(final long nowNs)
