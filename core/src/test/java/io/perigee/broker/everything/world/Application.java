@@ -123,7 +123,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
 
     public void report(final String text)
     {
-        world.note(() -> name + " is told: " + text);
+        world.note(() -> name + " gets the report: " + text);
         reports.add(text);
     }
 
