@@ -18,6 +18,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 public final class CompressedRecords
 {
     private static final byte[] MARK = MessageConst.PROPERTY_COMPRESSED.getBytes(StandardCharsets.UTF_8);
+    private static final int MIN_PROPERTY_LENGTH = 2 * Short.BYTES + MARK.length;
     private static final int UNUSED_BYTES_MASK = RecordLayout.ALIGNMENT - 1;
 
     private CompressedRecords()
@@ -26,7 +27,7 @@ public final class CompressedRecords
 
     public static boolean isCompressed(final RecordView record)
     {
-        return record.propertiesLength() > 0 && PropertiesCodec.NOT_FOUND != findMark(record);
+        return record.propertiesLength() >= MIN_PROPERTY_LENGTH && PropertiesCodec.NOT_FOUND != findMark(record);
     }
 
     /**
@@ -73,7 +74,7 @@ public final class CompressedRecords
         final int markLength = PropertiesCodec.valueLength(source, markOffset);
         final byte[] body = restoreBody(record, source.getStringWithoutLengthUtf8(markOffset, markLength));
 
-        final int propertyLength = 2 * Short.BYTES + MARK.length + markLength;
+        final int propertyLength = MIN_PROPERTY_LENGTH + markLength;
         final int propertyEnd = markOffset + markLength;
         final int lengthBefore = propertyEnd - propertyLength - record.offset();
         final int lengthAfter = record.bodyOffset() - propertyEnd;

@@ -277,7 +277,7 @@ public final class BatchLayout
         {
             return false;
         }
-        final long delta = isDelta(head) ? DeltaEntry.read(from, header + distance, head) : 0;
+        final long delta = DeltaEntry.readIfDelta(from, header + distance, head);
         final int payloadLength = payloadLength(head) + DeltaEntry.sharedLength(delta);
         final long producerId = Words.getLong(from, header + RecordLayout.PRODUCER_ID_OFFSET);
         final long bornMs = Words.getLong(from, header + RecordLayout.BORN_TIMESTAMP_OFFSET) + (head >> HIGH_SHIFT);
@@ -285,7 +285,7 @@ public final class BatchLayout
             (Words.getLong(from, header + RecordLayout.STORE_TIMESTAMP_OFFSET) & U48_MASK) - bornMs;
         final int extensionLength = extensionLength(producerId, bornDelayMs);
         if (length != RecordLayout.recordLength(extensionLength + payloadLength) ||
-            isDelta(head) && !DeltaEntry.isValid(from, header + distance, distance, head, delta))
+            isDelta(head) && !DeltaEntry.isReadable(from, header + distance, distance, head, delta))
         {
             return false;
         }
@@ -425,7 +425,7 @@ public final class BatchLayout
     }
 
     /** A batch record without a producer id has no sequence or epoch either. */
-    private static int extensionLength(final long producerId, final long bornDelayMs)
+    static int extensionLength(final long producerId, final long bornDelayMs)
     {
         return 0 != producerId || (int)bornDelayMs != bornDelayMs ? RecordLayout.EXTENSION_LENGTH : 0;
     }
@@ -500,10 +500,26 @@ public final class BatchLayout
         return BitUtil.align(headerLength(head) + payloadLength(head), RecordLayout.ALIGNMENT);
     }
 
-    /** The head of the next entry, if it differs in nothing but its place and payload. */
-    static long nextAlike(final long head, final int entryLength)
+    /** The queue offset and the queue of any entry, as a full entry stores them. */
+    static long offsetAndQueue(final byte[] base, final long header, final int distance, final long head)
     {
-        return head + entryLength + (1L << INDEX_SHIFT);
+        if (hasQueue(head))
+        {
+            return Words.getLong(base, header + distance + QUEUE_OFFSET);
+        }
+        return Words.getLong(base, header + RecordLayout.QUEUE_OFFSET_OFFSET) + index(head) |
+            Words.getLong(base, header + RecordLayout.STORE_TIMESTAMP_OFFSET) & ~U48_MASK;
+    }
+
+    static long queueOffset(final long offsetAndQueue)
+    {
+        return offsetAndQueue & U48_MASK;
+    }
+
+    /** @param model the distance of a delta entry's model, or of another entry itself. */
+    static int topicId(final byte[] base, final long header, final int model, final long head)
+    {
+        return Words.getInt(base, header + (isShort(head) ? RecordLayout.TOPIC_ID_OFFSET : model + TOPIC_OFFSET));
     }
 
     /** @param header address of the record, as of {@link Words#address}. */

@@ -51,6 +51,12 @@ final class DeltaEntry
         return Words.getLong(base, entry + offset(head));
     }
 
+    /** Returns 0 for an entry of another form, which is thus its own model and shares nothing. */
+    static long readIfDelta(final byte[] base, final long entry, final long head)
+    {
+        return BatchLayout.isDelta(head) ? read(base, entry, head) : 0;
+    }
+
     static int modelGap(final long delta)
     {
         return (char)delta;
@@ -87,23 +93,42 @@ final class DeltaEntry
         return sharedLength(delta) + middleLength(delta);
     }
 
-    /**
-     * Whether the parts of an entry lie within it, and within a full entry before it. Safe for arbitrary bytes.
-     *
-     * @param distance of the entry from the start of the record.
-     */
-    static boolean isValid(final byte[] base, final long entry, final int distance, final long head, final long delta)
+    static long withModelGap(final long delta, final int modelGap)
     {
-        final int gap = modelGap(delta);
+        return delta - modelGap(delta) | (char)modelGap;
+    }
 
-        return gap >= FULL_HEADER_LENGTH && gap <= distance - FIRST_ENTRY_OFFSET && 0 == gap % RecordLayout.ALIGNMENT &&
-            keysLength(delta) + middleLength(delta) <= BatchLayout.payloadLength(head) &&
-            BatchLayout.isFullAt(Words.getLong(base, entry - gap), distance - gap) &&
-            fitsModel(delta, BatchLayout.topicAndLengths(base, entry - gap));
+    /** Whether the header of the model lies between that of the record and the entry at this distance. */
+    static boolean hasRoomForModel(final int distance, final long delta)
+    {
+        return modelGap(delta) >= FULL_HEADER_LENGTH && modelGap(delta) <= distance - FIRST_ENTRY_OFFSET;
     }
 
     /**
-     * Write the keys and properties of an entry that was {@linkplain #isValid valid}.
+     * Whether the parts of an entry lie within it, and within a full entry before it. Safe for arbitrary bytes.
+     *
+     * @param distance of the entry from the start of the record or excerpt.
+     */
+    static boolean isReadable(
+        final byte[] base, final long entry, final int distance, final long head, final long delta)
+    {
+        final int gap = modelGap(delta);
+
+        return hasRoomForModel(distance, delta) && 0 == gap % RecordLayout.ALIGNMENT &&
+            keysLength(delta) + middleLength(delta) <= BatchLayout.payloadLength(head) &&
+            BatchLayout.isFull(Words.getLong(base, entry - gap)) &&
+            fitsModel(delta, BatchLayout.topicAndLengths(base, entry - gap));
+    }
+
+    /** Whether an entry of a stored record is readable, and its model has its own distance. */
+    static boolean isValid(final byte[] base, final long entry, final int distance, final long head, final long delta)
+    {
+        return isReadable(base, entry, distance, head, delta) &&
+            BatchLayout.isFullAt(Words.getLong(base, entry - modelGap(delta)), distance - modelGap(delta));
+    }
+
+    /**
+     * Write the keys and properties of an entry that was {@linkplain #isReadable readable}.
      *
      * @return false if its model has been overwritten since, and no longer has the shared parts.
      */

@@ -10,29 +10,45 @@ import static io.perigee.journal.record.BatchLayout.SHORT_HEADER_LENGTH;
 
 /**
  * Shows the entries of a batch record, or of an {@linkplain BatchExcerpt excerpt}, as the records that a consumer gets.
+ * A message is copied only as far as its consumer needs that:
+ * <ol>
+ * <li>The fields, the body, and the keys and properties of a full entry are read in place.
+ * <li>The payload is copied for the keys and properties of a delta entry, and for the {@linkplain EntryBuffer address}.
+ * <li>The whole record is written for {@link RecordView#offset()}.
+ * </ol>
  * Safe for arbitrary bytes, which must not change while they are wrapped. One owner.
  */
 public final class EntryReader
 {
     /** Off the heap, like frames: an accessor that meets both kinds of buffer is compiled to slower code. */
     private final UnsafeBuffer copy = new UnsafeBuffer(ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH));
-    private final long copyAddress = copy.addressOffset();
+    private final EntryBuffer shown = new EntryBuffer(this, copy);
     private final RecordView view = new RecordView();
+
     private DirectBuffer buffer;
     private byte[] base;
     private long address;
     private int record;
     private int recordLength;
     private long recordPosition;
-    private long firstQueueOffset;
     private long term;
-    private long firstSequence;
-    private boolean hasSequence;
+    private long producerId;
+    private long bornDelayMs;
+
     private int offset;
-    private int entryLength;
+    private int endOffset;
     private long head;
-    /** Of the payload in the copy. */
-    private long payloadAddress;
+    /** The fields of a delta entry; 0 for the other forms. */
+    private long delta;
+    private long offsetAndQueue;
+    /** The topic and the lengths of keys and properties, as in a full entry. */
+    private long topicAndLengths;
+    /** The header and the payload of the expanded record have these lengths. */
+    private int headerLength;
+    private int payloadLength;
+    /** Whether the view shows this entry, and its payload or its header is not in the copy. */
+    private boolean lacksPayload;
+    private boolean lacksHeader;
 
     /**
      * Turn to a record.
@@ -52,29 +68,63 @@ public final class EntryReader
         record = recordOffset;
         recordLength = length;
         recordPosition = position;
-        firstQueueOffset = Words.getLong(base, address + RecordLayout.QUEUE_OFFSET_OFFSET);
-        term = Words.getInt(base, address + RecordLayout.TERM_OFFSET) & RecordLayout.U32_MASK;
-        firstSequence = Words.getLong(base, address + RecordLayout.PRODUCER_SEQUENCE_OFFSET);
-        hasSequence = 0 != Words.getLong(base, address + RecordLayout.PRODUCER_ID_OFFSET);
+        term = word(RecordLayout.TERM_OFFSET) & RecordLayout.U32_MASK;
+        producerId = word(RecordLayout.PRODUCER_ID_OFFSET);
+        bornDelayMs = (word(RecordLayout.STORE_TIMESTAMP_OFFSET) & RecordLayout.STORE_TIMESTAMP_MASK) -
+            word(RecordLayout.BORN_TIMESTAMP_OFFSET);
+        lacksPayload = false;
+        lacksHeader = false;
+        view.wrapEntries(this, source, recordOffset);
         return true;
+    }
+
+    /** Offset of the first entry from the start of the record. In an excerpt, models may precede it. */
+    public int firstOffset()
+    {
+        return FIRST_ENTRY_OFFSET + RecordLayout.propertiesLength(buffer, record);
     }
 
     /**
      * Go to the entry at an offset from the start of the record.
      *
-     * @return false if no entry fits there.
+     * @return false if no entry fits there. The reader then stays where it is.
      */
-    public boolean moveTo(final int entryOffset)
+    public boolean moveTo(final int entry)
     {
-        if (entryOffset < FIRST_ENTRY_OFFSET || entryOffset > recordLength - SHORT_HEADER_LENGTH)
+        if (entry < FIRST_ENTRY_OFFSET || entry > recordLength - SHORT_HEADER_LENGTH)
         {
             return false;
         }
-        offset = entryOffset;
-        head = Words.getLong(base, address + entryOffset);
-        entryLength = BatchLayout.entryLength(head);
-        return entryLength <= recordLength - entryOffset && (!BatchLayout.isDelta(head) ||
-            DeltaEntry.isValid(base, address + offset, offset, head, DeltaEntry.read(base, address + offset, head)));
+        final long newHead = word(entry);
+        final int end = entry + BatchLayout.entryLength(newHead);
+        if (end > recordLength || !readAttributes(entry, newHead))
+        {
+            return false;
+        }
+        offset = entry;
+        endOffset = end;
+        head = newHead;
+        offsetAndQueue = BatchLayout.offsetAndQueue(base, address, entry, newHead);
+        headerLength = RecordLayout.HEADER_LENGTH +
+            BatchLayout.extensionLength(producerId, bornDelayMs - BatchLayout.bornOffsetMs(newHead));
+        payloadLength = BatchLayout.payloadLength(newHead) + DeltaEntry.sharedLength(delta);
+        return true;
+    }
+
+    /** Try to go to the next entry, if it is the next message of the same queue. After false the reader has stayed. */
+    public boolean nextInQueue()
+    {
+        final int last = offset;
+        final int entry = endOffset;
+        final int topicId = topicId();
+        final boolean isMoved = entry <= recordLength - 2 * Long.BYTES &&
+            offsetAndQueue + 1 == BatchLayout.offsetAndQueue(base, address, entry, word(entry)) && moveTo(entry);
+        if (isMoved && topicId != topicId())
+        {
+            moveTo(last);
+            return false;
+        }
+        return isMoved;
     }
 
     /** Offset of the entry from the start of the record. */
@@ -86,28 +136,22 @@ public final class EntryReader
     /** Offset of the next entry, or the length of the record. */
     public int endOffset()
     {
-        return offset + entryLength;
-    }
-
-    public boolean isShort()
-    {
-        return BatchLayout.isShort(head);
+        return endOffset;
     }
 
     public int topicId()
     {
-        return BatchLayout.topicId(buffer, record, record + offset);
+        return (int)topicAndLengths;
     }
 
     public int queueId()
     {
-        return BatchLayout.queueId(buffer, record, record + offset);
+        return BatchLayout.queueId(offsetAndQueue);
     }
 
     public long queueOffset()
     {
-        return BatchLayout.hasQueue(head) ?
-            BatchLayout.queueOffset(buffer, record, record + offset) : firstQueueOffset + BatchLayout.index(head);
+        return BatchLayout.queueOffset(offsetAndQueue);
     }
 
     /** Position of the message in the log. */
@@ -124,42 +168,150 @@ public final class EntryReader
     /** Length of the message as a record of its own. */
     public int expandedLength()
     {
-        return BatchLayout.expandedLength(base, address, head, BatchLayout.payloadLength(buffer, record + offset));
+        return RecordLayout.recordLength(headerLength - RecordLayout.HEADER_LENGTH + payloadLength);
     }
 
-    /** The message as a record of its own, until the next call. */
+    /** The message as a record of its own, until the reader moves. */
     public RecordView expand()
     {
-        final int length = expandedLength();
-        BatchLayout.expand(buffer, record, record + offset, position(), copy, 0, length);
-        payloadAddress = copyAddress + length - (entryLength - SHORT_HEADER_LENGTH);
-        return view.wrapUnchanging(copy);
+        // The ends of both payloads coincide. The header and the model before the entry keep the start in the record.
+        final int start = offset + BatchLayout.headerLength(head) - DeltaEntry.sharedLength(delta) - headerLength;
+        shown.moveTo(base, address + start, recordLength - start);
+        lacksPayload = true;
+        lacksHeader = true;
+        if (0 != delta && endOffset == recordLength)
+        {
+            // The padding of the expanded record may pass the end of the source.
+            copyPayload();
+        }
+        if (!view.showsEntries())
+        {
+            view.wrapEntries(this, buffer, record);
+        }
+        return view;
     }
 
-    /**
-     * After {@link #expand()}: if the next entry differs from this short one in nothing but its place and payload, go
-     * there, and let the same view show it. That leaves most of the header as it is.
-     */
-    public boolean expandNextAlike()
+    DirectBuffer shown()
     {
-        final int step = entryLength;
-        final int next = offset + step;
-        final long nextHead = BatchLayout.nextAlike(head, step);
-        if (step > recordLength - next || !isShort() || nextHead != Words.getLong(base, address + next) ||
-            !view.isUnchanging())
+        return shown;
+    }
+
+    long tagAndFlag()
+    {
+        return word(BatchLayout.isShort(head) ?
+            RecordLayout.TAG_HASH_OFFSET : offset - DeltaEntry.modelGap(delta) + BatchLayout.TAG_OFFSET);
+    }
+
+    long bornTimestampMs()
+    {
+        return word(RecordLayout.BORN_TIMESTAMP_OFFSET) + BatchLayout.bornOffsetMs(head);
+    }
+
+    long producerSequence()
+    {
+        return 0 == producerId ? 0 : word(RecordLayout.PRODUCER_SEQUENCE_OFFSET) + BatchLayout.index(head);
+    }
+
+    int keysLength()
+    {
+        return BatchLayout.keysLength(topicAndLengths);
+    }
+
+    int propertiesLength()
+    {
+        return BatchLayout.propertiesLength(topicAndLengths);
+    }
+
+    int bodyOffset()
+    {
+        return headerLength + BatchLayout.attributesLength(topicAndLengths);
+    }
+
+    int bodyLength()
+    {
+        return payloadLength - BatchLayout.attributesLength(topicAndLengths);
+    }
+
+    /** Make the keys and properties readable, and return their offset. */
+    int showAttributes()
+    {
+        if (BatchLayout.isDelta(head))
+        {
+            copyPayload();
+        }
+        return headerLength;
+    }
+
+    /** Make the whole record readable, and return its offset. */
+    int showRecord()
+    {
+        if (lacksHeader)
+        {
+            BatchLayout.expand(buffer, record, record + offset, position(), copy, 0, expandedLength());
+            showCopy();
+            lacksHeader = false;
+        }
+        return 0;
+    }
+
+    void copyPayload()
+    {
+        if (!lacksPayload)
+        {
+            return;
+        }
+        Words.putLong(null, copy.addressOffset() + expandedLength() - Long.BYTES, 0L);
+        final long target = copy.addressOffset() + headerLength;
+        if (BatchLayout.isDelta(head))
+        {
+            DeltaEntry.copyPayload(base, address + offset, head, delta, null, target);
+        }
+        else
+        {
+            Words.copy(base, address + offset + BatchLayout.headerLength(head), null, target, payloadLength);
+        }
+        showCopy();
+    }
+
+    private void showCopy()
+    {
+        lacksPayload = false;
+        shown.moveTo(null, copy.addressOffset(), BatchLayout.MAX_LENGTH);
+    }
+
+    /** Returns false, and changes nothing, if the keys and properties do not lie within the entry and its model. */
+    private boolean readAttributes(final int entry, final long newHead)
+    {
+        if (BatchLayout.isDelta(newHead))
+        {
+            return readDelta(entry, newHead);
+        }
+        final long fields = BatchLayout.isShort(newHead) ?
+            word(RecordLayout.TERM_OFFSET) >>> Integer.SIZE : BatchLayout.topicAndLengths(base, address + entry);
+        if (BatchLayout.attributesLength(fields) > BatchLayout.payloadLength(newHead))
         {
             return false;
         }
-        offset = next;
-        head = nextHead;
-        final int index = BatchLayout.index(nextHead);
-        Words.putLong(null, copyAddress + RecordLayout.DELIVERED_POSITION_OFFSET, position());
-        Words.putLong(null, copyAddress + RecordLayout.QUEUE_OFFSET_OFFSET, firstQueueOffset + index);
-        if (hasSequence)
-        {
-            Words.putLong(null, copyAddress + RecordLayout.PRODUCER_SEQUENCE_OFFSET, firstSequence + index);
-        }
-        Words.copy(base, address + next + SHORT_HEADER_LENGTH, null, payloadAddress, step - SHORT_HEADER_LENGTH);
+        topicAndLengths = fields;
+        delta = 0;
         return true;
+    }
+
+    private boolean readDelta(final int entry, final long newHead)
+    {
+        final long fields = DeltaEntry.read(base, address + entry, newHead);
+        if (!DeltaEntry.isReadable(base, address + entry, entry, newHead, fields))
+        {
+            return false;
+        }
+        topicAndLengths = Words.pair(BatchLayout.topicId(base, address, entry - DeltaEntry.modelGap(fields), newHead),
+            DeltaEntry.keysLength(fields) | DeltaEntry.propertiesLength(fields) << Short.SIZE);
+        delta = fields;
+        return true;
+    }
+
+    private long word(final int offsetInRecord)
+    {
+        return Words.getLong(base, address + offsetInRecord);
     }
 }

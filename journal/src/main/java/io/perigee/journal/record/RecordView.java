@@ -24,9 +24,8 @@ public final class RecordView
     private DirectBuffer buffer;
     private int offset;
     private int keysOffset;
-    /** Known only for a record whose lengths do not change; otherwise 0. */
-    private int knownBodyOffset;
-    private int knownBodyLength;
+    /** Null unless the message is an entry. Buffer and offset are then those of the header of its batch record. */
+    private EntryReader entry;
 
     /**
      * Check that a record lies within the given bytes and that its lengths make sense. It does not compute the CRC.
@@ -58,7 +57,7 @@ public final class RecordView
         this.buffer = buffer;
         this.offset = offset;
         this.keysOffset = offset + RecordLayout.headerLength(buffer, offset);
-        this.knownBodyOffset = 0;
+        this.entry = null;
         return this;
     }
 
@@ -70,7 +69,7 @@ public final class RecordView
     @Deprecated(since = "0.2")
     public int flags()
     {
-        return RecordLayout.flags(buffer, offset);
+        return RecordLayout.flags(buffer(), offset());
     }
 
     /**
@@ -80,13 +79,13 @@ public final class RecordView
      */
     public DirectBuffer buffer()
     {
-        return buffer;
+        return null == entry ? buffer : entry.shown();
     }
 
     /** Start of the record in the {@link #buffer()}. */
     public int offset()
     {
-        return offset;
+        return null == entry ? offset : entry.showRecord();
     }
 
     /**
@@ -96,7 +95,7 @@ public final class RecordView
      */
     public int length()
     {
-        return RecordLayout.length(buffer, offset);
+        return null == entry ? RecordLayout.length(buffer, offset) : entry.expandedLength();
     }
 
     /**
@@ -106,13 +105,13 @@ public final class RecordView
      */
     public int type()
     {
-        return RecordLayout.type(buffer, offset);
+        return null == entry ? RecordLayout.type(buffer, offset) : RecordType.MESSAGE;
     }
 
     /** Topic of the message. */
     public int topicId()
     {
-        return RecordLayout.topicId(buffer, offset);
+        return null == entry ? RecordLayout.topicId(buffer, offset) : entry.topicId();
     }
 
     /**
@@ -122,7 +121,7 @@ public final class RecordView
      */
     public int queueId()
     {
-        return RecordLayout.queueId(buffer, offset);
+        return null == entry ? RecordLayout.queueId(buffer, offset) : entry.queueId();
     }
 
     /**
@@ -132,13 +131,13 @@ public final class RecordView
      */
     public long queueOffset()
     {
-        return RecordLayout.queueOffset(buffer, offset);
+        return null == entry ? RecordLayout.queueOffset(buffer, offset) : entry.queueOffset();
     }
 
     /** Position in the log of a record that was delivered. */
     public long position()
     {
-        return RecordLayout.deliveredPosition(buffer, offset);
+        return null == entry ? RecordLayout.deliveredPosition(buffer, offset) : entry.position();
     }
 
     /**
@@ -160,6 +159,10 @@ public final class RecordView
     /** When the producer sent the message, in milliseconds since 1970. */
     public long bornTimestampMs()
     {
+        if (null != entry)
+        {
+            return entry.bornTimestampMs();
+        }
         return RecordLayout.isExtended(buffer, offset) ?
             buffer.getLong(offset + RecordLayout.BORN_TIMESTAMP_OFFSET, LITTLE_ENDIAN) :
             storeTimestampMs() - buffer.getInt(offset + RecordLayout.BORN_DELAY_OFFSET, LITTLE_ENDIAN);
@@ -183,6 +186,10 @@ public final class RecordView
      */
     public long producerSequence()
     {
+        if (null != entry)
+        {
+            return entry.producerSequence();
+        }
         return RecordLayout.isExtended(buffer, offset) ?
             buffer.getLong(offset + RecordLayout.PRODUCER_SEQUENCE_OFFSET, LITTLE_ENDIAN) : 0;
     }
@@ -201,7 +208,7 @@ public final class RecordView
      */
     public long tagHash()
     {
-        return RecordLayout.tagHash(buffer, offset);
+        return null == entry ? RecordLayout.tagHash(buffer, offset) : (int)entry.tagAndFlag();
     }
 
     /**
@@ -211,7 +218,8 @@ public final class RecordView
      */
     public int userFlag()
     {
-        return buffer.getInt(offset + RecordLayout.USER_FLAG_OFFSET, LITTLE_ENDIAN);
+        return null == entry ? buffer.getInt(offset + RecordLayout.USER_FLAG_OFFSET, LITTLE_ENDIAN) :
+            (int)(entry.tagAndFlag() >> Integer.SIZE);
     }
 
     /**
@@ -228,37 +236,37 @@ public final class RecordView
     /** Start of the keys in the {@link #buffer()}. */
     public int keysOffset()
     {
-        return keysOffset;
+        return null == entry ? keysOffset : entry.showAttributes();
     }
 
     /** Length of the keys in bytes. */
     public int keysLength()
     {
-        return RecordLayout.keysLength(buffer, offset);
+        return null == entry ? RecordLayout.keysLength(buffer, offset) : entry.keysLength();
     }
 
     /** Start of the properties in the {@link #buffer()}. */
     public int propertiesOffset()
     {
-        return keysOffset + keysLength();
+        return keysOffset() + keysLength();
     }
 
     /** Length of the properties in bytes. */
     public int propertiesLength()
     {
-        return RecordLayout.propertiesLength(buffer, offset);
+        return null == entry ? RecordLayout.propertiesLength(buffer, offset) : entry.propertiesLength();
     }
 
     /** Start of the body in the {@link #buffer()}. */
     public int bodyOffset()
     {
-        return isUnchanging() ? knownBodyOffset : keysOffset + RecordLayout.attributesLength(buffer, offset);
+        return null == entry ? keysOffset + RecordLayout.attributesLength(buffer, offset) : entry.bodyOffset();
     }
 
     /** Length of the body in bytes. */
     public int bodyLength()
     {
-        return isUnchanging() ? knownBodyLength : offset + RecordLayout.contentLength(buffer, offset) - bodyOffset();
+        return null == entry ? offset + RecordLayout.contentLength(buffer, offset) - bodyOffset() : entry.bodyLength();
     }
 
     /**
@@ -310,12 +318,12 @@ public final class RecordView
     {
         final int originLength = originLength();
         final int ownLength = propertiesLength() - originLength;
-        final int inOrigin = PropertiesCodec.find(buffer, propertiesOffset() + ownLength, originLength, name);
+        final int inOrigin = PropertiesCodec.find(buffer(), propertiesOffset() + ownLength, originLength, name);
         final int valueOffset = PropertiesCodec.NOT_FOUND != inOrigin ?
-            inOrigin : PropertiesCodec.find(buffer, propertiesOffset(), ownLength, name);
+            inOrigin : PropertiesCodec.find(buffer(), propertiesOffset(), ownLength, name);
         if (PropertiesCodec.NOT_FOUND != valueOffset)
         {
-            value.wrap(buffer, valueOffset, PropertiesCodec.valueLength(buffer, valueOffset));
+            value.wrap(buffer(), valueOffset, PropertiesCodec.valueLength(buffer(), valueOffset));
         }
         return PropertiesCodec.NOT_FOUND != valueOffset;
     }
@@ -332,25 +340,24 @@ public final class RecordView
             ", queueOffset=" + queueOffset() + ", position=" + position() + ", bodyLength=" + bodyLength() + "}";
     }
 
-    /** Lay this view over a record at the start of a buffer, whose lengths stay as they are until the next wrap. */
-    RecordView wrapUnchanging(final DirectBuffer recordBuffer)
+    /** Show the current entry of a reader of this batch record, until the next wrap. */
+    void wrapEntries(final EntryReader reader, final DirectBuffer batchBuffer, final int batchOffset)
     {
-        wrap(recordBuffer, 0);
-        knownBodyLength = bodyLength();
-        knownBodyOffset = bodyOffset();
-        return this;
+        entry = reader;
+        buffer = batchBuffer;
+        offset = batchOffset;
     }
 
-    boolean isUnchanging()
+    boolean showsEntries()
     {
-        return 0 != knownBodyOffset;
+        return null != entry;
     }
 
     private void decode(final int start, final int length, final Map<String, String> properties)
     {
-        if (PropertiesCodec.isValid(buffer, start, length))
+        if (PropertiesCodec.isValid(buffer(), start, length))
         {
-            PropertiesCodec.decode(buffer, start, length, properties);
+            PropertiesCodec.decode(buffer(), start, length, properties);
         }
     }
 }

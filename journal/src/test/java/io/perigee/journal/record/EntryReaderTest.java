@@ -1,14 +1,23 @@
 package io.perigee.journal.record;
 
+import io.perigee.journal.record.BatchExcerpt.Scope;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 import static io.perigee.journal.record.BatchLayout.FIRST_ENTRY_OFFSET;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,10 +27,29 @@ class EntryReaderTest
     private static final long POSITION = 1L << 35;
     private static final long STORE_MS = 1L << 40;
     private static final int SEEDS = 200;
+    @SuppressWarnings("deprecation")
+    private static final List<Function<RecordView, Object>> ACCESSORS = List.of(
+        RecordView::flags, RecordView::offset, RecordView::length, RecordView::type, RecordView::topicId,
+        RecordView::queueId, RecordView::queueOffset, RecordView::position, RecordView::term,
+        RecordView::storeTimestampMs, RecordView::bornTimestampMs, RecordView::producerId, RecordView::producerSequence,
+        RecordView::producerEpoch, RecordView::tagHash, RecordView::userFlag, RecordView::reconsumeCount,
+        RecordView::keysOffset, RecordView::keysLength, RecordView::propertiesOffset, RecordView::propertiesLength,
+        RecordView::bodyOffset, RecordView::bodyLength, RecordView::originLength, RecordView::toString,
+        EntryReaderTest::properties,
+        (view) -> view.property("a"),
+        (view) -> bytes(view.buffer(), view.offset(), view.length()),
+        (view) -> bytes(view.buffer(), view.keysOffset(), view.keysLength()),
+        (view) -> bytes(view.buffer(), view.propertiesOffset(), view.propertiesLength()),
+        (view) -> bytes(view.buffer(), view.bodyOffset(), view.bodyLength()),
+        (view) -> bytes(new UnsafeBuffer(view.buffer()), view.offset(), view.length()),
+        (view) -> bytes(new UnsafeBuffer(view.buffer().addressOffset(), view.length()), view.offset(), view.length()),
+        (view) -> view.buffer().byteBuffer()
+            .slice(view.buffer().wrapAdjustment() + view.bodyOffset(), view.bodyLength()));
 
     private final EntryReader reader = new EntryReader();
     private final BatchExcerpt excerpt = new BatchExcerpt();
-    private int alikeCount;
+    private final UnsafeBuffer expanded = new UnsafeBuffer(ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH));
+    private int inQueueCount;
 
     @Test
     void shouldShowEachEntryAsRecordThatMessageHasAlone()
@@ -31,33 +59,43 @@ class EntryReaderTest
             final TestBatch batch = batch(new SplittableRandom(seed));
             assertMessages(batch, batch.record(), 0, batch.messages().size(), seed);
         }
-        assertTrue(alikeCount > SEEDS, alikeCount + " were alike");
+        assertTrue(inQueueCount > SEEDS, inQueueCount + " have followed in their queue");
     }
 
     @Test
     void shouldShowMessagesOfExcerptWithinItsLimits()
     {
-        int messageCount = 0;
-        for (int seed = 0; seed < SEEDS; seed++)
+        int withModelCount = 0;
+        for (int seed = 0; seed < 4 * SEEDS; seed++)
         {
             final SplittableRandom random = new SplittableRandom(seed);
             final TestBatch batch = batch(random);
+            final UnsafeBuffer record = batch.record();
+            final Scope scope = Scope.values()[seed % Scope.values().length];
             final int first = random.nextInt(batch.messages().size());
+            final int distance = batch.distance(first);
+            excerpt.measure(record, 0, distance, scope, Long.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE);
+            assertEquals(countInScope(batch, first, scope), excerpt.count(), "seed " + seed);
+
             final int maxCount = random.nextInt(1, 20);
-            final int maxLength = random.nextInt(600);
+            final int maxLength = random.nextInt(900);
             final int credit = random.nextInt(1, 2000);
-            excerpt.measure(batch.record(), 0, batch.distance(first), maxCount, maxLength, credit);
+            excerpt.measure(record, 0, distance, scope, maxCount, maxLength, credit);
             final int end = first + excerpt.count();
-            messageCount += excerpt.count();
             if (end > first)
             {
                 assertTrue(excerpt.count() <= maxCount && excerpt.length() <= maxLength, "seed " + seed);
                 assertEquals(lengthAlone(batch, first, end), excerpt.expandedLength(), "seed " + seed);
+                assertEquals(batch.distance(end) - distance, excerpt.entriesLength(), "seed " + seed);
                 assertTrue(lengthAlone(batch, first, end - 1) < credit, "seed " + seed);
-                assertMessages(batch, copyExcerpt(batch, first), first, end, seed);
+                final UnsafeBuffer copy = new UnsafeBuffer(ByteBuffer.allocateDirect(excerpt.length()));
+                assertTrue(new BatchExcerpt().copy(record, 0, distance, POSITION, copy, 0, copy.capacity()));
+                assertEquals(copy.capacity(), RecordView.check(copy, 0, copy.capacity()), "seed " + seed);
+                assertMessages(batch, copy, first, end, seed);
+                withModelCount += reader.firstOffset() > FIRST_ENTRY_OFFSET ? 1 : 0;
             }
         }
-        assertTrue(messageCount > SEEDS, messageCount + " were in excerpts");
+        assertTrue(withModelCount > SEEDS / 2, withModelCount + " had models");
     }
 
     @Test
@@ -67,78 +105,109 @@ class EntryReaderTest
         int shownCount = 0;
         for (int i = 0; i < 10 * SEEDS; i++)
         {
-            final UnsafeBuffer record = batch(random).record();
+            final TestBatch batch = batch(random);
+            final UnsafeBuffer record = batch.record();
+            final int distance = batch.distance(random.nextInt(batch.messages().size()));
+            excerpt.measure(record, 0, distance, Scope.TOPIC, Long.MAX_VALUE, Short.MAX_VALUE, Long.MAX_VALUE);
+            final int length = excerpt.length();
             for (int flips = random.nextInt(30); flips > 0; flips--)
             {
                 record.putByte(random.nextInt(record.capacity()), (byte)random.nextInt());
             }
-            excerpt.measure(record, 0, FIRST_ENTRY_OFFSET, Long.MAX_VALUE, Short.MAX_VALUE, Long.MAX_VALUE);
-            assertTrue(excerpt.length() <= record.capacity(), "round " + i);
+            final UnsafeBuffer target = new UnsafeBuffer(new byte[length + 2 * Long.BYTES]);
+            excerpt.copy(record, 0, distance, POSITION, target, 0, length);
+            assertEquals(0, target.getLong(length) | target.getLong(length + Long.BYTES), "round " + i);
 
             assertTrue(reader.wrap(record, 0, record.capacity(), POSITION));
-            for (int next = FIRST_ENTRY_OFFSET; reader.moveTo(next) && reader.isShort(); next = reader.endOffset())
+            for (int next = FIRST_ENTRY_OFFSET; reader.moveTo(next); next = reader.endOffset())
             {
                 final RecordView view = reader.expand();
-                do
-                {
-                    assertTrue(reader.endOffset() <= record.capacity(), "round " + i);
-                    assertEquals(reader.expandedLength(), RecordView.check(view.buffer(), 0, view.length()));
-                    shownCount++;
-                }
-                while (reader.expandNextAlike());
+                final ByteBuffer body = bytes(view.buffer(), view.bodyOffset(), view.bodyLength());
+                assertTrue(reader.endOffset() <= record.capacity(), "round " + i);
+                assertEquals(view.length(), RecordView.check(view.buffer(), view.offset(), view.length()));
+                assertEquals(body, bytes(view.buffer(), view.bodyOffset(), view.bodyLength()), "round " + i);
+                shownCount++;
             }
         }
         assertTrue(shownCount > SEEDS);
     }
 
     @Test
-    void shouldNotContinueWithViewThatHandlerHasMoved()
+    void shouldReadBodyInPlaceAfterHandlerHasMovedView()
     {
         final TestMessage message = new TestMessage(TestBatch.TOPIC_ID, 0, 0, 0, 0, STORE_MS, "", "", "0102");
         final UnsafeBuffer record = new TestBatch(0, 0, STORE_MS, List.of(message,
             new TestMessage(TestBatch.TOPIC_ID, 0, 1, 0, 0, STORE_MS, "", "", "0304"))).record();
         assertTrue(reader.wrap(record, 0, record.capacity(), POSITION) && reader.moveTo(FIRST_ENTRY_OFFSET));
-
         reader.expand().wrap(record, 0);
-        assertFalse(reader.expandNextAlike());
-        reader.expand();
-        assertTrue(reader.expandNextAlike());
+        assertTrue(reader.nextInQueue());
+
+        final RecordView view = reader.expand();
+        assertEquals(3, view.buffer().getByte(view.bodyOffset()));
+        record.putByte(BatchLayout.payloadOffset(record, reader.offset()), (byte)9);
+        assertEquals(9, view.buffer().getByte(view.bodyOffset()));
     }
 
+    /** Calls the accessors of each message in another order. */
     private void assertMessages(
         final TestBatch batch, final UnsafeBuffer record, final int first, final int end, final int seed)
     {
+        final String text = "seed " + seed;
+        final Random random = new Random(seed);
+        final List<Function<RecordView, Object>> accessors = new ArrayList<>(ACCESSORS);
         assertTrue(reader.wrap(record, 0, record.capacity(), POSITION));
-        RecordView view = null;
+        long position = POSITION + batch.distance(first);
         for (int i = first; i < end; i++)
         {
-            if (i > first && reader.expandNextAlike())
+            if (i > first && reader.nextInQueue())
             {
-                alikeCount++;
+                assertTrue(isSameQueue(batch.messages().get(i - 1), batch.messages().get(i)), text);
+                inQueueCount++;
             }
             else
             {
-                assertTrue(reader.moveTo(i == first ? FIRST_ENTRY_OFFSET : reader.endOffset()), "seed " + seed);
-                view = reader.expand();
+                assertTrue(reader.moveTo(i == first ? reader.firstOffset() : reader.endOffset()), text);
             }
-            final UnsafeBuffer alone = batch.alone(i, POSITION + batch.distance(i));
-            final byte[] bytes = new byte[view.length()];
-            view.buffer().getBytes(view.offset(), bytes);
-            assertArrayEquals(alone.byteArray(), bytes, "seed " + seed);
-            assertEquals(RecordLayout.bodyOffset(alone, 0), view.bodyOffset(), "seed " + seed);
-            assertEquals(RecordLayout.bodyLength(alone, 0), view.bodyLength(), "seed " + seed);
-            assertEquals(view.queueOffset(), reader.queueOffset(), "seed " + seed);
+            expanded.putBytes(0, batch.alone(i, position).byteArray());
+            final RecordView alone = new RecordView().wrap(expanded, 0);
+            final RecordView view = reader.expand();
+            Collections.shuffle(accessors, random);
+            accessors.forEach((accessor) -> assertEquals(accessor.apply(alone), accessor.apply(view), text));
+            position += reader.endOffset() - reader.offset();
         }
-        assertFalse(reader.expandNextAlike() || reader.moveTo(reader.endOffset()), "seed " + seed);
+        assertFalse(reader.nextInQueue() || reader.moveTo(reader.endOffset()), text);
     }
 
-    private UnsafeBuffer copyExcerpt(final TestBatch batch, final int first)
+    private static long countInScope(final TestBatch batch, final int first, final Scope scope)
     {
-        final UnsafeBuffer copy = new UnsafeBuffer(new byte[excerpt.length()]);
-        copy.putBytes(0, batch.record(), 0, FIRST_ENTRY_OFFSET);
-        copy.putBytes(FIRST_ENTRY_OFFSET, batch.record(), batch.distance(first), excerpt.length() - FIRST_ENTRY_OFFSET);
-        BatchExcerpt.putHeader(copy, 0, excerpt.length(), POSITION);
-        return copy;
+        final List<TestMessage> messages = batch.messages();
+        final UnsafeBuffer record = batch.record();
+        final IntPredicate isInScope = switch (scope)
+        {
+            case SHORT -> (i) -> BatchLayout.isShort(record, batch.distance(i));
+            case QUEUE -> (i) -> isSameQueue(messages.get(first), messages.get(i));
+            case TOPIC -> (i) -> messages.get(first).topicId() == messages.get(i).topicId();
+        };
+        return IntStream.range(first, messages.size()).takeWhile(isInScope).count();
+    }
+
+    private static boolean isSameQueue(final TestMessage one, final TestMessage other)
+    {
+        return one.topicId() == other.topicId() && one.queueId() == other.queueId();
+    }
+
+    private static ByteBuffer bytes(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+        return ByteBuffer.wrap(bytes);
+    }
+
+    private static Map<String, String> properties(final RecordView view)
+    {
+        final Map<String, String> properties = new HashMap<>();
+        view.properties(properties);
+        return properties;
     }
 
     private static int lengthAlone(final TestBatch batch, final int first, final int end)
@@ -146,13 +215,17 @@ class EntryReaderTest
         return IntStream.range(first, end).map((i) -> batch.alone(i, 0).capacity()).sum();
     }
 
-    /** Any batch, or one whose neighbours often have the same length and born time. */
+    /** Any batch, or a packed one with three tags, in which a second topic continues the offsets of the first. */
     private static TestBatch batch(final SplittableRandom random)
     {
         final TestBatch any = TestBatch.random(random, new long[TestBatch.QUEUES], 30);
-        final List<TestMessage> similar = IntStream.range(0, 30).mapToObj((i) -> new TestMessage(TestBatch.TOPIC_ID, 1,
-            1000 + i, 3, 4, STORE_MS + i / 11, "", "", Integer.toHexString(16 + i).repeat(i / 7 * 3))).toList();
-
-        return random.nextBoolean() ? any : new TestBatch(any.producerId(), any.sequence(), STORE_MS, similar);
+        if (random.nextBoolean())
+        {
+            return any;
+        }
+        final List<TestMessage> tagged = IntStream.range(0, 20).mapToObj((i) -> new TestMessage(
+            TestBatch.TOPIC_ID + i / 14, 1, 1000 + i, random.nextInt(3), 4, STORE_MS + i / 11, "k".repeat(i % 5),
+            "01006102006" + random.nextInt(3) + "7a", Integer.toHexString(16 + i).repeat(random.nextInt(12)))).toList();
+        return new TestBatch(any.producerId(), any.sequence(), STORE_MS, tagged, true);
     }
 }

@@ -19,13 +19,15 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class HandlerInvoker
 {
-    private final Subscription subscription;
+    private final boolean keepsMessages;
+    private final boolean commitsDelivered;
     private final OffsetCommits commits;
     private final SessionTracer tracer;
     private final RecordView view = new RecordView();
     private MessageHandler handler;
     private int limit;
     private int delivered;
+    private boolean isStopped;
     private Throwable failure;
     /** Null unless polls have a deadline. */
     private NanoClock clock;
@@ -34,7 +36,8 @@ public final class HandlerInvoker
 
     HandlerInvoker(final Subscription subscription, final OffsetCommits commits, final SessionTracer tracer)
     {
-        this.subscription = subscription;
+        this.keepsMessages = subscription.returnsCredit();
+        this.commitsDelivered = subscription.commitsDelivered();
         this.commits = commits;
         this.tracer = tracer;
     }
@@ -60,6 +63,19 @@ public final class HandlerInvoker
         handler = messageHandler;
         limit = messageLimit;
         delivered = 0;
+        isStopped = false;
+    }
+
+    /** Make the message that the handler has now the last one of this poll. */
+    public void stopPoll()
+    {
+        limit = Math.min(limit, delivered + 1);
+        isStopped = true;
+    }
+
+    boolean isStopped()
+    {
+        return isStopped;
     }
 
     void endPoll()
@@ -107,16 +123,29 @@ public final class HandlerInvoker
     boolean onRecord(final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
     {
         view.wrap(buffer, offset);
-        return onMessages(queue, view, view.queueOffset(), view.term(), length, null);
+        return onMessage(queue, view, view.queueOffset(), view.position(), view.term(), length);
     }
 
     /**
-     * The same for the current entry of a batch record, and for the following ones that are like it. The result is
-     * about the entry that the reader is at afterwards.
+     * Hand out the current entry of a batch record, and the following ones of its queue. Returns whether the entry that
+     * the reader is at afterwards is done.
      */
     boolean onEntries(final QueueSubscription queue, final EntryReader entry)
     {
-        return onMessages(queue, entry.expand(), entry.queueOffset(), entry.term(), entry.expandedLength(), entry);
+        final Pull pull = queue.pull();
+        final long pullId = pull.id();
+        final long term = entry.term();
+        do
+        {
+            if (!onMessage(queue, entry.expand(), entry.queueOffset(), entry.position(), term, entry.expandedLength()))
+            {
+                return false;
+            }
+        }
+        // A direct reader checks its credit after each message that is kept.
+        while (!keepsMessages && pull.id() == pullId && entry.nextInQueue());
+
+        return true;
     }
 
     /** The same for the last value of an added key, which lies before the position of its queue. */
@@ -132,7 +161,7 @@ public final class HandlerInvoker
             return false;
         }
 
-        final int keptLength = isSelected && subscription.returnsCredit() ? length : 0;
+        final int keptLength = isSelected && keepsMessages ? length : 0;
         pull.onKept(keptLength);
         if (pull.id() == pullId)
         {
@@ -147,14 +176,13 @@ public final class HandlerInvoker
         return queue.topic().tags().accepts(message) && (null == queue.watch() || queue.watch().accepts(message));
     }
 
-    /** @param entry null for a message that has a record of its own. */
-    private boolean onMessages(
+    private boolean onMessage(
         final QueueSubscription queue,
         final RecordView message,
-        final long firstOffset,
+        final long queueOffset,
+        final long position,
         final long term,
-        final int length,
-        final EntryReader entry)
+        final int length)
     {
         final Pull pull = queue.pull();
         final long pullId = pull.id();
@@ -165,33 +193,23 @@ public final class HandlerInvoker
             {
                 return false;
             }
-            queuePosition.onRead(firstOffset, term);
+            queuePosition.onRead(queueOffset, term);
             pull.onConsumed(length);
             return true;
         }
 
-        final boolean isKept = subscription.returnsCredit();
-        // A direct reader checks its credit between the calls, and the handler may change a watch list.
-        final boolean mayContinue = null != entry && !isKept && null == queue.watch();
-        long queueOffset = firstOffset;
-        do
+        queue.maxOffset(Math.max(queue.maxOffset(), queueOffset + 1));
+        if (!invoke(message))
         {
-            final long position = null == entry ? message.position() : entry.position();
-            queue.maxOffset(Math.max(queue.maxOffset(), queueOffset + 1));
-            if (!invoke(message))
-            {
-                return false;
-            }
-            onHandled(queue, queueOffset, position, isKept ? length : 0);
-            if (pull.id() != pullId && (null == queue.watch() || !queue.watch().wasInterrupted(pullId)))
-            {
-                break;
-            }
-            queuePosition.onRead(queueOffset++, term);
-            pull.onConsumed(isKept ? 0 : length);
+            return false;
         }
-        while (mayContinue && entry.expandNextAlike());
-
+        final int keptLength = keepsMessages ? length : 0;
+        onHandled(queue, queueOffset, position, keptLength);
+        if (pull.id() == pullId || null != queue.watch() && queue.watch().wasInterrupted(pullId))
+        {
+            queuePosition.onRead(queueOffset, term);
+            pull.onConsumed(length - keptLength);
+        }
         return true;
     }
 
@@ -204,7 +222,7 @@ public final class HandlerInvoker
         {
             queue.pull().onKept(keptLength);
         }
-        if (subscription.commitsDelivered())
+        if (commitsDelivered)
         {
             commits.commit(queue, queueOffset + 1);
         }

@@ -180,26 +180,14 @@ public final class LogStream extends PullStream
         }
 
         view.wrap(buffer, offset);
-        return onMessage(view, isSelected(view), view.position(), view.term(), length) ?
-            FrameAction.CONTINUE : FrameAction.ABORT;
+        return onMessage(view, view.position(), view.term(), length) ? FrameAction.CONTINUE : FrameAction.ABORT;
     }
 
     @Override
     FrameAction onEntries(final QueueSubscription queue, final EntryReader entry)
     {
-        final RecordView message = entry.expand();
-        final boolean isSelected = isSelected(message);
-        final int length = message.length();
-        do
-        {
-            if (!onMessage(message, isSelected, entry.position(), entry.term(), length))
-            {
-                return FrameAction.ABORT;
-            }
-        }
-        while (entry.expandNextAlike());
-
-        return FrameAction.CONTINUE;
+        return onMessage(entry.expand(), entry.position(), entry.term(), entry.expandedLength()) ?
+            FrameAction.CONTINUE : FrameAction.ABORT;
     }
 
     @Override
@@ -267,10 +255,9 @@ public final class LogStream extends PullStream
     }
 
     /** Returns false if the message must come again. During the handler's call the bookmark includes it. */
-    private boolean onMessage(
-        final RecordView message, final boolean isSelected, final long position, final long term, final int length)
+    private boolean onMessage(final RecordView message, final long position, final long term, final int length)
     {
-        if (isSelected)
+        if (isSelected(message))
         {
             final long lastPosition = progress.readPosition;
             final long lastTerm = progress.readTerm;

@@ -9,7 +9,6 @@ import io.perigee.client.internal.subscribe.queue.OffsetCommits;
 import io.perigee.client.internal.subscribe.queue.Pull;
 import io.perigee.client.internal.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
-import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
@@ -38,8 +37,7 @@ import java.util.Locale;
  * decides which queues are pulled, and when. Belongs to one thread.
  * <p>
  * A poll may end in the middle of a frame, when the caller wants no more messages. Then the frame is aborted, so that
- * the transport delivers it again, and records that were handed out already are skipped. Only the entries of an
- * excerpt are copied, each into a record of its own.
+ * the transport delivers it again, and records that were handed out already are skipped.
  */
 public abstract class PullStream implements SessionFrameHandler
 {
@@ -252,14 +250,14 @@ public abstract class PullStream implements SessionFrameHandler
     FrameAction onRecord(
         final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
     {
+        if (RecordType.BATCH == RecordLayout.type(buffer, offset))
+        {
+            return onExcerpt(queue, buffer, offset, length);
+        }
         if (RecordLayout.topicId(buffer, offset) != queue.topic().topicId() ||
             RecordLayout.queueId(buffer, offset) != queue.queueId())
         {
             return refuseRecord();
-        }
-        if (RecordType.BATCH == RecordLayout.type(buffer, offset))
-        {
-            return onExcerpt(queue, buffer, offset, length);
         }
         if (null != queue.watch() && queue.watch().isInValues())
         {
@@ -283,12 +281,11 @@ public abstract class PullStream implements SessionFrameHandler
             return refuseRecord();
         }
         final long pullId = queue.pull().id();
-        int next = Math.max(resumeEntry, BatchLayout.FIRST_ENTRY_OFFSET);
+        int next = Math.max(resumeEntry, entry.firstOffset());
         resumeEntry = 0;
         for (; next < length && queue.pull().id() == pullId; next = entry.endOffset())
         {
-            final FrameAction refusal =
-                entry.moveTo(next) && entry.isShort() ? onEntries(queue, entry) : refuseRecord();
+            final FrameAction refusal = entry.moveTo(next) ? onEntries(queue, entry) : refuseRecord();
             if (FrameAction.CONTINUE != refusal)
             {
                 resumeEntry = entry.offset();
@@ -301,6 +298,10 @@ public abstract class PullStream implements SessionFrameHandler
 
     FrameAction onEntries(final QueueSubscription queue, final EntryReader entry)
     {
+        if (entry.topicId() != queue.topic().topicId() || entry.queueId() != queue.queueId())
+        {
+            return refuseRecord();
+        }
         if (!isNext(queue, entry.queueOffset()))
         {
             return onOther(queue, entry.queueOffset(), entry.expandedLength());
