@@ -58,6 +58,12 @@ public final class BrokerSubscriber extends PolledSubscriber
     }
 
     @Override
+    public void stopPoll()
+    {
+        sessions.delivery.stopPoll();
+    }
+
+    @Override
     int pollSessions(final MessageHandler handler, final int limit)
     {
         return sessions.poll(handler, limit);

@@ -38,6 +38,12 @@ public final class LogSubscriber extends PolledSubscriber
     }
 
     @Override
+    public void stopPoll()
+    {
+        sessions.delivery.invoker().stopPoll();
+    }
+
+    @Override
     int pollSessions(final MessageHandler handler, final int limit)
     {
         return sessions.poll(handler, limit);

@@ -87,6 +87,9 @@ public abstract class PolledSubscriber implements Subscriber
         }
     }
 
+    /** A handler calls this to make its message the last one of the poll, as if the limit were reached. */
+    public abstract void stopPoll();
+
     abstract int pollSessions(MessageHandler messageHandler, int limit);
 
     abstract void closeSessions();

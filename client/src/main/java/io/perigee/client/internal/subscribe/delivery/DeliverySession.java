@@ -134,9 +134,17 @@ public final class DeliverySession extends PullStream
         invoker.endPoll();
 
         final int delivered = invoker.delivered();
-        drainCount += delivered < Math.min(messageLimit, frameLimit) ? 1 : 0;
+        final int room = invoker.isStopped() ? 0 : messageLimit - delivered;
+        drainCount += room > 0 && delivered < frameLimit ? 1 : 0;
         final boolean isSlavePolled = null != slave && !invoker.hasFailed() && isReady() && !isDropping;
-        return delivered + (isSlavePolled ? slave.poll(nowNs, messageHandler, messageLimit - delivered) : 0);
+        return delivered + (isSlavePolled ? slave.poll(nowNs, messageHandler, room) : 0);
+    }
+
+    /** Make the message that the handler has now the last one of this poll. */
+    public void stopPoll()
+    {
+        invoker.stopPoll();
+        slave.stopPoll();
     }
 
     /** Hand out no more messages, but read frames: they confirm positions, so that held commits can be sent. */

@@ -74,6 +74,14 @@ final class SlaveDelivery
         return delivered;
     }
 
+    void stopPoll()
+    {
+        if (isOpen)
+        {
+            delivery.invoker().stopPoll();
+        }
+    }
+
     void close()
     {
         if (null != connection)
