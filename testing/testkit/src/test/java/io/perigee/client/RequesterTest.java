@@ -86,6 +86,31 @@ class RequesterTest implements ReplyHandler
         }
     }
 
+    @PerigeeSimulation(topics = "orders", replicas = 1, seeds = 1)
+    void shouldEndAPollAtTheFirstReplyThatFindsNoRoom(final SimulatedCluster cluster)
+    {
+        for (final Subscription subscription : List.of(new Subscription(), new Subscription().inLogOrder()))
+        {
+            try (PerigeeClient client = PerigeeClient.connect(new ClientContext().maxInFlight(4));
+                Responder responder = client.addResponder(subscription.topic("orders").fromLatest());
+                Requester requester = client.addRequester("orders", "", LONG))
+            {
+                responder.awaitConnected(TIMEOUT);
+                cluster.poll(client, () -> requester.poll(this, 100));
+                for (int i = 0; i < 20; i++)
+                {
+                    cluster.await(() -> requester.request(0, bytes("a"), 0, 1) > 0);
+                }
+                cluster.advance(Duration.ofMillis(100));
+                cluster.poll(client, () -> echo(responder));
+                cluster.await(() -> 0 == requester.pending());
+
+                assertEquals(IntStream.rangeClosed(1, 20).mapToObj((i) -> i + " a").toList(), outcomes);
+                outcomes.clear();
+            }
+        }
+    }
+
     @PerigeeSimulation(topics = "orders", replicas = 1)
     void shouldBoundRequestsAndDropTheirLateReplies(final SimulatedCluster cluster)
     {

@@ -12,6 +12,7 @@ import io.perigee.client.internal.CallGuard;
 import io.perigee.client.internal.TopicCreation;
 import io.perigee.client.internal.reply.Replies;
 import io.perigee.client.internal.session.Deadline;
+import io.perigee.client.internal.subscribe.PolledSubscriber;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
@@ -22,6 +23,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -32,7 +34,10 @@ public final class BrokerResponder implements Responder
     private static final MessageHandler NO_HANDLER = (message) -> {};
     /** Of a tag or an id. Requesters have shorter ones, and much longer ones would not fit a reply. */
     private static final int MAX_VALUE_LENGTH = 255;
+    /** Time in the handler after which the subscriber is polled again, so that a slow handler keeps its sessions. */
+    private static final long RUN_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    private final MessageHandler onRequest = this::onRequest;
     private final OutgoingMessage bodyOnly = new OutgoingMessage();
     /** A copy of the reply that the publisher has not taken yet. */
     private final OutgoingMessage held = new OutgoingMessage();
@@ -41,27 +46,28 @@ public final class BrokerResponder implements Responder
     private final UnsafeBuffer id = new UnsafeBuffer(0, 0);
     private final AsciiSequenceView text = new AsciiSequenceView();
     private final ClientContext context;
-    private final Subscriber subscriber;
+    private final PolledSubscriber subscriber;
     private final CallGuard guard;
     private final Function<String, Publisher> publishers;
     private final TopicCreation creation;
     private Publisher publisher;
     private boolean isHolding;
+    private MessageHandler requestHandler;
+    private long runEndNs;
+    private boolean isRunOver;
 
     /**
-     * @param guard      of the subscriber.
      * @param publishers opens one for the replies at the broker of a name.
      */
     public BrokerResponder(
         final ClientContext context,
-        final Subscriber subscriber,
-        final CallGuard guard,
+        final PolledSubscriber subscriber,
         final Function<String, Publisher> publishers,
         final TopicCreation creation)
     {
         this.context = context;
         this.subscriber = subscriber;
-        this.guard = guard;
+        this.guard = subscriber.guard();
         this.publishers = publishers;
         this.creation = creation;
     }
@@ -70,31 +76,34 @@ public final class BrokerResponder implements Responder
     public int poll(final MessageHandler handler, final int limit)
     {
         final long outer = guard.enter();
+        // The subscriber rejects a poll from within the handler, and the outer poll continues.
+        final MessageHandler outerHandler = requestHandler;
         try
         {
-            return pollSessions(handler, limit);
+            requestHandler = handler;
+            return pollSessions(limit);
         }
         finally
         {
+            requestHandler = outerHandler;
             guard.leave(outer);
         }
     }
 
-    private int pollSessions(final MessageHandler handler, final int limit)
+    private int pollSessions(final int limit)
     {
         if (isHolding)
         {
             offerHeld();
         }
-        // One at a time, because each reply may be the one that finds no room.
         int count = 0;
-        int taken;
         do
         {
-            taken = subscriber.poll(handler, count < limit && !isHolding && isConnected() ? 1 : 0);
-            count += taken;
+            isRunOver = false;
+            runEndNs = context.nanoClock().nanoTime() + RUN_NS;
+            count += subscriber.poll(onRequest, count < limit && canReply() ? limit - count : 0);
         }
-        while (taken > 0 && count < limit);
+        while (isRunOver && count < limit);
         if (null == publisher && subscriber.isConnected())
         {
             publisher = publishers.apply(subscriber.broker().name());
@@ -216,6 +225,21 @@ public final class BrokerResponder implements Responder
     public void close()
     {
         CloseHelper.closeAll(creation, subscriber, publisher);
+    }
+
+    private void onRequest(final RecordView request)
+    {
+        requestHandler.onMessage(request);
+        isRunOver = context.nanoClock().nanoTime() - runEndNs >= 0;
+        if (isRunOver || !canReply())
+        {
+            subscriber.stopPoll();
+        }
+    }
+
+    private boolean canReply()
+    {
+        return !isHolding && isConnected();
     }
 
     private void offerHeld()
