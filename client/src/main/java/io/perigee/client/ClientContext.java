@@ -12,6 +12,7 @@ import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronClientTransport;
+import io.perigee.transport.mux.OverflowTransport;
 import io.perigee.transport.udp.UdpDatagramTransport;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.EpochClock;
@@ -61,7 +62,7 @@ public class ClientContext extends Settings<ClientContext>
     public static final Setting<LinkSharing> LINKS = choice(
         "perigee.client.links", LinkSharing.AUTO,
         "Links of each Publisher, Subscriber and Admin: own, shared by the process, or auto (shared if /dev/shm is " +
-        "smaller than 256 MiB).");
+        "smaller than 256 MiB; otherwise own, except that many subscribers over UDP share).");
     public static final Setting<Long> SESSION_TIMEOUT = duration(
         "perigee.client.session.timeout", "5s", "10ms", "1h", "Silence of the broker after which a session ends.");
     public static final Setting<Long> ORDERLY_LEASE = duration(
@@ -202,8 +203,10 @@ public class ClientContext extends Settings<ClientContext>
             aeron.set(AeronClientContext.CREDENTIALS, credentials.toAbsolutePath().toString());
         }
         // Shared links have the Aeron settings of the first client, so they would ignore those of this one.
-        return aeronLauncher.apply(
+        final ClientTransport launched = aeronLauncher.apply(
             aeron, LinkSharing.AUTO == get(LINKS) && null != aeronContext ? LinkSharing.OWN : get(LINKS));
+        return LinkSharing.AUTO == get(LINKS) && launched instanceof AeronClientTransport ?
+            new OverflowTransport(launched, aeron.nanoClock()) : launched;
     }
 
     void release()

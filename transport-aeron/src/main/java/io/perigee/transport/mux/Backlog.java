@@ -8,7 +8,7 @@ import java.util.Arrays;
 /**
  * The frames of a branch that were read from the trunk and are not consumed yet; the window of the branch bounds them.
  * Frames are added to one buffer and read from another, so two threads need a common lock only for {@link #add} and
- * {@link #swap()}. The buffers grow on demand, and are freed when the traffic has ebbed.
+ * {@link #swap()}. The buffers grow on demand.
  */
 final class Backlog
 {
@@ -16,12 +16,19 @@ final class Backlog
     private static final int SMALL_SWAPS_BEFORE_FREEING = 64;
     private static final byte[] EMPTY = {};
 
+    private final boolean keepsBuffers;
     private UnsafeBuffer added = new UnsafeBuffer(EMPTY);
     private UnsafeBuffer read = new UnsafeBuffer(EMPTY);
     private volatile int addedLength;
     private int readLength;
     private int readOffset;
     private int smallSwaps;
+
+    /** @param keepsBuffers false to free the buffers when the traffic has ebbed. */
+    Backlog(final boolean keepsBuffers)
+    {
+        this.keepsBuffers = keepsBuffers;
+    }
 
     void add(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -51,7 +58,7 @@ final class Backlog
     {
         final UnsafeBuffer used = read;
         smallSwaps = addedLength > SMALL_LENGTH ? 0 : Math.min(smallSwaps + 1, SMALL_SWAPS_BEFORE_FREEING);
-        if (SMALL_SWAPS_BEFORE_FREEING == smallSwaps && used.capacity() > 2 * SMALL_LENGTH)
+        if (!keepsBuffers && SMALL_SWAPS_BEFORE_FREEING == smallSwaps && used.capacity() > 2 * SMALL_LENGTH)
         {
             used.wrap(EMPTY);
         }

@@ -22,13 +22,12 @@ abstract class Branch implements Link
     /** Negative, so that they differ from those of the transport's own links. */
     private static final AtomicLong NEXT_ID = new AtomicLong();
 
-    final Backlog backlog = new Backlog();
+    final Backlog backlog;
     /** In the line of the {@link TrunkWriter}. */
     Branch before;
 
     private final long id = NEXT_ID.decrementAndGet();
     private final int branchId;
-    private final int windowLength;
     private final TrunkWriter writer;
     private final Link trunk;
     private final AtomicBoolean isInLine = new AtomicBoolean();
@@ -53,12 +52,12 @@ abstract class Branch implements Link
     /**
      * @param isOpened false if the other end has to be told of the branch.
      */
-    Branch(final TrunkWriter writer, final int branchId, final int windowLength, final boolean isOpened)
+    Branch(final TrunkWriter writer, final int branchId, final Backlog backlog, final boolean isOpened)
     {
         this.writer = writer;
         this.trunk = writer.link();
         this.branchId = branchId;
-        this.windowLength = windowLength;
+        this.backlog = backlog;
         this.isOpened = isOpened;
     }
 
@@ -143,7 +142,7 @@ abstract class Branch implements Link
         abortOwnClaim();
         if (isClosed || isClosedByPeer)
         {
-            return TransportResult.CLOSED;
+            return isClosed || !isEndUnread() ? TransportResult.CLOSED : TransportResult.BACK_PRESSURED;
         }
         if (!isOpened)
         {
@@ -200,6 +199,7 @@ abstract class Branch implements Link
             claimer = null;
             trunk.commit();
             writer.release();
+            writer.flush();
         }
     }
 
@@ -211,6 +211,7 @@ abstract class Branch implements Link
             claimer = null;
             trunk.abort();
             writer.release();
+            writer.flush();
         }
     }
 
@@ -224,6 +225,18 @@ abstract class Branch implements Link
             getInLine();
             onClosed();
         }
+    }
+
+    /** Bytes that the other end may send ahead of the consumed frames. */
+    abstract int windowLength();
+
+    /** Whether a frame of the backlog can be read, after a swap if it needs one. */
+    abstract boolean hasNextFrame();
+
+    /** Whether a write must not report the peer's close yet, because the owner would drop the frames before it. */
+    boolean isEndUnread()
+    {
+        return false;
     }
 
     /** Called by the thread that has closed the branch. */
@@ -283,6 +296,7 @@ abstract class Branch implements Link
         if (FrameAction.ABORT != action)
         {
             consumed += TrunkLayout.cost(length);
+            final int windowLength = windowLength();
             if (consumed + windowLength - receiveLimit >= windowLength / 4)
             {
                 receiveLimit = consumed + windowLength;
@@ -292,12 +306,12 @@ abstract class Branch implements Link
         return action;
     }
 
-    /** Deliver frames of the backlog, up to its next swap. Returns how many were consumed. */
+    /** Deliver frames of the backlog. Returns how many were consumed. */
     final int deliverBacklog(final FrameHandler handler, final int frameLimit)
     {
         int count = 0;
         FrameAction action = FrameAction.CONTINUE;
-        while (FrameAction.CONTINUE == action && count < frameLimit && backlog.hasNext() && !isClosed)
+        while (FrameAction.CONTINUE == action && count < frameLimit && hasNextFrame() && !isClosed)
         {
             action = deliver(handler, backlog.buffer(), backlog.offset(), backlog.length());
             if (FrameAction.ABORT != action)

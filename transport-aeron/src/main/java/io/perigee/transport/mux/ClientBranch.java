@@ -15,16 +15,16 @@ import java.nio.ByteOrder;
  */
 final class ClientBranch extends Branch implements ClientLink
 {
-    private static final int WINDOW_LENGTH = 512 * 1024;
-
     private final ClientTrunk trunk;
     private final Runnable wake;
     private volatile ErrorCode fault = ErrorCode.BROKER_UNREACHABLE;
     private volatile String explanation = "";
+    private volatile boolean isEndUnread = true;
+    private int seenPollCount;
 
     ClientBranch(final ClientTrunk trunk, final TrunkWriter writer, final int branchId, final Runnable wake)
     {
-        super(writer, branchId, WINDOW_LENGTH, false);
+        super(writer, branchId, new Backlog(trunk.policy().keepsBuffers()), false);
         this.trunk = trunk;
         this.wake = wake;
     }
@@ -36,21 +36,20 @@ final class ClientBranch extends Branch implements ClientLink
         {
             return 0;
         }
-        final int connectSteps = trunk.poll();
+        final int connectSteps = trunk.pollUnlessFresh(seenPollCount);
+        seenPollCount = trunk.pollCount();
         // Read first: frames that came before the end are delivered before it.
         final boolean hasEnded = isClosedByPeer();
-        if (backlog.needsSwap())
-        {
-            synchronized (backlog)
-            {
-                backlog.swap();
-            }
-        }
         if (hasEnded && backlog.isEmpty())
         {
             close();
         }
-        return connectSteps + deliverBacklog(handler, frameLimit);
+        final int frames = deliverBacklog(handler, frameLimit);
+        if (hasEnded)
+        {
+            isEndUnread = false;
+        }
+        return connectSteps + frames;
     }
 
     @Override
@@ -81,6 +80,31 @@ final class ClientBranch extends Branch implements ClientLink
     public ErrorCode fault()
     {
         return fault;
+    }
+
+    @Override
+    int windowLength()
+    {
+        return trunk.windowLength();
+    }
+
+    @Override
+    boolean hasNextFrame()
+    {
+        if (backlog.needsSwap())
+        {
+            synchronized (backlog)
+            {
+                backlog.swap();
+            }
+        }
+        return backlog.hasNext();
+    }
+
+    @Override
+    boolean isEndUnread()
+    {
+        return isEndUnread;
     }
 
     @Override

@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 import static io.perigee.transport.mux.TrunkLayout.HEADER_LENGTH;
 
@@ -29,7 +31,10 @@ final class ClientTrunk implements FrameHandler
     /** Time without branches after which the trunk ends. */
     static final long UNUSED_NS = TimeUnit.SECONDS.toNanos(30);
 
-    private static final int FRAME_LIMIT = 256;
+    /** One poll empties the link, so that the frames of other branches do not hold back a branch that polls rarely. */
+    private static final int FRAME_LIMIT = 8192;
+    /** Time for which the poll of one branch also counts for the others. */
+    private static final long FRESH_NS = TimeUnit.MICROSECONDS.toNanos(50);
     private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final BrokerAddress address;
@@ -37,7 +42,10 @@ final class ClientTrunk implements FrameHandler
     private final ClientLink link;
     private final TrunkWriter writer;
     private final NanoClock clock;
+    private final TrunkPolicy policy;
     private final Runnable onRefused;
+    private final AtomicInteger pollCount = new AtomicInteger();
+    private final AtomicLong polledNs = new AtomicLong();
     private final AtomicBoolean isPolled = new AtomicBoolean();
     /** Guarded by this. */
     private final Int2ObjectHashMap<ClientBranch> branches = new Int2ObjectHashMap<>();
@@ -48,6 +56,7 @@ final class ClientTrunk implements FrameHandler
     private long nextHelloNs;
     private long askedNs;
     private boolean isAnswerDue;
+    private volatile int windowLength;
     private volatile boolean isSilent;
     private volatile boolean hasEnded;
 
@@ -59,6 +68,7 @@ final class ClientTrunk implements FrameHandler
         final Lane lane,
         final ClientLink link,
         final NanoClock clock,
+        final TrunkPolicy policy,
         final Runnable onRefused)
     {
         this.address = address;
@@ -66,6 +76,7 @@ final class ClientTrunk implements FrameHandler
         this.link = link;
         this.writer = new TrunkWriter(link);
         this.clock = clock;
+        this.policy = policy;
         this.onRefused = onRefused;
         this.lastUsedNs = clock.nanoTime();
         this.nextHelloNs = lastUsedNs + HELLO_INTERVAL_NS;
@@ -76,6 +87,23 @@ final class ClientTrunk implements FrameHandler
     boolean serves(final BrokerAddress otherAddress, final Lane otherLane)
     {
         return lane == otherLane && address.equals(otherAddress) && !isSilent && !link.isClosed() && !link.isOutdated();
+    }
+
+    TrunkPolicy policy()
+    {
+        return policy;
+    }
+
+    /** The receive window of each branch. */
+    int windowLength()
+    {
+        return windowLength;
+    }
+
+    /** The number of polls so far; wraps around. */
+    int pollCount()
+    {
+        return pollCount.get();
     }
 
     boolean isProgressing()
@@ -110,15 +138,37 @@ final class ClientTrunk implements FrameHandler
             }
             branch = new ClientBranch(this, writer, ++lastBranchId, wake);
             branches.put(branch.branchId(), branch);
+            windowLength = policy.windowLength(branches.size());
         }
         branch.getInLine();
         return branch;
     }
 
-    synchronized void remove(final ClientBranch branch)
+    void remove(final ClientBranch branch)
     {
-        branches.remove(branch.branchId());
-        lastUsedNs = clock.nanoTime();
+        synchronized (this)
+        {
+            branches.remove(branch.branchId());
+            windowLength = policy.windowLength(branches.size());
+            lastUsedNs = clock.nanoTime();
+            if (policy.outlivesBranches() || !branches.isEmpty())
+            {
+                return;
+            }
+            hasEnded = true;
+        }
+        link.close();
+    }
+
+    /**
+     * Like {@link #poll()}, unless another caller has just polled. A poll may make system calls, and a thread with many
+     * branches needs only one in each round.
+     *
+     * @param seenPollCount the {@link #pollCount()} after the previous call of this branch.
+     */
+    int pollUnlessFresh(final int seenPollCount)
+    {
+        return seenPollCount != pollCount.get() && clock.nanoTime() - polledNs.get() < FRESH_NS ? 0 : poll();
     }
 
     /**
@@ -192,6 +242,8 @@ final class ClientTrunk implements FrameHandler
         }
 
         final long nowNs = clock.nanoTime();
+        polledNs.setRelease(nowNs);
+        pollCount.setRelease(pollCount.getPlain() + 1);
         if (nowNs - nextHelloNs >= 0)
         {
             nextHelloNs = nowNs + HELLO_INTERVAL_NS;

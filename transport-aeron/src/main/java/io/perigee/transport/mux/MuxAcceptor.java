@@ -206,10 +206,6 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
         {
             nextBacklog = nextBacklog < backlogged.size() ? nextBacklog : 0;
             final ServerBranch branch = backlogged.get(nextBacklog);
-            if (branch.backlog.needsSwap())
-            {
-                branch.backlog.swap();
-            }
             count += branch.deliverBacklog(handler, frameLimit - count);
             if (branch.backlog.isEmpty() || branch.isClosed())
             {
@@ -334,7 +330,7 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
 
         ServerBranch(final Trunk trunk, final int branchId)
         {
-            super(trunk.writer, branchId, WINDOW_LENGTH, true);
+            super(trunk.writer, branchId, new Backlog(false), true);
             this.trunk = trunk;
         }
 
@@ -343,6 +339,22 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
         public boolean hasUnread()
         {
             return !backlog.isEmpty() || !isClosed() && trunk.writer.link().hasUnread();
+        }
+
+        @Override
+        int windowLength()
+        {
+            return WINDOW_LENGTH;
+        }
+
+        @Override
+        boolean hasNextFrame()
+        {
+            if (backlog.needsSwap())
+            {
+                backlog.swap();
+            }
+            return backlog.hasNext();
         }
 
         @Override

@@ -25,6 +25,7 @@ public final class MuxClientTransport implements ClientTransport
 {
     private final ClientTransport transport;
     private final NanoClock clock;
+    private final TrunkPolicy policy;
     /** By host and port. A restarted broker, which may be newer, has another address. */
     private final Map<String, BrokerAddress> withoutTrunks = new ConcurrentHashMap<>();
     private final Map<String, Object> locks = new ConcurrentHashMap<>();
@@ -35,8 +36,14 @@ public final class MuxClientTransport implements ClientTransport
      */
     public MuxClientTransport(final ClientTransport transport, final NanoClock clock)
     {
+        this(transport, clock, TrunkPolicy.SHARED);
+    }
+
+    MuxClientTransport(final ClientTransport transport, final NanoClock clock, final TrunkPolicy policy)
+    {
         this.transport = transport;
         this.clock = clock;
+        this.policy = policy;
     }
 
     /** Whether a link is a branch, so that its owner is woken and need not poll while it has no unread frames. */
@@ -89,7 +96,8 @@ public final class MuxClientTransport implements ClientTransport
         {
             return link;
         }
-        final ClientTrunk trunk = new ClientTrunk(address, lane, link, clock, () -> withoutTrunks.put(name, address));
+        final ClientTrunk trunk =
+            new ClientTrunk(address, lane, link, clock, policy, () -> withoutTrunks.put(name, address));
         final ClientBranch branch = trunk.tryOpen(wake);
         add(trunk);
         return branch;

@@ -72,16 +72,19 @@ final class TrunkWriter
     /** Write what waits, as far as there is room. */
     void flush()
     {
-        if (hasWaiting() && tryTake())
+        boolean isDue = hasWaiting();
+        while (isDue && tryTake())
         {
             try
             {
-                writeWaiting();
+                isDue = writeWaiting();
             }
             finally
             {
                 release();
             }
+            // A branch of another thread may have found the trunk in use, and that thread may not call again soon.
+            isDue &= null != arrived.get();
         }
     }
 
@@ -114,7 +117,7 @@ final class TrunkWriter
 
     void release()
     {
-        isTaken.setRelease(false);
+        isTaken.set(false);
     }
 
     /** Claim a frame and write its header. The caller has taken the trunk. */

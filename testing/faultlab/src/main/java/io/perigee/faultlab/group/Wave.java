@@ -3,6 +3,8 @@ package io.perigee.faultlab.group;
 import io.perigee.client.Admin;
 import io.perigee.client.AdminRequest;
 import io.perigee.client.BrokerInfo;
+import io.perigee.client.ClientContext;
+import io.perigee.client.LinkSharing;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
 import io.perigee.protocol.ErrorCode;
@@ -130,7 +132,9 @@ final class Wave implements Agent, AutoCloseable
     private static PerigeeClient newDriver(final GroupRig rig, final BrokerInfo member)
     {
         final AeronClientContext aeron = new AeronClientContext().set(AeronClientContext.SEND_TERM_LENGTH, TERM_LENGTH);
-        final PerigeeClient client = PerigeeClient.connect(rig.newContext(Kind.USER, aeron));
+        // Each client stands for a process, so none shares a link.
+        final PerigeeClient client =
+            PerigeeClient.connect(rig.newContext(Kind.USER, aeron).set(ClientContext.LINKS, LinkSharing.OWN));
         // The first link launches the driver, which would spread the wave over seconds.
         client.context().transport().connect(member.address(), Lane.REQUEST).close();
         return client;
