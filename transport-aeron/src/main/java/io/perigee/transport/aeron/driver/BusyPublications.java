@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import static io.perigee.transport.aeron.driver.QuietStreams.MANY_STREAMS;
 import static io.perigee.transport.aeron.driver.QuietStreams.QUIET_LENGTH;
 
 /**
@@ -22,6 +21,7 @@ import static io.perigee.transport.aeron.driver.QuietStreams.QUIET_LENGTH;
  */
 final class BusyPublications
 {
+    static final int MANY_STREAMS = 64;
     /** Between two whole steps, for each publication. A visit takes up to 0.3 us, as it misses the caches. */
     static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(10);
 

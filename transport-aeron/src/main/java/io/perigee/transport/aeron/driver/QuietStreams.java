@@ -11,7 +11,7 @@ import java.util.function.IntSupplier;
  */
 final class QuietStreams
 {
-    static final int MANY_STREAMS = 64;
+    static final int MANY_STREAMS = 32;
     /** Less than a datagram, so that a sender with a window of two is never stopped. */
     static final int QUIET_LENGTH = 1024;
     /** Of so many repeats, the first is sent. */

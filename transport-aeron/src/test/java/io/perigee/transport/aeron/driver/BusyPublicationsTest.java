@@ -17,8 +17,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import static io.perigee.transport.aeron.driver.BusyPublications.MANY_STREAMS;
 import static io.perigee.transport.aeron.driver.BusyPublications.PAUSE_NS;
-import static io.perigee.transport.aeron.driver.QuietStreams.MANY_STREAMS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
