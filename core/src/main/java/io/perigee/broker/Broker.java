@@ -17,10 +17,10 @@ import io.perigee.broker.checkpoint.DurableMarks;
 import io.perigee.broker.checkpoint.LogFollower;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FailureCode;
-import io.perigee.broker.delivery.DamagedRecordReporter;
 import io.perigee.broker.delivery.Delivery;
 import io.perigee.broker.delivery.Dispatcher;
-import io.perigee.broker.delivery.WakeQueue;
+import io.perigee.broker.delivery.pull.DamagedRecordReporter;
+import io.perigee.broker.delivery.queue.WakeQueue;
 import io.perigee.broker.ingress.Ingress;
 import io.perigee.broker.ingress.SendAdapter;
 import io.perigee.broker.lastvalue.LastValueFeed;
@@ -475,17 +475,18 @@ public final class Broker implements AutoCloseable
         keyIndex = new KeyIndex(commitLog);
         checkpointer = newCheckpointer(recovery, checkpointed);
 
+        final Duty prefetcher = delivery.prefetcher(threads::signalPrefetcher);
         final Duty evaluator = delivery.evaluator(threads::signalEvaluator);
         delivery.searcher(new LastValueSearcher(ctx, features.searches, lastValues));
 
         // Delivery comes before ack: a consumer gets the message first, its producer the answer.
-        threads.startHot(role, commitLog.appender()::touch, features.timers,
+        threads.startHot(role, commitLog.appender()::touch, features.timers, delivery::catchUpBytes,
             List.of(ingress, role.sequencer()), List.of(dispatcher, delivery, ack));
         final Duty searcher = new Searcher(ctx, features.searches, keyIndex,
             checkpointer::followedPosition, commitLog, topics, startPosition);
         role.start(threads, flusher, housekeeping, checkpointer, searcher,
             features.timerLoader, features.transactions.reporter(), audit);
-        threads.startBackground(delivery.prefetcher(), shipper.loader(), features.loader);
+        threads.startPrefetcher(prefetcher, shipper.loader(), features.loader);
         threads.startPreparer(preparer);
         threads.startEvaluator(evaluator);
         allocations.watch(threads.byName());

@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
@@ -48,6 +49,7 @@ final class BrokerThreads
     private final BrokerContext ctx;
     private final AgentScheduler scheduler;
     private final Waiter flusher;
+    private final Waiter prefetcher;
     private final Waiter evaluator = new Waiter(EVALUATOR);
     private final FlushGate flushGate;
     private final Doorbell doorbell;
@@ -65,6 +67,7 @@ final class BrokerThreads
         flusher = lull.newWaiter(FlushMode.SYNC != ctx.get(FLUSH_MODE) ? WaitPlan.every(REST_NS) :
             IdleStrategyKind.SPIN == ctx.get(IDLE_STRATEGY) ? WaitPlan.SPIN : WaitPlan.LULL, WaitPlan.LULL);
         flushGate = new FlushGate(flusher);
+        prefetcher = newBackgroundWaiter(LULL_NS);
     }
 
     FlushGate flushGate()
@@ -74,18 +77,20 @@ final class BrokerThreads
 
     /**
      * @param touchLog runs on the thread of all duties, between its sleeps during a silence.
+     * @param catchUp  grows while readers catch up, which keeps that thread awake as new messages do.
      * @param writing  duties up to the append, whose frames to other replicas leave before the others work.
      */
     void startHot(
         final BrokerRole role,
         final Runnable touchLog,
         final TimerCoordinator timers,
+        final LongSupplier catchUp,
         final List<Duty> writing,
         final List<Duty> answering)
     {
         if (ThreadingMode.SHARED == ctx.get(THREADING))
         {
-            startEventLoop(role, new HotLoad(role.hasPeers(), touchLog, timers), writing, answering);
+            startEventLoop(role, new HotLoad(role.hasPeers(), touchLog, timers, catchUp), writing, answering);
         }
         else
         {
@@ -119,7 +124,17 @@ final class BrokerThreads
     void startBackground(final Duty... duties)
     {
         final long restNs = duties[0] instanceof Housekeeping ? scrubRestNs() : LULL_NS;
-        startRinging(duties, lull.newWaiter(WaitPlan.BACKGROUND, WaitPlan.BACKGROUND.resting(REST_NS, restNs)));
+        startRinging(duties, newBackgroundWaiter(restNs));
+    }
+
+    void startPrefetcher(final Duty... duties)
+    {
+        startRinging(duties, prefetcher);
+    }
+
+    void signalPrefetcher()
+    {
+        prefetcher.wakeWithin(WaitPlan.NAP_NS);
     }
 
     void startPreparer(final Duty duty)
@@ -157,6 +172,11 @@ final class BrokerThreads
         threads.putAll(ctx.transport().threads());
 
         return threads;
+    }
+
+    private Waiter newBackgroundWaiter(final long restNs)
+    {
+        return lull.newWaiter(WaitPlan.BACKGROUND, WaitPlan.BACKGROUND.resting(REST_NS, restNs));
     }
 
     /** The scrub checks one slice in a cycle, so it needs enough cycles for its rate. */
@@ -198,18 +218,21 @@ final class BrokerThreads
         private final boolean isReplica;
         private final Runnable touchLog;
         private final TimerCoordinator timers;
+        private final LongSupplier catchUp;
 
-        HotLoad(final boolean isReplica, final Runnable touchLog, final TimerCoordinator timers)
+        HotLoad(
+            final boolean isReplica, final Runnable touchLog, final TimerCoordinator timers, final LongSupplier catchUp)
         {
             this.isReplica = isReplica;
             this.touchLog = touchLog;
             this.timers = timers;
+            this.catchUp = catchUp;
         }
 
         @Override
         public long position()
         {
-            return ctx.positions().append().get();
+            return ctx.positions().append().get() + catchUp.getAsLong();
         }
 
         @Override

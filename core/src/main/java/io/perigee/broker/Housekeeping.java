@@ -1,7 +1,7 @@
 package io.perigee.broker;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.delivery.DamagedRecordReporter;
+import io.perigee.broker.delivery.pull.DamagedRecordReporter;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.state.DeferredReporter;
 import io.perigee.journal.JournalContext;

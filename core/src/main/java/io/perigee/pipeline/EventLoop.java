@@ -40,7 +40,7 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
     /** The state of the hot duties, as far as their waits depend on it. */
     public interface Load
     {
-        /** Of the log; it moves with each message. */
+        /** Grows by the bytes that are appended, and by those that are read for catch-up readers. */
         long position();
 
         /** Grows with each delayed message that enters its queue, also on a follower. */

@@ -254,10 +254,18 @@ abstract class ArchitectureTest
     }
 
     @Test
+    void shouldScheduleAndPublishPullsWithoutNamingSource()
+    {
+        check(noClasses().that().resideInAnyPackage(brokerPackages("delivery.pull"))
+            .should().dependOnClassesThat(resideInAnyPackage(brokerPackages("delivery.."))
+            .and(not(resideInAnyPackage(brokerPackages("delivery.pull"))))));
+    }
+
+    @Test
     void shouldLayerTheBroker()
     {
         final String[] roles = brokerPackages("member", "slave");
-        final String[] stages = brokerPackages("ingress", "sequencer", "ack", "delivery", "checkpoint");
+        final String[] stages = brokerPackages("ingress", "sequencer", "ack", "delivery..", "checkpoint");
         final String[] shared =
             brokerPackages("request", "replication", "append", "session", "config", "state", "metadata", "latency");
         // Any other package is a feature.
@@ -275,7 +283,7 @@ abstract class ArchitectureTest
             .whereLayer("roles").mayOnlyBeAccessedByLayers("wiring")
             .whereLayer("stages").mayOnlyBeAccessedByLayers("wiring", "roles")
             .whereLayer("features").mayOnlyBeAccessedByLayers("wiring", "stages"));
-        check(SlicesRuleDefinition.slices().matching("io.perigee.broker.(ingress|sequencer|ack|delivery|checkpoint)")
+        check(SlicesRuleDefinition.slices().matching("io.perigee.broker.(ingress|sequencer|ack|delivery|checkpoint)..")
             .should().notDependOnEachOther());
         check(noClasses().that().resideInAnyPackage(brokerPackages("checkpoint", "ack"))
             .should().dependOnClassesThat(features)

@@ -1,6 +1,28 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.delivery.keys.WatchAdapter;
+import io.perigee.broker.delivery.keys.WatchReader;
+import io.perigee.broker.delivery.log.LogOrderReader;
+import io.perigee.broker.delivery.log.LogPullAdapter;
+import io.perigee.broker.delivery.log.LogPulls;
+import io.perigee.broker.delivery.pull.DamagedRecordReporter;
+import io.perigee.broker.delivery.pull.DeliverySession;
+import io.perigee.broker.delivery.pull.HotTail;
+import io.perigee.broker.delivery.pull.Prefetcher;
+import io.perigee.broker.delivery.pull.PullScheduler;
+import io.perigee.broker.delivery.pull.PullSession;
+import io.perigee.broker.delivery.pull.RecordPublisher;
+import io.perigee.broker.delivery.queue.CatchUpReader;
+import io.perigee.broker.delivery.queue.PullAdapter;
+import io.perigee.broker.delivery.queue.QueueCursor;
+import io.perigee.broker.delivery.queue.QueuePulls;
+import io.perigee.broker.delivery.queue.TailReader;
+import io.perigee.broker.delivery.queue.VerifiedRecordReader;
+import io.perigee.broker.delivery.queue.WindowPublisher;
+import io.perigee.broker.delivery.sql.FilterAdapter;
+import io.perigee.broker.delivery.sql.FilterEvaluator;
+import io.perigee.broker.delivery.values.LastValueAdapter;
 import io.perigee.broker.group.GroupTable;
 import io.perigee.broker.lastvalue.LastValueFeed;
 import io.perigee.broker.latency.LatencyTracer;
@@ -60,17 +82,21 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private final SessionPublisher publisher;
     private final PullAdapter pullAdapter;
     private final PullScheduler pulls;
+    private final RecordPublisher records;
+    private final QueuePulls queuePulls;
     private final LogPulls logPulls;
     private final WindowPublisher direct;
     private final Prefetcher prefetcher;
     private final FilterEvaluator evaluator;
     private final FilterAdapter filters;
     private final WatchAdapter watches;
+    private final LastValueAdapter values;
     private final LastValueFeed lastValues;
     private final LogShipper shipper;
     private final BrokerPositions positions;
     private final TopicTable topics;
     private final int maxPulls;
+    private Runnable prefetcherSignal;
     private Runnable evaluatorSignal;
     private Duty searcher;
     private Term term;
@@ -88,28 +114,26 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     {
         super(ctx, acceptor, Lane.DELIVERY);
         final HotTail hotTail = new HotTail(ctx, log);
-        final RecordPublisher records = new RecordPublisher(ctx, log.newReader(), shipper);
+        this.records = new RecordPublisher(ctx, log.newReader(), shipper);
         this.direct = new WindowPublisher(ctx, log);
-        final PrefetchQueue scans = new PrefetchQueue(this::signalEvaluator);
-        this.evaluator = new FilterEvaluator(
-            ctx, scans, new VerifiedRecordReader(hotTail, log.newReader(), null), this::signalEvaluator);
+        this.prefetcher = new Prefetcher(ctx, log, hotTail, () -> prefetcherSignal.run());
+        this.evaluator = new FilterEvaluator(ctx, log, hotTail, () -> evaluatorSignal.run());
+        this.pulls = new PullScheduler(ctx, records, consumeQueues, prefetcher, evaluator.scans);
         final FilterMemory filterMemory = new FilterMemory(ctx);
         final WatchLists lists = new WatchLists(ctx, filterMemory);
         final Router router = new Router(ctx, log, lists, dispatcher.wakeQueue()::announceWaiter);
         this.filters = new FilterAdapter(ctx, evaluator, filterMemory);
         this.lastValues = dispatcher.lastValues();
-        final PullScheduler.Readers readers = new PullScheduler.Readers(
-            new TailReader(hotTail, records),
-            new CatchUpReader(new VerifiedRecordReader(hotTail, log.newReader(), damaged), records, lastValues),
-            new WatchReader(lastValues, records, router));
-        this.pulls =
-            new PullScheduler(ctx, readers, router, records, direct, dispatcher.wakeQueue(), consumeQueues, scans);
-        this.watches = new WatchAdapter(lists, pulls, this);
+        this.values = new LastValueAdapter(lastValues, records);
+        final VerifiedRecordReader verified =
+            new VerifiedRecordReader(hotTail, log.newReader(), records.budget().cache(), damaged);
+        this.queuePulls = new QueuePulls(ctx, pulls, new TailReader(hotTail, records),
+            new CatchUpReader(verified, records, prefetcher), direct, router, dispatcher.wakeQueue());
+        this.watches = new WatchAdapter(lists, queuePulls, new WatchReader(lastValues, records, router), this);
         this.publisher = new SessionPublisher(ctx, log.logId());
-        this.pullAdapter = new PullAdapter(ctx, groups, log, watches);
-        this.prefetcher = new Prefetcher(ctx, pulls.singlePrefetches(), pulls.prefetches(), log.newReader(), hotTail);
+        this.pullAdapter = new PullAdapter(ctx, groups, log, queuePulls);
         this.logPulls = new LogPulls(ctx, new LogPullAdapter(ctx, groups.topics(), log),
-            new LogOrderReader(ctx, log, groups.topics(), hotTail, records, damaged), pulls);
+            new LogOrderReader(ctx, log, groups.topics(), hotTail, records, prefetcher, damaged), pulls);
         this.shipper = shipper;
         this.topics = groups.topics();
         this.tracer = ctx.tracer();
@@ -118,9 +142,20 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         this.maxPulls = ctx.get(MAX_PULLS);
     }
 
-    /** The agent that waits for the disk on behalf of catch-up readers. */
-    public Duty prefetcher()
+    /** Grows while readers catch up. For the thread of delivery. */
+    public long catchUpBytes()
     {
+        return pulls.catchUpBytes();
+    }
+
+    /**
+     * The agent that waits for the disk on behalf of catch-up readers. To be called before delivery starts.
+     *
+     * @param signal wakes its thread.
+     */
+    public Duty prefetcher(final Runnable signal)
+    {
+        prefetcherSignal = signal;
         return prefetcher;
     }
 
@@ -157,12 +192,13 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             endAll(ErrorCode.TERM_ENDED);
         }
         logPulls.beginCycle(nowNs);
-        final int workCount = direct.publish() + lastValues.drain() + poll(nowNs) + pulls.doWork(nowNs) +
-            shipper.doWork(nowNs) + filters.doWork() + watches.doWork();
+        final int workCount = direct.publish() + lastValues.drain() + poll(nowNs) + queuePulls.doWork() +
+            pulls.doWork(nowNs) + shipper.doWork(nowNs) + filters.doWork() + watches.doWork();
         if (nowNs - nextTickNs >= 0)
         {
             nextTickNs = nowNs + TICK_NS;
-            pulls.release();
+            records.release();
+            queuePulls.catchUp.release();
             logPulls.release();
             publisher.closeLingering(nowNs);
             checkSessions();
@@ -233,13 +269,12 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
                 break;
 
             case PullLastValuesDecoder.TEMPLATE_ID:
-                session.nextLastValues =
-                    new LastValuePull(new PullLastValuesDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
+                values.onRequest(
+                    session, new PullLastValuesDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
                 break;
 
             case PullWatchDecoder.TEMPLATE_ID:
-                session.nextWatch =
-                    new WatchPull(new PullWatchDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
+                watches.onPullWatch(session, new PullWatchDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
                 break;
 
             case PullStopDecoder.TEMPLATE_ID:
@@ -258,7 +293,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
 
             case DirectReportDecoder.TEMPLATE_ID:
                 reportDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-                onDirectReport(session.pulls.get(reportDecoder.pullId()));
+                queuePulls.onDirectReport(session, reportDecoder, nowNs());
                 break;
 
             case TraceDecoder.TEMPLATE_ID:
@@ -285,6 +320,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         }
         session.pulls.clear();
         filters.remove(session);
+        values.remove(session);
         watches.remove(session);
         shipper.remove(session);
         publisher.close(session, status, nowNs());
@@ -308,29 +344,9 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         return FrameAction.CONTINUE;
     }
 
-    private void signalEvaluator()
-    {
-        evaluatorSignal.run();
-    }
-
     private void endAll(final ErrorCode status)
     {
         sessions().forEach((session) -> end(session, status));
-    }
-
-    private void onDirectReport(final PullSession pull)
-    {
-        if (null == pull || PullSession.State.DIRECT != pull.state())
-        {
-            return;
-        }
-        final long unreadCount = pull.queue().consumeQueue().maxOffset() - pull.nextOffset;
-        pull.queue().sentMessages += Math.max(0, Math.min(reportDecoder.messageCount(), unreadCount));
-        if (reportDecoder.creditLimitBytes() >= 0)
-        {
-            pull.nextSample = tracer.dispatchedCount();
-            pulls.takeBack(pull, reportDecoder.nextQueueOffset(), reportDecoder.creditLimitBytes(), nowNs());
-        }
     }
 
     private void openLogPull(final DeliverySession session, final PullLogDecoder frame)
@@ -351,14 +367,15 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             end(session, ErrorCode.REQUEST_INVALID);
             return;
         }
-        final PullSession pull = pullAdapter.open(session, pullDecoder, count >= maxPulls, nowNs());
-        pull.nextSample = tracer.dispatchedCount();
-        if (null != session.nextLastValues && pull.id() == session.nextLastValues.pullId)
+
+        final PullDecoder.TagHashesDecoder tags = pullDecoder.tagHashes();
+        final QueueCursor cursor = pullAdapter.open(session, pullDecoder, tags.count(), count >= maxPulls);
+        if (pullDecoder.filterId() > 0 && !cursor.pull.isOver())
         {
-            pull.lastValues = session.nextLastValues;
+            filters.open(cursor, queuePulls, pullDecoder.filterId(), nowNs());
         }
-        session.nextLastValues = null;
-        session.pulls.put(pull.id(), pull);
-        pulls.add(pull, nowNs());
+        values.open(cursor, queuePulls);
+        watches.open(cursor, tags);
+        pulls.add(cursor.pull, nowNs());
     }
 }

@@ -1,6 +1,7 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.delivery.queue.WakeQueue;
 import io.perigee.broker.lastvalue.LastValueFeed;
 import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.broker.metadata.RecordVersions;

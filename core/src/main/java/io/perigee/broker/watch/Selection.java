@@ -14,6 +14,9 @@ import org.agrona.DirectBuffer;
  */
 public final class Selection
 {
+    /** Selects all messages. The router never serves it, so it never changes. */
+    public static final Selection ALL = new Selection(null, null, null, null, null);
+
     final TopicQueue queue;
     final Matches matches;
     /** Null while the router does not serve it. */

@@ -234,11 +234,12 @@ public final class CommitLog implements AutoCloseable
         final BatchExcerpt excerpt,
         final long position,
         final int distance,
+        final BatchExcerpt.Scope scope,
         final long maxCount,
         final int maxLength,
         final long credit)
     {
-        excerpt.measure(window.buffer(), window.offset(position), distance, maxCount, maxLength, credit);
+        excerpt.measure(window.buffer(), window.offset(position), distance, scope, maxCount, maxLength, credit);
         return window.holds(position);
     }
 

@@ -1,5 +1,6 @@
 package io.perigee.journal.log;
 
+import io.perigee.journal.record.BatchExcerpt;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.record.RecordLayout;
@@ -324,6 +325,20 @@ public final class LogReader implements AutoCloseable
         }
         return position < window.writtenPosition() && !isGone(start) && wrap(start) &&
             BatchLayout.expand(buffer, offset, offset + distance, position, target, at, lengthBytes);
+    }
+
+    /** As {@link #copyMessage}, for an excerpt that starts with the message. False if it has left the tail window. */
+    public boolean copyExcerpt(
+        final BatchExcerpt excerpt,
+        final long position,
+        final int distance,
+        final int lengthBytes,
+        final MutableDirectBuffer target,
+        final int at)
+    {
+        final long start = position - distance;
+        return excerpt.copy(window.buffer(), window.offset(start), distance, start, target, at, lengthBytes) &&
+            window.holds(start);
     }
 
     /**

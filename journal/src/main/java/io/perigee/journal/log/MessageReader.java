@@ -69,12 +69,6 @@ public final class MessageReader
         return message.seek(position) ? message.length() : LogReader.DAMAGED;
     }
 
-    /** Go to the next message of the batch record that is kept; false if there is none. */
-    public boolean nextOfBatch()
-    {
-        return NOTHING_KEPT != batchPosition && message.next();
-    }
-
     /** The cursor at what was read last, until the log reader is used again. It may lack the body. */
     public MessageCursor message()
     {

@@ -58,24 +58,12 @@ public final class BatchExcerpt
     }
 
     /** Turn the copy of a header into that of an excerpt, which has this length in all and one type for all entries. */
-    public static void putHeader(
+    private static void putHeader(
         final MutableDirectBuffer buffer, final int offset, final int length, final long recordPosition)
     {
         buffer.putInt(offset + RecordLayout.LENGTH_OFFSET, length, LITTLE_ENDIAN);
         buffer.putByte(offset + RecordLayout.TYPE_OFFSET, (byte)RecordType.BATCH);
         buffer.putLong(offset + RecordLayout.DELIVERED_POSITION_OFFSET, recordPosition, LITTLE_ENDIAN);
-    }
-
-    /** Find the longest excerpt of short entries. */
-    public void measure(
-        final DirectBuffer source,
-        final int record,
-        final int distance,
-        final long maxCount,
-        final int maxLength,
-        final long credit)
-    {
-        measure(source, record, distance, Scope.SHORT, maxCount, maxLength, credit);
     }
 
     /**

@@ -72,6 +72,23 @@ public final class MessageCursor
         return hasMessage && position() == position;
     }
 
+    /**
+     * Go to a message without a walk. The distance must come from a consume queue, because a body can imitate an entry.
+     *
+     * @return false if no message fits there.
+     */
+    public boolean moveTo(final int newDistance)
+    {
+        final int room = RecordLayout.length(buffer, record) - newDistance;
+        isAtMessage = !RecordType.isBatch(type) ? 0 == newDistance && RecordType.isOfQueues(type) :
+            room >= BatchLayout.SHORT_HEADER_LENGTH &&
+            newDistance == BatchLayout.distance(buffer, record + newDistance) &&
+            room >= BatchLayout.entryLength(buffer, record + newDistance);
+        distance = isAtMessage ? newDistance : 0;
+
+        return isAtMessage;
+    }
+
     /** Whether the cursor is at a message. */
     public boolean isAtMessage()
     {

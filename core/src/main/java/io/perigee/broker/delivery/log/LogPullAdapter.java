@@ -1,0 +1,148 @@
+package io.perigee.broker.delivery.log;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.delivery.pull.DeliverySession;
+import io.perigee.broker.delivery.pull.PullAccess;
+import io.perigee.broker.delivery.pull.PullSession;
+import io.perigee.broker.state.Term;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.record.BatchExcerpt;
+import io.perigee.journal.record.RecordLayout;
+import io.perigee.pipeline.Position;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FilterLimits;
+import io.perigee.protocol.PullLogDecoder;
+import org.agrona.concurrent.status.AtomicCounter;
+
+/** Turns a PullLog frame into a pull session that has a start, or ends at once. Part of delivery. */
+public final class LogPullAdapter
+{
+    private static final long EARLIEST = -1;
+    private static final long LATEST = -2;
+    private static final long SAME_LOG = Long.MAX_VALUE;
+
+    private final TopicTable topics;
+    private final CommitLog log;
+    private final Position dispatch;
+    private final AtomicCounter quotaHits;
+
+    public LogPullAdapter(final BrokerContext ctx, final TopicTable topics, final CommitLog log)
+    {
+        this.topics = topics;
+        this.log = log;
+        this.dispatch = ctx.positions().dispatch();
+        this.quotaHits = ctx.counters().quotaHits();
+    }
+
+    public PullSession open(
+        final DeliverySession session, final PullLogDecoder frame, final LogOrderReader reader, final long nowNs)
+    {
+        final PullSession pull = new PullSession(session, frame.pullId(), Long.MAX_VALUE, frame.creditLimitBytes());
+        final LogSource source = new LogSource(pull, reader, nowNs);
+        source.scope = frame.actingVersion() >= BatchExcerpt.ANY_ENTRY_SCHEMA_VERSION ?
+            BatchExcerpt.Scope.TOPIC : BatchExcerpt.Scope.SHORT;
+        pull.turnTo(source);
+
+        ErrorCode status = addTopics(source, frame.topics());
+        status = ErrorCode.OK == status ? start(source, frame) : status;
+        if (ErrorCode.OK != status)
+        {
+            pull.end(status);
+        }
+        return pull;
+    }
+
+    private ErrorCode addTopics(final LogSource source, final PullLogDecoder.TopicsDecoder rows)
+    {
+        if (0 == rows.count() || rows.count() > FilterLimits.MAX_LOG_ORDER_TOPICS)
+        {
+            return ErrorCode.REQUEST_INVALID;
+        }
+
+        final PullSession pull = source.pull;
+        final DeliverySession session = pull.session();
+        while (rows.hasNext())
+        {
+            final Topic topic = topics.byId(rows.next().topicId());
+            if (null == topic)
+            {
+                return ErrorCode.TOPIC_NOT_FOUND;
+            }
+            // The rate is that of the user, so any of these applies it.
+            pull.access = null == session.user ? null : new PullAccess(session, topic.name(), null, false, quotaHits);
+            source.add(topic, pull.access);
+        }
+        return source.readStatus();
+    }
+
+    private ErrorCode start(final LogSource source, final PullLogDecoder frame)
+    {
+        final Term term = source.pull.session().term;
+        final long minPosition = log.minPosition();
+        final long endPosition = dispatch.get();
+        if (EARLIEST == frame.position())
+        {
+            return startAt(source, minPosition, 0);
+        }
+
+        source.alignedPosition = endPosition;
+        if (LATEST == frame.position())
+        {
+            return endPosition < term.readyPosition() ? ErrorCode.OFFSET_NOT_AVAILABLE :
+                endPosition <= minPosition ? startAt(source, minPosition, 0) :
+                startAt(source, endPosition - RecordLayout.ALIGNMENT, LogSource.ANY_TERM);
+        }
+
+        source.lastSharedTerm = log.lastSharedTerm(frame.logId());
+        final ErrorCode status = check(frame, term, endPosition);
+        return ErrorCode.OK == status ? startAt(source, frame.position(), frame.term()) : status;
+    }
+
+    /** Check a bookmark as far as that needs no record. */
+    private ErrorCode check(final PullLogDecoder bookmark, final Term term, final long endPosition)
+    {
+        final long position = bookmark.position();
+        final boolean isAtStart = 0 == bookmark.term();
+        if (position < 0 || bookmark.term() < 0 || isAtStart && 0 != position % log.identity().segmentLength())
+        {
+            return ErrorCode.BOOKMARK_INVALID;
+        }
+
+        final long lastSharedTerm = log.lastSharedTerm(bookmark.logId());
+        if (0 == lastSharedTerm)
+        {
+            return ErrorCode.LOG_CHANGED;
+        }
+        if (bookmark.term() > lastSharedTerm)
+        {
+            return ErrorCode.OFFSET_MOVED;
+        }
+        if (position < endPosition ||
+            isAtStart && position == endPosition && (0 == position || SAME_LOG == lastSharedTerm))
+        {
+            return ErrorCode.OK;
+        }
+
+        return isPending(bookmark, term) ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.OFFSET_MOVED;
+    }
+
+    /** Whether a bookmark past the dispatch position may be right: another replica, or the last start, was further. */
+    private boolean isPending(final PullLogDecoder bookmark, final Term term)
+    {
+        return bookmark.position() < log.appendPosition() || term.isElected() && bookmark.term() > term.number();
+    }
+
+    private static ErrorCode startAt(final LogSource pull, final long position, final long term)
+    {
+        pull.start = 0 == term ? LogSource.Start.DONE : LogSource.Start.SEARCH;
+        if (0 == term && position > 0 && SAME_LOG != pull.lastSharedTerm)
+        {
+            pull.start = LogSource.Start.CHECK_NEXT;
+        }
+        pull.cursor.recordPosition = position;
+        pull.cursor.mark(position, term);
+        return ErrorCode.OK;
+    }
+}

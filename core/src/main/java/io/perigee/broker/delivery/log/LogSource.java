@@ -1,0 +1,159 @@
+package io.perigee.broker.delivery.log;
+
+import io.perigee.broker.delivery.pull.PullAccess;
+import io.perigee.broker.delivery.pull.PullSession;
+import io.perigee.broker.delivery.pull.PullSource;
+import io.perigee.broker.delivery.pull.Stretch;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.record.BatchExcerpt;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.PullEndEncoder;
+import org.agrona.collections.IntHashSet;
+
+import java.util.ArrayList;
+
+/** Whole topics in log order, and the progress of a pull in them. The {@link LogOrderReader} sends the messages. */
+final class LogSource implements PullSource
+{
+    /** As the term of a bookmark that the broker has chosen. */
+    static final long ANY_TERM = -1;
+
+    /** Steps of the start. */
+    enum Start
+    {
+        /** The prefetcher must find the record that holds the bookmark. */
+        SEARCH,
+        /** That record must have the term of the bookmark. */
+        CHECK,
+        /** The bookmark has no record in the log. The next record must show that it has the same history. */
+        CHECK_NEXT,
+        DONE
+    }
+
+    final PullSession pull;
+    /** After the frames that were sent. Until the start is done, its mark is the client's bookmark. */
+    final LogCursor cursor = new LogCursor();
+    /** After the frame that is being sent. */
+    final LogCursor next = new LogCursor();
+    /** Written by the prefetcher too, as is the cursor at the search. */
+    Start start = Start.DONE;
+    /**
+     * Records before this position are verified even in the hot tail, because a bookmark can point into a body that
+     * imitates one. It is the end of the log at the start of the pull; 0 from the start of the log.
+     */
+    long alignedPosition;
+    /** The last term that the bookmark's log has in common with this one. */
+    long lastSharedTerm = Long.MAX_VALUE;
+    /** Of the message that is sent in parts. */
+    int partedLength;
+    TopicQueue partedQueue;
+    long nextMarkNs;
+    /** The entries that the client reads in an excerpt. */
+    BatchExcerpt.Scope scope;
+
+    private final LogOrderReader reader;
+    private final IntHashSet topicIds = new IntHashSet();
+    /** The first queue of each topic, whose status is that of the topic. */
+    private final ArrayList<TopicQueue> queues = new ArrayList<>();
+    private final ArrayList<PullAccess> rights = new ArrayList<>();
+
+    LogSource(final PullSession pull, final LogOrderReader reader, final long nowNs)
+    {
+        this.pull = pull;
+        this.reader = reader;
+        nextMarkNs = nowNs;
+    }
+
+    @Override
+    public boolean send(final long nowNs)
+    {
+        return reader.send(this, nowNs);
+    }
+
+    @Override
+    public long position()
+    {
+        return cursor.position();
+    }
+
+    /** At the start, the first record is the one that holds the bookmark. */
+    @Override
+    public long prefetch(final long from, final Stretch stretch)
+    {
+        if (Start.SEARCH != start)
+        {
+            return stretch.addRecords(from);
+        }
+        cursor.recordPosition = stretch.startAround(from);
+        start = Start.CHECK;
+        return stretch.addRecords(cursor.recordPosition);
+    }
+
+    /** The client resumes at its bookmark. */
+    @Override
+    public void describeEnd(final PullEndEncoder end)
+    {
+        end.nextQueueOffset(0).minQueueOffset(0).maxQueueOffset(0);
+    }
+
+    @Override
+    public boolean isGap(final ErrorCode status)
+    {
+        return ErrorCode.OFFSET_MOVED == status || PullSource.super.isGap(status);
+    }
+
+    /** @param access null without a user. */
+    void add(final Topic topic, final PullAccess access)
+    {
+        topicIds.add(topic.id());
+        queues.add(topic.queue(0));
+        if (null != access)
+        {
+            rights.add(access);
+        }
+    }
+
+    boolean wants(final int topicId)
+    {
+        return topicIds.contains(topicId);
+    }
+
+    /** Whether the log holds all messages that are still to be sent. */
+    boolean isComplete(final TopicTable topics)
+    {
+        final long firstPosition = 0 == cursor.markTerm ? cursor.markPosition : cursor.markPosition + 1;
+        final long position = Start.DONE == start ? cursor.position() : firstPosition;
+        boolean isComplete = true;
+        for (int i = 0; i < queues.size() && isComplete; i++)
+        {
+            final Topic topic = topics.byId(queues.get(i).topicId());
+            isComplete = null != topic;
+            for (int queueId = 0; isComplete && queueId < topic.storedQueueCount(); queueId++)
+            {
+                isComplete = topic.queue(queueId).consumeQueue().isCompleteFrom(position);
+            }
+        }
+        return isComplete;
+    }
+
+    @Override
+    public ErrorCode readStatus()
+    {
+        for (int i = 0; i < rights.size(); i++)
+        {
+            if (rights.get(i).isDenied())
+            {
+                return ErrorCode.ACCESS_DENIED;
+            }
+        }
+
+        ErrorCode status = ErrorCode.OK;
+        for (int i = 0; i < queues.size() && ErrorCode.OK == status; i++)
+        {
+            status = queues.get(i).readStatus();
+        }
+        return status;
+    }
+}

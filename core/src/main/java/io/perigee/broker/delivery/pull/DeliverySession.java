@@ -1,0 +1,77 @@
+package io.perigee.broker.delivery.pull;
+
+import io.perigee.broker.session.Session;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.broker.watch.SessionList;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.Link;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * A client's session on the delivery lane. Owned by the delivery agent.
+ */
+public final class DeliverySession extends Session
+{
+    /** The pulls that have not ended, by the client's ids. */
+    public final Long2ObjectHashMap<PullSession> pulls = new Long2ObjectHashMap<>();
+    /** Those of them that wait for a turn of catch-up work. */
+    final LatePulls late = new LatePulls();
+    /** The watch lists, by the client's ids. */
+    public final Int2ObjectHashMap<SessionList> lists = new Int2ObjectHashMap<>();
+    /** The list that is being defined or changed, until the reply; null if there is none. */
+    public SessionList changedList;
+    /** Last cycle in which the transport had no room for this session. */
+    long blockedCycle = -1;
+    /** When catch-up readers may try again after that. */
+    long retryNs;
+    /** Of the frames of all its pulls. */
+    long claimedBytes;
+    /** Whether the client has asked for the tail window, and there was no room for the reply yet. */
+    public boolean isWindowReplyDue;
+    /** Whether the client has mapped the tail window. */
+    public boolean hasWindow;
+    /** Whether it can read packed batch records there. */
+    public boolean readsPacked;
+    /** Bytes of a SQL filter without room that are still to arrive. */
+    public int refusedFilterBytes;
+
+    private final TopicTable topics;
+
+    public DeliverySession(final Link link, final TopicTable topics, final long nowNs)
+    {
+        super(link);
+        this.topics = topics;
+        retryNs = nowNs;
+    }
+
+    /** Check the right to a watch list, which costs time for each message of its topic. Audits a refusal. */
+    public ErrorCode admitWatch(final int topicId)
+    {
+        final String topic = topics.nameOf(topicId);
+        if (isDenied(topic))
+        {
+            onRefusal("pull", topic, null, ErrorCode.ACCESS_DENIED);
+            return ErrorCode.ACCESS_DENIED;
+        }
+
+        // A later topic could get this id.
+        return null != user && null == topic ? ErrorCode.TOPIC_NOT_FOUND : ErrorCode.OK;
+    }
+
+    @Override
+    protected boolean hasLostRight()
+    {
+        return isDenied(changedList) || lists.values().stream().anyMatch(this::isDenied);
+    }
+
+    private boolean isDenied(final SessionList list)
+    {
+        return null != list && isDenied(topics.nameOf(list.topicId()));
+    }
+
+    private boolean isDenied(final String topic)
+    {
+        return null != user && null != topic && !user.rights().mayReadAll(topic);
+    }
+}

@@ -1,0 +1,40 @@
+package io.perigee.broker.delivery.queue;
+
+/**
+ * The messages of a queue. The pull starts with the catch-up reader, continues with the tail reader, and is handed to a
+ * client that reads the tail window itself. It returns to the catch-up reader when it falls behind.
+ */
+public final class QueueSource extends CursorSource
+{
+    public QueueSource(final QueueCursor cursor, final QueuePulls pulls)
+    {
+        super(cursor, pulls);
+    }
+
+    @Override
+    public AddedValues addedValues()
+    {
+        return AddedValues.ON_REQUEST;
+    }
+
+    @Override
+    protected boolean sendMessages(final long nowNs)
+    {
+        skipUnwanted();
+        if (cursor.isCatchingUp)
+        {
+            final boolean isSent = pulls.catchUp.send(cursor, nowNs);
+            if (cursor.isCatchingUp)
+            {
+                return isSent;
+            }
+        }
+
+        if (!cursor.changes.isChanging() && pulls.direct.tryHandOver(cursor, nowNs))
+        {
+            pulls.router.detach(cursor.selection);
+            return false;
+        }
+        return pulls.tail.send(cursor, nowNs);
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * The source of pulls that read last values.
+ */
+package io.perigee.broker.delivery.values;
