@@ -3,6 +3,7 @@ package io.perigee.journal.log;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
+import io.perigee.journal.record.Words;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -33,6 +34,8 @@ public final class BatchCache
     private long head;
     private int offset;
     private long verifiedBytes;
+    /** Prevents the compiler from removing the reads of {@link #touch}. */
+    private int touchedSum;
 
     /** @param keptLength a copy stays valid after its use until so many further bytes were verified. */
     public BatchCache(final int segmentLength, final int keptLength)
@@ -49,7 +52,7 @@ public final class BatchCache
     /** As {@link LogReader#verifiedAt}, for a committed record. The reader does not move if there is a copy. */
     public int verifiedAt(final LogReader reader, final long position)
     {
-        final int slot = 2 * (int)(position >> SLOT_SHIFT) & slots.length - 1;
+        final int slot = slot(position);
         if (position == slots[slot] && head - slots[slot + 1] < capacity - keptLength && !reader.isRemoved(position))
         {
             offset = (int)slots[slot + 1] & capacity - 1;
@@ -57,6 +60,17 @@ public final class BatchCache
         }
 
         return load(reader, position, slot);
+    }
+
+    /**
+     * Start to load an entry into the processor's cache, if its record has a copy. The messages of one queue among many
+     * lie far apart. Touched one after the other, they wait for memory together.
+     */
+    public void touch(final long position, final int distance)
+    {
+        final long entry = buffer.addressOffset() + ((int)slots[slot(position) + 1] + distance & capacity - Long.BYTES);
+        touchedSum += Words.getInt(null, entry) + Words.getInt(null, entry + BitUtil.CACHE_LINE_LENGTH) +
+            Words.getInt(null, entry + 2 * BitUtil.CACHE_LINE_LENGTH);
     }
 
     /** Drop all copies, so that the next reader of a record finds damage in its segment. */
@@ -80,6 +94,11 @@ public final class BatchCache
     public long verifiedBytes()
     {
         return verifiedBytes;
+    }
+
+    private int slot(final long position)
+    {
+        return 2 * (int)(position >> SLOT_SHIFT) & slots.length - 1;
     }
 
     private int load(final LogReader reader, final long position, final int slot)

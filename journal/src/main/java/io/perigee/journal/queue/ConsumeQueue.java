@@ -181,8 +181,13 @@ public final class ConsumeQueue
         {
             return ABSENT;
         }
-        if (queueOffset >= writtenOffset() && readPage(queueOffset, entry) || files.read(queueOffset, entry))
+        if (queueOffset >= writtenOffset() && readPage(queueOffset, entry))
         {
+            return FOUND;
+        }
+        if (files.read(queueOffset, entry))
+        {
+            entry.keepBlock(this);
             return FOUND;
         }
         return request(queueOffset);

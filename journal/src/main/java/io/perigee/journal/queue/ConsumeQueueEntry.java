@@ -1,5 +1,6 @@
 package io.perigee.journal.queue;
 
+import io.perigee.journal.log.BatchCache;
 import io.perigee.journal.record.Words;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -35,7 +36,7 @@ public final class ConsumeQueueEntry
     private final ByteBuffer bytes = ByteBuffer.allocateDirect(ConsumeQueuePage.LENGTH);
     private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
     private final ConsumeQueueBlockLoader loader = new ConsumeQueueBlockLoader();
-    /** Of the entries that were copied from a page; null if there are none. */
+    /** The queue of the entries in the buffer; null if there are none. */
     private ConsumeQueue keptQueue;
     private long keptOffset;
     private int keptCount;
@@ -91,6 +92,19 @@ public final class ConsumeQueueEntry
         distance = newDistance;
     }
 
+    /** {@linkplain BatchCache#touch Touch} the last message and the next ones, as far as they are kept. */
+    public void touch(final BatchCache cache, final long queueOffset, final int count)
+    {
+        final int first = (int)(queueOffset - keptOffset);
+        final int length = Math.min(count, keptCount - first) * LENGTH;
+        final long address = Words.address(buffer, first * LENGTH, length);
+        for (int i = 0; i < length; i += LENGTH)
+        {
+            final int itsDistance = Math.max(0, Words.getInt(null, address + i + TAG_HASH_OFFSET + Integer.BYTES));
+            cache.touch(Words.getLong(null, address + i) - itsDistance, itsDistance);
+        }
+    }
+
     /** Read from a file; false if housekeeping must open it or rebuild the block first. */
     boolean read(final ConsumeQueueFile newFile, final long queueOffset)
     {
@@ -120,6 +134,14 @@ public final class ConsumeQueueEntry
         keptQueue = queue;
         keptOffset = queueOffset;
         keptCount = count;
+    }
+
+    /** Let later reads use the block that was just read from a file of a queue. */
+    void keepBlock(final ConsumeQueue queue)
+    {
+        keptQueue = queue;
+        keptOffset = block * ConsumeQueuePage.ENTRIES;
+        keptCount = blockEntries;
     }
 
     /** Read one of the copied entries; false if it is not among them. */

@@ -204,7 +204,8 @@ public final class RecordPublisher
      * @param position of a message near that offset, which decides the replica to read from.
      * @return false if nothing was sent.
      */
-    public boolean sendProgress(final PullSession newPull, final long position, final long nextOffset, final long maxOffset)
+    public boolean sendProgress(
+        final PullSession newPull, final long position, final long nextOffset, final long maxOffset)
     {
         begin(newPull);
         slicePositions[0] = position;

@@ -59,7 +59,8 @@ public final class PullAdapter
      * @param tagCount of the frame.
      * @param isFull   whether the client has as many pulls as it may.
      */
-    public QueueCursor open(final DeliverySession session, final PullDecoder frame, final int tagCount, final boolean isFull)
+    public QueueCursor open(
+        final DeliverySession session, final PullDecoder frame, final int tagCount, final boolean isFull)
     {
         final Topic topic = topics.byId(frame.topicId());
         final TopicQueue queue = null == topic ? null : topic.queue(frame.queueId());

@@ -26,6 +26,9 @@ public final class VerifiedRecordReader
     /** A part of the queue has to be opened or rebuilt first, or the record to be repaired. */
     static final int UNREADABLE = -2;
 
+    /** Divides the entries of a block of a consume queue. */
+    private static final int TOUCHED_TOGETHER = 20;
+
     private final HotTail hotTail;
     private final LogReader reader;
     private final BatchCache cache;
@@ -74,6 +77,10 @@ public final class VerifiedRecordReader
             return VALID;
         }
 
+        if (0 == queueOffset % TOUCHED_TOGETHER && entry.distance() > 0)
+        {
+            entry.touch(cache, queueOffset, TOUCHED_TOGETHER);
+        }
         final int length = cache.verifiedAt(reader, position);
         if (LogReader.NO_RECORD == length)
         {
@@ -96,7 +103,8 @@ public final class VerifiedRecordReader
     public int read(final QueueCursor cursor, final long queueOffset)
     {
         final int result = readEntry(cursor.queue, queueOffset);
-        return VALID == result && cursor.selection.wantsTag(entry.tagHash()) ? verify(cursor.queue, queueOffset) : result;
+        return VALID == result && cursor.selection.wantsTag(entry.tagHash()) ?
+            verify(cursor.queue, queueOffset) : result;
     }
 
     /** The message that was verified last. It may lack the body. */
