@@ -1,6 +1,8 @@
 package io.perigee.broker.history;
 
+import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.RecordsDecoder;
 import org.agrona.DirectBuffer;
@@ -25,7 +27,24 @@ public final class DeliveredRecords
             RecordLayout.crcAt(crc32c.getValue(), RecordLayout.deliveredPosition(buffer, record));
     }
 
-    /** The same for the first message of a valid frame of any kind; false without one. */
+    /** Messages in a record or an excerpt. */
+    public static int messageCount(final DirectBuffer buffer, final int record)
+    {
+        if (!RecordType.isBatch(RecordLayout.type(buffer, record)))
+        {
+            return 1;
+        }
+
+        final int end = record + RecordLayout.length(buffer, record);
+        int count = 0;
+        for (int entry = RecordLayout.bodyOffset(buffer, record); entry < end; count++)
+        {
+            entry += BatchLayout.entryLength(buffer, entry);
+        }
+        return count;
+    }
+
+    /** {@link #isFromBatchRecord} for the first message of a valid frame of any kind; false without one. */
     public static boolean startsWithBatchRecord(final DirectBuffer buffer, final int frame)
     {
         final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, frame);

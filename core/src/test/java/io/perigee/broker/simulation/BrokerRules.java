@@ -209,8 +209,8 @@ final class BrokerRules implements FrameTap
         {
             final int recordLength = RecordLayout.length(buffer, record);
             checkShown(buffer, record);
+            count += DeliveredRecords.messageCount(buffer, record);
             record += recordLength;
-            count++;
         }
 
         if (count != recordsDecoder.recordCount() || record != end)
