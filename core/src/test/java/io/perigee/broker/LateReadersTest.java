@@ -1,0 +1,221 @@
+package io.perigee.broker;
+
+import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.state.BrokerCounters;
+import io.perigee.journal.record.RecordView;
+import io.perigee.journal.storage.DirectoryLayout;
+import io.perigee.journal.storage.PositionName;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.PullEndDecoder;
+import io.perigee.protocol.RecordsDecoder;
+import io.perigee.transport.Lane;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.nio.file.Path;
+import java.util.Random;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Readers of old messages share verified records and a budget, and come after live readers. */
+class LateReadersTest
+{
+    private static final int DELIVERY_AGENT = 3;
+    private static final int PREFETCHER_AGENT = 7;
+    private static final int RUN_LENGTH = 20;
+    private static final int BODY_LENGTH = 100;
+    private static final long MUCH_CREDIT = 1 << 30;
+
+    private final BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC);
+    private final TestClient producer = TestClient.connected(fixture, Lane.REQUEST);
+    private int sentCount;
+
+    @AfterEach
+    void after()
+    {
+        fixture.close();
+    }
+
+    @Test
+    void shouldServeVerifiedCopyOfRecordThatRotsBetweenTwoReaders()
+    {
+        sendRuns(3);
+        restart();
+        final Reader second = new Reader(1, 0, 1);
+        final Reader first = new Reader(1, 0, MUCH_CREDIT);
+        fixture.runUntilIdle();
+        assertEquals(sentCount, first.take());
+
+        fixture.storage.flipBit(
+            Path.of("/data", DirectoryLayout.COMMIT_LOG, PositionName.of(0)), first.lastPosition + BODY_LENGTH, 0);
+        second.client.credit(1, MUCH_CREDIT);
+        fixture.runUntilIdle();
+        assertEquals(sentCount, second.take());
+
+        final Reader later = new Reader(1, 0, MUCH_CREDIT);
+        fixture.runUntilIdle();
+        assertTrue(later.take() < sentCount);
+        assertEquals(ErrorCode.CORRUPT, later.endStatus);
+    }
+
+    @Test
+    void shouldServeReadersAtAllDistancesWhileCopiesAreReplaced()
+    {
+        sendRuns(150);
+        restart();
+        final int pulls = 6;
+        final Reader reader = new Reader(pulls, 0, 1);
+        final long[] credits = new long[pulls];
+        final Random random = new Random(1);
+        int count = 0;
+        for (int i = 0; i < 1_000 && count < pulls * sentCount; i++)
+        {
+            final int pull = random.nextInt(pulls);
+            credits[pull] += random.nextInt(60_000);
+            reader.client.credit(pull + 1, credits[pull]);
+            fixture.runUntilIdle();
+            count += reader.take();
+        }
+        assertEquals(pulls * sentCount, count);
+    }
+
+    @Test
+    void shouldPrefetchNextStretchBeforeTheLastIsSent()
+    {
+        sendRuns(40);
+        restart();
+        final Reader reader = new Reader(1, 0, 10 * BODY_LENGTH);
+        fixture.runUntilIdle();
+        assertTrue(reader.take() < 10);
+
+        final long stretchLength = BrokerFixture.SEGMENT_LENGTH / 4;
+        fixture.step(PREFETCHER_AGENT);
+        assertEquals(2, fixture.counter(BrokerCounters.TYPE_PREFETCHED_BYTES) / stretchLength);
+    }
+
+    @Test
+    void shouldGiveEachSessionTheSameShare()
+    {
+        sendRuns(20);
+        final Reader wide = new Reader(100, 0, 1);
+        final Reader narrow = new Reader(10, 0, 1);
+        fixture.runUntilIdle();
+        narrow.giveCredit();
+        wide.giveCredit();
+        for (int i = 0; i < 8; i++)
+        {
+            fixture.step(DELIVERY_AGENT);
+        }
+
+        final int narrowCount = narrow.take();
+        assertTrue(narrowCount > 0);
+        assertEquals(narrowCount, wide.take(), narrowCount / 3.0);
+    }
+
+    @Test
+    void shouldSendLiveMessageBeforeBacklogs()
+    {
+        sendRuns(20);
+        final Reader live = new Reader(1, sentCount, MUCH_CREDIT);
+        final Reader late = new Reader(500, 0, 1);
+        fixture.runUntilIdle();
+        late.giveCredit();
+        producer.send(1, 0, body(sentCount));
+        for (int i = 0; i < 2 * PREFETCHER_AGENT; i++)
+        {
+            fixture.step(i % PREFETCHER_AGENT);
+        }
+
+        assertEquals(1, live.take());
+        final int lateCount = late.take();
+        assertTrue(lateCount > 0 && lateCount < 2 * sentCount, lateCount + " old messages in two cycles");
+    }
+
+    private static String body(final long queueOffset)
+    {
+        return String.format("%" + BODY_LENGTH + "s", queueOffset);
+    }
+
+    private void sendRuns(final int count)
+    {
+        for (int run = 0; run < count; run++)
+        {
+            for (int i = 0; i < RUN_LENGTH; i++)
+            {
+                producer.send(1, 0, body(sentCount++));
+            }
+            while (null != producer.awaitReply())
+            {
+                producer.keepAlive();
+            }
+        }
+    }
+
+    private void restart()
+    {
+        fixture.stop();
+        fixture.start();
+    }
+
+    /** A session whose pulls all read the same queue. It checks the order and the body of each message. */
+    private final class Reader
+    {
+        private final TestClient client = TestClient.connected(fixture, Lane.DELIVERY);
+        private final long[] nextOffsets;
+        private long lastPosition;
+        private ErrorCode endStatus = ErrorCode.OK;
+
+        Reader(final int pulls, final long queueOffset, final long credit)
+        {
+            nextOffsets = new long[pulls];
+            for (int i = 0; i < pulls; i++)
+            {
+                nextOffsets[i] = queueOffset;
+                client.pull(i + 1, queueOffset, 0, credit);
+            }
+        }
+
+        void giveCredit()
+        {
+            assertEquals(nextOffsets.length, take());
+            for (int i = 0; i < nextOffsets.length; i++)
+            {
+                client.credit(i + 1, MUCH_CREDIT);
+            }
+        }
+
+        int take()
+        {
+            int count = 0;
+            for (UnsafeBuffer frame = client.take(); null != frame; frame = client.take())
+            {
+                if (RecordsDecoder.TEMPLATE_ID == client.templateId(frame))
+                {
+                    count += check(new RecordsDecoder().wrapAndApplyHeader(frame, 0, client.replyHeader()));
+                }
+                else if (PullEndDecoder.TEMPLATE_ID == client.templateId(frame))
+                {
+                    endStatus =
+                        ErrorCode.of(new PullEndDecoder().wrapAndApplyHeader(frame, 0, client.replyHeader()).status());
+                }
+            }
+            return count;
+        }
+
+        private int check(final RecordsDecoder frame)
+        {
+            final UnsafeBuffer bytes = new UnsafeBuffer();
+            final RecordView view = new RecordView();
+            frame.wrapRecords(bytes);
+            for (int offset = 0; offset < bytes.capacity(); offset += view.length())
+            {
+                lastPosition = view.wrap(bytes, offset).position();
+                assertEquals(body(nextOffsets[(int)frame.pullId() - 1]++),
+                    bytes.getStringWithoutLengthAscii(view.bodyOffset(), view.bodyLength()));
+            }
+            return frame.recordCount();
+        }
+    }
+}
