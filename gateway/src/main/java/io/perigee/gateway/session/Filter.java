@@ -1,12 +1,8 @@
 package io.perigee.gateway.session;
 
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.TagFilter;
-import io.perigee.client.internal.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterLimits;
-
-import java.util.Set;
 
 /**
  * Selects messages.
@@ -35,14 +31,14 @@ public record Filter(boolean isSql, String expression)
         return expression.length() * (isSql ? Character.BYTES : BYTES_PER_TAG_CHARACTER);
     }
 
-    /** Empty for tags. */
+    /** Null for tags. */
     String sql()
     {
-        return isSql ? TopicFilter.checkSql(expression) : "";
+        return isSql ? expression : null;
     }
 
-    TagFilter tags()
+    String tags()
     {
-        return new TagFilter(isSql || TagFilter.ALL.equals(expression.trim()) ? Set.of() : TagFilter.split(expression));
+        return isSql ? "" : expression;
     }
 }

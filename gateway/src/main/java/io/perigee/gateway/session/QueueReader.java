@@ -1,12 +1,10 @@
 package io.perigee.gateway.session;
 
-import io.perigee.client.BrokerInfo;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.StoredMessage;
-import io.perigee.client.internal.subscribe.delivery.Pulls;
-import io.perigee.client.internal.subscribe.queue.Pull;
-import io.perigee.client.internal.subscribe.queue.QueuePosition;
-import io.perigee.client.internal.subscribe.queue.QueueSubscription;
+import io.perigee.client.internal.subscribe.delivery.QueueRead;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * Reads ahead in one queue, so that a client's next request is answered from memory. Its pull stays open, and continues
  * after a long poll or a failover. The broker selects by tag, unless it is too old to report the offsets that it skips.
  */
-public final class QueueReader
+public final class QueueReader implements QueueRead.Listener
 {
     static final long RETRY_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -23,16 +21,13 @@ public final class QueueReader
     private static final int OBJECT_BYTES = 1024;
     private static final long MISSING_TOPIC_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
-    final QueueName name;
-    final QueueSubscription subscription;
-
+    private final QueueName name;
     private final PullSession pulls;
     private final ReadAhead memory;
     private final Object owner;
     private final int footprintBytes;
     private final ArrayDeque<StoredMessage> messages = new ArrayDeque<>();
-    private final QueuePosition position;
-    private final Pull pull;
+    private final QueueRead read;
     private Runnable listener;
     private QueueId queue;
     /** Of the record whose parts are arriving or requested; otherwise 0. */
@@ -59,12 +54,10 @@ public final class QueueReader
         this.memory = memory;
         this.owner = owner;
         this.name = name;
-        subscription = pulls.anyTopic.newDetachedQueue(name.queueId(), filter.tags());
-        position = subscription.position();
-        pull = subscription.pull();
+        read = pulls.reads.newRead(name.queueId(), filter.tags(), this);
         footprintBytes = OBJECT_BYTES + filter.footprintBytes();
         memory.addReader(owner, footprintBytes);
-        position.returnTo(offset);
+        read.returnTo(offset);
         pauseEndNs = pulls.nowNs;
     }
 
@@ -100,23 +93,22 @@ public final class QueueReader
     /** Whether it has fewer messages than wanted, and more are on their way. */
     public boolean isFilling(final int wantedCount)
     {
-        return messages.size() < wantedCount && position.nextOffset() < maxOffset() && pull.hasCredit();
+        return messages.size() < wantedCount && read.nextOffset() < maxOffset() && read.hasCredit();
     }
 
     /** Whether it has no message yet, although the queue may have one. */
     public boolean isLoading()
     {
         return messages.isEmpty() &&
-            (null == queue ? pulls.nowNs - pauseEndNs >= 0 : position.nextOffset() < maxOffset());
+            (null == queue ? pulls.nowNs - pauseEndNs >= 0 : read.nextOffset() < maxOffset());
     }
 
     /** The queue has messages up to an offset. A waiting pull skips other tags in silence, so a new one is opened. */
     public void readTo(final long endOffset)
     {
-        if (position.nextOffset() >= maxOffset() && position.nextOffset() < endOffset &&
-            subscription.topic().hasGaps() && !subscription.topic().hasSql())
+        if (read.nextOffset() >= maxOffset() && read.nextOffset() < endOffset && read.skipsTags())
         {
-            subscription.maxOffset(endOffset);
+            read.maxOffset(endOffset);
             stop();
             onChange();
         }
@@ -125,7 +117,7 @@ public final class QueueReader
     /** All messages before this offset were removed, or do not match. */
     public long offset()
     {
-        return messages.isEmpty() ? position.nextOffset() : messages.element().record().queueOffset();
+        return messages.isEmpty() ? read.nextOffset() : messages.element().record().queueOffset();
     }
 
     /** Null until the broker has described the topic. */
@@ -136,12 +128,12 @@ public final class QueueReader
 
     public long minOffset()
     {
-        return Math.max(0, subscription.minOffset());
+        return Math.max(0, read.minOffset());
     }
 
     public long maxOffset()
     {
-        return Math.max(0, subscription.maxOffset());
+        return Math.max(0, read.maxOffset());
     }
 
     /** Where a new reader must continue, because this one's offset is not in the queue; otherwise negative. */
@@ -161,7 +153,7 @@ public final class QueueReader
         listener = null;
         shed();
         pulls.readers.remove(this);
-        pulls.dropTags(subscription.topic());
+        pulls.reads.dropTags(read);
         memory.removeReader(owner, footprintBytes);
     }
 
@@ -169,30 +161,29 @@ public final class QueueReader
     void shed()
     {
         stop();
-        position.returnTo(offset());
+        read.returnTo(offset());
         refusedLength = 0;
         movedOffset = GroupOffset.NONE;
         failure = null;
         messages.clear();
-        release((int)pull.keptBytes());
+        release((int)read.keptBytes());
         isWanted = false;
     }
 
     void stop()
     {
-        pulls.stop(pull.id());
-        pull.end();
+        pulls.reads.stop(read);
         dropLongRecord();
     }
 
     /** Write the request that is due, if any. */
     void request()
     {
-        if (0 != pull.id())
+        if (read.isPulled())
         {
-            Pulls.giveCredit(subscription, pulls.proxy, WINDOW_BYTES, pulls.clock);
+            pulls.reads.giveCredit(read, WINDOW_BYTES);
         }
-        else if (isWanted && pull.keptBytes() <= WINDOW_BYTES / 2 && !isLocating && null == failure &&
+        else if (isWanted && read.keptBytes() <= WINDOW_BYTES / 2 && !isLocating && null == failure &&
             movedOffset < 0 && pulls.nowNs - pauseEndNs >= 0)
         {
             open();
@@ -209,19 +200,49 @@ public final class QueueReader
         request();
     }
 
-    void add(final BrokerInfo replica, final RecordView message)
+    @Override
+    public void onMessage(final RecordView message)
     {
-        messages.add(new StoredMessage(name.topic(), replica, message));
-        memory.onBuffered(this, pull.keptBytes(), pull.keptBytes() + message.length());
+        messages.add(new StoredMessage(name.topic(), pulls.replica, message));
+        memory.onBuffered(this, read.keptBytes(), read.keptBytes() + message.length());
     }
 
-    void onMoved(final long toOffset, final boolean isByCut)
+    @Override
+    public void onProgress()
+    {
+        dropLongRecord();
+        onChange();
+    }
+
+    @Override
+    public void onPullEnd(final ErrorCode status)
+    {
+        pause(ErrorCode.OFFSET_NOT_AVAILABLE == status ? RETRY_PAUSE_NS : 0);
+        onChange();
+    }
+
+    @Override
+    public void onRefused(final ErrorCode status)
+    {
+        fail(new PerigeeException(status, name + " at offset " + read.nextOffset()));
+    }
+
+    @Override
+    public void onDamaged(final long offset, final long position, final String file)
+    {
+        pulls.onDamage.accept("consumers skip offset " + offset + " in " + name + ": the message is damaged at " +
+            "position " + position + " in " + file + " (" + ErrorCode.CORRUPT.label() + "). " +
+            ErrorCode.CORRUPT.hint());
+    }
+
+    @Override
+    public void onMoved(final long toOffset, final boolean isByCut)
     {
         movedOffset = toOffset;
         isCut = isByCut;
     }
 
-    void fail(final RuntimeException reason)
+    private void fail(final RuntimeException reason)
     {
         failure = reason;
         onChange();
@@ -233,15 +254,15 @@ public final class QueueReader
         {
             fail(pulls.refusal);
         }
-        else if (null == queue || pulls.isReady() && queue.logId() != pulls.session().handshake().logId())
+        else if (null == queue || pulls.reads.isReady() && queue.logId() != pulls.reads.session().handshake().logId())
         {
             isLocating = true;
-            pulls.dropTags(subscription.topic());
+            pulls.reads.dropTags(read);
             pulls.requests.range(name).whenComplete(this::onLocated);
         }
-        else if (pulls.isReady() && (0 == refusedLength || beginLongRecord(refusedLength)))
+        else if (pulls.reads.isReady() && (0 == refusedLength || beginLongRecord(refusedLength)))
         {
-            pulls.open(this, subscription, WINDOW_BYTES);
+            pulls.reads.pull(read, WINDOW_BYTES);
         }
     }
 
@@ -255,11 +276,9 @@ public final class QueueReader
             return;
         }
 
-        subscription.minOffset(range.minOffset());
-        subscription.maxOffset(range.maxOffset());
-        subscription.topic().locate(range.queue().topicId());
+        read.locate(range.queue().topicId(), range.minOffset(), range.maxOffset());
         queue = range.queue().exists() ? range.queue() : null;
-        if (position.nextOffset() < 0 || null == queue && position.nextOffset() > 0)
+        if (read.nextOffset() < 0 || null == queue && read.nextOffset() > 0)
         {
             onMoved(range.minOffset(), false);
         }
@@ -269,7 +288,7 @@ public final class QueueReader
         }
     }
 
-    void onChange()
+    private void onChange()
     {
         if (!isUnreported)
         {
@@ -278,7 +297,7 @@ public final class QueueReader
         }
     }
 
-    void pause(final long pauseNs)
+    private void pause(final long pauseNs)
     {
         stop();
         pauseEndNs = pulls.nowNs + pauseNs;
@@ -286,12 +305,13 @@ public final class QueueReader
 
     private void release(final int lengthBytes)
     {
-        memory.onBuffered(this, pull.keptBytes(), pull.keptBytes() - lengthBytes);
-        pull.onReturned(lengthBytes);
+        memory.onBuffered(this, read.keptBytes(), read.keptBytes() - lengthBytes);
+        read.release(lengthBytes);
     }
 
     /** Without room, the next attempt waits for a {@link #peek()}, so a client that does not read causes no work. */
-    boolean beginLongRecord(final int length)
+    @Override
+    public boolean beginLongRecord(final int length)
     {
         if (length == reservedLength)
         {
@@ -301,7 +321,7 @@ public final class QueueReader
         isWanted = memory.beginLongRecord(length, pulls.nowNs);
         refusedLength = isWanted ? 0 : length;
         reservedLength = isWanted ? length : 0;
-        pull.reserve(reservedLength);
+        read.reserve(reservedLength);
         if (!isWanted)
         {
             stop();
@@ -309,13 +329,13 @@ public final class QueueReader
         return isWanted;
     }
 
-    void dropLongRecord()
+    private void dropLongRecord()
     {
         if (0 != reservedLength)
         {
             memory.endLongRecord(reservedLength);
             reservedLength = 0;
-            pull.reserve(0);
+            read.reserve(0);
         }
     }
 }

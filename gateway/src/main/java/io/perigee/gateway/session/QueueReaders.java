@@ -2,12 +2,11 @@ package io.perigee.gateway.session;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.TopicFilter;
-import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
 import io.perigee.gateway.remoting.Budget;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -72,9 +71,9 @@ public final class QueueReaders
     {
         for (final Entry entry : sessions)
         {
-            if (!entry.sql.isEmpty() && entry.pulls.readers.isEmpty() && entry.pulls.accepted.isDone())
+            if (null != entry.sql && entry.pulls.readers.isEmpty() && entry.pulls.accepted.isDone())
             {
-                entry.pulls.session().close();
+                entry.pulls.reads.close();
                 sessions.remove(entry);
                 filters.take(entry.owner, -1);
             }
@@ -83,32 +82,27 @@ public final class QueueReaders
 
     public void close()
     {
-        sessions.forEach((entry) -> entry.pulls.session().close());
+        sessions.forEach((entry) -> entry.pulls.reads.close());
     }
 
     private PullSession sessionOf(final Object owner, final String sql)
     {
         for (final Entry entry : sessions)
         {
-            if (entry.sql.equals(sql) && entry.pulls.readers.size() < READERS_PER_SESSION)
+            if (Objects.equals(entry.sql, sql) && entry.pulls.readers.size() < READERS_PER_SESSION)
             {
                 return entry.pulls;
             }
         }
-        if (!sql.isEmpty() && !filters.hasRoom(owner))
+        if (null != sql && !filters.hasRoom(owner))
         {
             throw new PerigeeException(
                 ErrorCode.TOO_MANY_FILTERS, "this client has its share of the gateway's " + MAX_FILTERS + " filters");
         }
 
-        final TopicFilter anyTopic = new TopicFilter("");
-        if (!sql.isEmpty())
-        {
-            anyTopic.sql(sql);
-        }
-        final PullSession pulls = new PullSession(context, requests, new SubscriberTopics(List.of(anyTopic)), onDamage);
+        final PullSession pulls = new PullSession(context, requests, sql, onDamage);
         sessions.add(new Entry(owner, sql, pulls));
-        filters.take(owner, sql.isEmpty() ? 0 : 1);
+        filters.take(owner, null == sql ? 0 : 1);
         return pulls;
     }
 

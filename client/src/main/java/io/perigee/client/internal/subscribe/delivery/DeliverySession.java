@@ -18,6 +18,7 @@ import io.perigee.protocol.WatchMarkDecoder;
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -28,7 +29,7 @@ import static io.perigee.client.ClientContext.MAX_MESSAGE_LENGTH;
 /**
  * The delivery lane of a subscriber: adds commits, snapshots, direct read and the slave to its {@link PullStream}.
  */
-public final class DeliverySession extends PullStream
+public final class DeliverySession extends PullStream<QueueSubscription>
 {
     private static final int MIN_FRAME_LIMIT = 16;
     private static final int MAX_FRAME_LIMIT = 1024;
@@ -54,7 +55,7 @@ public final class DeliverySession extends PullStream
         final OffsetCommits commits,
         final QueueRefusals refusals)
     {
-        super(context, subscription, topics, commits, false);
+        super(context, subscription, topics.topics(), List.of(topics.topics()), commits, false);
         this.context = context;
         this.subscription = subscription;
         this.topics = topics;
@@ -74,7 +75,7 @@ public final class DeliverySession extends PullStream
 
     private DeliverySession(final DeliverySession master)
     {
-        super(master.context, master.subscription, master.topics, master.commits, true);
+        super(master.context, master.subscription, master.topics.topics(), List.of(), master.commits, true);
         this.context = master.context;
         this.subscription = master.subscription;
         this.topics = master.topics;
@@ -96,6 +97,7 @@ public final class DeliverySession extends PullStream
         slave.begin(broker, nowNs);
     }
 
+    @Override
     public void close()
     {
         if (null != direct)
@@ -153,11 +155,6 @@ public final class DeliverySession extends PullStream
         isDropping = true;
     }
 
-    public HandlerInvoker invoker()
-    {
-        return invoker;
-    }
-
     /** Whether this poll may hand out another message. */
     boolean takesMessages()
     {
@@ -181,7 +178,7 @@ public final class DeliverySession extends PullStream
     }
 
     @Override
-    protected QueueSubscription find(final long pullId)
+    QueueSubscription find(final long pullId)
     {
         return pulls.find(pullId);
     }
@@ -277,7 +274,7 @@ public final class DeliverySession extends PullStream
     }
 
     @Override
-    protected void onProgress(final QueueSubscription queue, final int suggestedBrokerId)
+    void onProgress(final QueueSubscription queue, final int suggestedBrokerId)
     {
         if (queue.topic().hasSql() && subscription.commitsDelivered())
         {
@@ -294,7 +291,7 @@ public final class DeliverySession extends PullStream
 
     /** The session goes on, because the next one would meet the same message. The caller raises the limit or seeks. */
     @Override
-    protected boolean admitPart(final QueueSubscription queue, final int recordLength)
+    boolean admitPart(final QueueSubscription queue, final int recordLength)
     {
         if (recordLength <= maxRecordLength())
         {
@@ -315,25 +312,26 @@ public final class DeliverySession extends PullStream
     }
 
     @Override
-    protected void onPullEnd(final QueueSubscription queue, final ErrorCode status)
+    void onPullEnd(final QueueSubscription queue, final ErrorCode status)
     {
         pulls.onPullEnd(queue, status);
     }
 
     @Override
-    protected void onRefused(final QueueSubscription queue, final ErrorCode status)
+    void onRefused(final QueueSubscription queue, final ErrorCode status)
     {
         pulls.onRefused(queue, status);
     }
 
     @Override
-    protected void onDamaged(final QueueSubscription queue, final long offset, final long position, final String file)
+    void onDamaged(final QueueSubscription queue, final long offset, final long position, final String file)
     {
+        queue.onMissed(1);
         subscription.listener().onMessageDamaged(queue.topic().name(), queue.queueId(), offset, position, file);
     }
 
     @Override
-    protected void onMoved(final QueueSubscription queue, final long toOffset, final ErrorCode status)
+    void onMoved(final QueueSubscription queue, final long toOffset, final ErrorCode status)
     {
         final long fromOffset = queue.position().nextOffset();
         queue.onMissed(ErrorCode.OFFSET_TOO_SMALL == status ? toOffset - fromOffset : 0);

@@ -1,7 +1,7 @@
 package io.perigee.client.internal.subscribe.delivery;
 
 import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
-import io.perigee.client.internal.subscribe.queue.TopicSubscription;
+import io.perigee.client.internal.subscribe.queue.TopicSelection;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
@@ -26,14 +26,14 @@ final class FilterDefinitions
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final BrokerSession session;
-    private final TopicSubscription[] filtered;
+    private final TopicSelection[] filtered;
     /** Null without filters. */
     private final SubscriberProxy requests;
     /** The refusal of a slave only leaves the queues at the master. */
     private final boolean isAtSlave;
     private final boolean hasOtherTopics;
-    private final ArrayDeque<TopicSubscription> unsent = new ArrayDeque<>();
-    private final List<TopicSubscription> withoutRoom = new ArrayList<>();
+    private final ArrayDeque<TopicSelection> unsent = new ArrayDeque<>();
+    private final List<TopicSelection> withoutRoom = new ArrayList<>();
     private long retryNs;
     /** Whether the subscriber has started with these filters, so that no caller waits for a refusal. */
     private boolean wereAccepted;
@@ -41,12 +41,12 @@ final class FilterDefinitions
     private int sentLength;
     private int answeredCount;
 
-    FilterDefinitions(final BrokerSession session, final TopicSubscription[] topics, final boolean isAtSlave)
+    FilterDefinitions(final BrokerSession session, final TopicSelection[] topics, final boolean isAtSlave)
     {
         this.isAtSlave = isAtSlave;
         this.session = session;
         this.hasOtherTopics = topics.length > 1;
-        this.filtered = Stream.of(topics).filter(TopicSubscription::hasSql).toArray(TopicSubscription[]::new);
+        this.filtered = Stream.of(topics).filter(TopicSelection::hasSql).toArray(TopicSelection[]::new);
         this.requests = 0 == filtered.length ? null : new SubscriberProxy(session);
         Collections.addAll(unsent, filtered);
     }
@@ -82,7 +82,7 @@ final class FilterDefinitions
 
         while (session.isOpen() && !unsent.isEmpty())
         {
-            final TopicSubscription topic = unsent.peek();
+            final TopicSelection topic = unsent.peek();
             final int length = requests.filterPart(topic, sentLength, session.maxFrameLengthBytes());
             if (0 == length)
             {
@@ -118,7 +118,7 @@ final class FilterDefinitions
         final FilterReplyDecoder reply =
             new FilterReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         final ErrorCode status = ErrorCode.of(reply.status());
-        final TopicSubscription topic =
+        final TopicSelection topic =
             Stream.of(filtered).filter((it) -> it.filterId() == reply.filterId()).findFirst().orElse(null);
         if (null == topic || areAccepted() && ErrorCode.TOO_MANY_FILTERS != topic.sqlRefusal())
         {
@@ -139,7 +139,7 @@ final class FilterDefinitions
         }
     }
 
-    private void refuse(final TopicSubscription topic, final ErrorCode code, final String explanation)
+    private void refuse(final TopicSelection topic, final ErrorCode code, final String explanation)
     {
         final boolean lacksRoom = ErrorCode.TOO_MANY_FILTERS == code;
         if (!isAtSlave && (topic.tryRefuseAlone(code, explanation) || lacksRoom && wereAccepted && hasOtherTopics))

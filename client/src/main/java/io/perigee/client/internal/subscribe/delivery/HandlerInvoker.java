@@ -4,6 +4,7 @@ import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.subscribe.queue.OffsetCommits;
 import io.perigee.client.internal.subscribe.queue.Pull;
+import io.perigee.client.internal.subscribe.queue.PullCursor;
 import io.perigee.client.internal.subscribe.queue.QueuePosition;
 import io.perigee.client.internal.subscribe.queue.QueueSubscription;
 import io.perigee.journal.record.EntryReader;
@@ -98,7 +99,7 @@ public final class HandlerInvoker
      * Whether a queue must not pass unwanted messages before the next poll: this one has ended at a message, for which
      * the application may yet add keys.
      */
-    boolean holdsPosition(final QueueSubscription queue)
+    boolean holdsPosition(final PullCursor queue)
     {
         return null != queue.watch() && !queue.watch().takesValues() && delivered > 0 && delivered >= limit;
     }
@@ -120,7 +121,7 @@ public final class HandlerInvoker
     }
 
     /** Returns whether the message was handed out, or has another tag. */
-    boolean onRecord(final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
+    boolean onRecord(final PullCursor queue, final DirectBuffer buffer, final int offset, final int length)
     {
         view.wrap(buffer, offset);
         return onMessage(queue, view, view.queueOffset(), view.position(), view.term(), length);
@@ -130,7 +131,7 @@ public final class HandlerInvoker
      * Hand out the current entry of a batch record, and the following ones of its queue. Returns whether the entry that
      * the reader is at afterwards is done.
      */
-    boolean onEntries(final QueueSubscription queue, final EntryReader entry)
+    boolean onEntries(final PullCursor queue, final EntryReader entry)
     {
         final Pull pull = queue.pull();
         final long pullId = pull.id();
@@ -149,7 +150,7 @@ public final class HandlerInvoker
     }
 
     /** The same for the last value of an added key, which lies before the position of its queue. */
-    boolean onAddedValue(final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
+    boolean onAddedValue(final PullCursor queue, final DirectBuffer buffer, final int offset, final int length)
     {
         view.wrap(buffer, offset);
         final Pull pull = queue.pull();
@@ -171,13 +172,13 @@ public final class HandlerInvoker
         return true;
     }
 
-    private static boolean isSelected(final QueueSubscription queue, final RecordView message)
+    private static boolean isSelected(final PullCursor queue, final RecordView message)
     {
-        return queue.topic().tags().accepts(message) && (null == queue.watch() || queue.watch().accepts(message));
+        return queue.selection().tags().accepts(message) && (null == queue.watch() || queue.watch().accepts(message));
     }
 
     private boolean onMessage(
-        final QueueSubscription queue,
+        final PullCursor queue,
         final RecordView message,
         final long queueOffset,
         final long position,
@@ -214,17 +215,16 @@ public final class HandlerInvoker
     }
 
     /** These count even if the handler has moved the queue. */
-    private void onHandled(
-        final QueueSubscription queue, final long queueOffset, final long position, final int keptLength)
+    private void onHandled(final PullCursor queue, final long queueOffset, final long position, final int keptLength)
     {
         tracer.onHandled(position);
         if (keptLength > 0)
         {
             queue.pull().onKept(keptLength);
         }
-        if (commitsDelivered)
+        if (commitsDelivered && queue instanceof final QueueSubscription subscribed)
         {
-            commits.commit(queue, queueOffset + 1);
+            commits.commit(subscribed, queueOffset + 1);
         }
     }
 

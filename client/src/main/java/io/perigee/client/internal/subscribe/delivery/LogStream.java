@@ -4,10 +4,12 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.TagFilter;
 import io.perigee.client.internal.TopicFilter;
-import io.perigee.client.internal.subscribe.queue.QueueSubscription;
+import io.perigee.client.internal.subscribe.queue.PullCursor;
 import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
+import io.perigee.client.internal.subscribe.queue.TopicSelection;
 import io.perigee.client.internal.subscribe.queue.TopicSubscription;
 import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordLayout;
@@ -27,7 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The delivery lane of a subscriber in log order: one pull for all topics, which continues at the bookmark. */
-public final class LogStream extends PullStream
+public final class LogStream extends PullStream<PullCursor>
 {
     private static final long MIN_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long MAX_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -37,8 +39,8 @@ public final class LogStream extends PullStream
     private final LogProgress progress;
     private final BiConsumer<ErrorCode, String> refusals;
     private final SubscriberProxy requests;
-    /** Stands for the log, with positions as its offsets. It holds the credit, and the parts of a long record. */
-    private final QueueSubscription log;
+    /** The cursor has no filter, because each topic has its own queues and tags. */
+    private final PullCursor log;
     /** By topic: the selected queues in rising order, or none for all. Null if no topic selects queues or tags. */
     private final Map<String, int[]> queueIds;
     private final long startPosition;
@@ -61,13 +63,13 @@ public final class LogStream extends PullStream
         final LogProgress progress,
         final BiConsumer<ErrorCode, String> refusals)
     {
-        super(context, subscription, topics, null, false);
+        super(context, subscription, topics.topics(), List.of(), null, false);
         this.context = context;
         this.topics = topics;
         this.progress = progress;
         this.refusals = refusals;
         this.requests = new SubscriberProxy(session);
-        this.log = topics.topics()[0].newDetachedQueue(0, topics.topics()[0].tags());
+        this.log = new PullCursor(new TopicSelection(new TopicFilter(""), new TagFilter(List.of()), 0), 0);
         this.creditBytes = subscription.creditBytes() > 0 ?
             subscription.creditBytes() : context.get(ClientContext.CREDIT);
 
@@ -87,6 +89,7 @@ public final class LogStream extends PullStream
         super.connect(broker, newNowNs);
     }
 
+    @Override
     public void close()
     {
         endPull();
@@ -133,13 +136,8 @@ public final class LogStream extends PullStream
         return lagBytes;
     }
 
-    public HandlerInvoker invoker()
-    {
-        return invoker;
-    }
-
     @Override
-    protected QueueSubscription find(final long pullId)
+    PullCursor find(final long pullId)
     {
         return pullId == log.pull().id() ? log : null;
     }
@@ -172,7 +170,7 @@ public final class LogStream extends PullStream
     }
 
     @Override
-    FrameAction onRecord(final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
+    FrameAction onRecord(final PullCursor queue, final DirectBuffer buffer, final int offset, final int length)
     {
         if (RecordType.BATCH == RecordLayout.type(buffer, offset))
         {
@@ -184,14 +182,14 @@ public final class LogStream extends PullStream
     }
 
     @Override
-    FrameAction onEntries(final QueueSubscription queue, final EntryReader entry)
+    FrameAction onEntries(final PullCursor queue, final EntryReader entry)
     {
         return onMessage(entry.expand(), entry.position(), entry.term(), entry.expandedLength()) ?
             FrameAction.CONTINUE : FrameAction.ABORT;
     }
 
     @Override
-    protected void onProgress(final QueueSubscription queue, final int suggestedBrokerId)
+    void onProgress(final PullCursor queue, final int suggestedBrokerId)
     {
         pauseNs = MIN_RETRY_NS;
         lagBytes = log.maxOffset() - log.position().nextOffset();
@@ -199,7 +197,7 @@ public final class LogStream extends PullStream
     }
 
     @Override
-    protected boolean admitPart(final QueueSubscription queue, final int recordLength)
+    boolean admitPart(final PullCursor queue, final int recordLength)
     {
         if (recordLength <= DeliverySession.maxRecordLength(context))
         {
@@ -213,7 +211,7 @@ public final class LogStream extends PullStream
     }
 
     @Override
-    protected void onPullEnd(final QueueSubscription queue, final ErrorCode status)
+    void onPullEnd(final PullCursor queue, final ErrorCode status)
     {
         endPull();
         retryNs = nowNs + pauseNs;
@@ -225,19 +223,19 @@ public final class LogStream extends PullStream
     }
 
     @Override
-    protected void onRefused(final QueueSubscription queue, final ErrorCode status)
+    void onRefused(final PullCursor queue, final ErrorCode status)
     {
         refusals.accept(status, "");
     }
 
     @Override
-    protected void onDamaged(final QueueSubscription queue, final long offset, final long position, final String file)
+    void onDamaged(final PullCursor queue, final long offset, final long position, final String file)
     {
         refusals.accept(ErrorCode.LOG_DAMAGED, "position " + position + " in " + file);
     }
 
     @Override
-    protected void onMoved(final QueueSubscription queue, final long toOffset, final ErrorCode status)
+    void onMoved(final PullCursor queue, final long toOffset, final ErrorCode status)
     {
         if (ErrorCode.OFFSET_TOO_SMALL == status)
         {

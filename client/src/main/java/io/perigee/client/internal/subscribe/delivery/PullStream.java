@@ -2,13 +2,13 @@ package io.perigee.client.internal.subscribe.delivery;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
-import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.session.Sessions;
 import io.perigee.client.internal.subscribe.queue.OffsetCommits;
 import io.perigee.client.internal.subscribe.queue.Pull;
-import io.perigee.client.internal.subscribe.queue.QueueSubscription;
-import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
+import io.perigee.client.internal.subscribe.queue.PullCursor;
+import io.perigee.client.internal.subscribe.queue.TopicSelection;
+import io.perigee.client.internal.subscribe.queue.TopicSubscription;
 import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
@@ -38,11 +38,13 @@ import java.util.Locale;
  * <p>
  * A poll may end in the middle of a frame, when the caller wants no more messages. Then the frame is aborted, so that
  * the transport delivers it again, and records that were handed out already are skipped.
+ *
+ * @param <C> the cursor of a pull.
  */
-public abstract class PullStream implements SessionFrameHandler
+public abstract class PullStream<C extends PullCursor> implements SessionFrameHandler
 {
-    protected final BrokerSession session;
-    protected final WatchDefinitions lists;
+    final BrokerSession session;
+    final WatchDefinitions lists;
     final HandlerInvoker invoker;
     final FilterDefinitions filters;
     final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
@@ -61,44 +63,45 @@ public abstract class PullStream implements SessionFrameHandler
     private int resumeEntry;
 
     /**
+     * @param listed    the topics whose lists of keys and tags each session defines at its start.
      * @param commits   may be null unless the subscription commits delivered messages.
      * @param isAtSlave whether another session, with the master, decides about refusals and moves.
      */
     @SuppressWarnings("this-escape")
-    protected PullStream(
+    PullStream(
         final ClientContext context,
         final Subscription subscription,
-        final SubscriberTopics topics,
+        final TopicSelection[] selections,
+        final List<TopicSubscription> listed,
         final OffsetCommits commits,
         final boolean isAtSlave)
     {
         this.isAtSlave = isAtSlave;
         this.session = Sessions.newSession(context, Lane.DELIVERY, this);
         this.invoker = new HandlerInvoker(subscription, commits, session.tracer());
-        this.filters = new FilterDefinitions(session, topics.topics(), isAtSlave);
-        this.lists =
-            new WatchDefinitions(session, isAtSlave ? List.of() : List.of(topics.topics()), subscription.listener());
+        this.filters = new FilterDefinitions(session, selections, isAtSlave);
+        this.lists = new WatchDefinitions(session, listed, subscription.listener());
     }
 
     /** The queue of a frame, to which the following calls and messages belong; null if its pull has ended. */
-    protected abstract QueueSubscription find(long pullId);
+    abstract C find(long pullId);
 
     /** Accept a part of a long record, or stop the pull and return false. */
-    protected abstract boolean admitPart(QueueSubscription queue, int recordLength);
+    abstract boolean admitPart(C queue, int recordLength);
 
     /** All messages of a frame were handed out. */
-    protected abstract void onProgress(QueueSubscription queue, int suggestedBrokerId);
+    abstract void onProgress(C queue, int suggestedBrokerId);
 
     /** Called before the status is applied. After OFFSET_NOT_AVAILABLE the next pull should wait. */
-    protected abstract void onPullEnd(QueueSubscription queue, ErrorCode status);
+    abstract void onPullEnd(C queue, ErrorCode status);
 
-    protected abstract void onRefused(QueueSubscription queue, ErrorCode status);
+    abstract void onRefused(C queue, ErrorCode status);
 
     /** The queue has skipped a message. */
-    protected abstract void onDamaged(QueueSubscription queue, long offset, long position, String file);
+    abstract void onDamaged(C queue, long offset, long position, String file);
 
     /** The position of the queue, which is unchanged, is not in the broker's log. */
-    protected abstract void onMoved(QueueSubscription queue, long toOffset, ErrorCode status);
+    abstract void onMoved(C queue, long toOffset, ErrorCode status);
 
     public void connect(final BrokerInfo broker, final long nowNs)
     {
@@ -109,15 +112,14 @@ public abstract class PullStream implements SessionFrameHandler
         session.connect(broker.address(), broker.name(), nowNs);
     }
 
-    /** Hand out all messages of some frames, and return the amount of work. */
-    protected final int pollFrames(final long nowNs, final MessageHandler handler, final int frameLimit)
+    public void close()
     {
-        invoker.beginPoll(handler, Integer.MAX_VALUE);
-        final int workCount = session.poll(nowNs, frameLimit);
-        defineFilters();
-        lists.poll();
-        invoker.rethrowFailure();
-        return workCount;
+        session.close();
+    }
+
+    public HandlerInvoker invoker()
+    {
+        return invoker;
     }
 
     public BrokerSession session()
@@ -198,7 +200,7 @@ public abstract class PullStream implements SessionFrameHandler
     private FrameAction onRecords(final DirectBuffer buffer, final int begin)
     {
         final long pullId = recordsDecoder.pullId();
-        final QueueSubscription queue = find(pullId);
+        final C queue = find(pullId);
         if (null == queue)
         {
             // The pull was stopped, perhaps by the handler of a message of this frame.
@@ -247,14 +249,13 @@ public abstract class PullStream implements SessionFrameHandler
     }
 
     /** Returns CONTINUE if the message was handed out now or before, or has another tag. */
-    FrameAction onRecord(
-        final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
+    FrameAction onRecord(final C queue, final DirectBuffer buffer, final int offset, final int length)
     {
         if (RecordType.BATCH == RecordLayout.type(buffer, offset))
         {
             return onExcerpt(queue, buffer, offset, length);
         }
-        if (RecordLayout.topicId(buffer, offset) != queue.topic().topicId() ||
+        if (RecordLayout.topicId(buffer, offset) != queue.selection().topicId() ||
             RecordLayout.queueId(buffer, offset) != queue.queueId())
         {
             return refuseRecord();
@@ -272,8 +273,7 @@ public abstract class PullStream implements SessionFrameHandler
         return invoker.onRecord(queue, buffer, offset, length) ? FrameAction.CONTINUE : FrameAction.ABORT;
     }
 
-    FrameAction onExcerpt(
-        final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
+    FrameAction onExcerpt(final C queue, final DirectBuffer buffer, final int offset, final int length)
     {
         final EntryReader entry = entries();
         if (!entry.wrap(buffer, offset, length, RecordLayout.deliveredPosition(buffer, offset)))
@@ -296,9 +296,9 @@ public abstract class PullStream implements SessionFrameHandler
         return FrameAction.CONTINUE;
     }
 
-    FrameAction onEntries(final QueueSubscription queue, final EntryReader entry)
+    FrameAction onEntries(final C queue, final EntryReader entry)
     {
-        if (entry.topicId() != queue.topic().topicId() || entry.queueId() != queue.queueId())
+        if (entry.topicId() != queue.selection().topicId() || entry.queueId() != queue.queueId())
         {
             return refuseRecord();
         }
@@ -310,14 +310,14 @@ public abstract class PullStream implements SessionFrameHandler
         return invoker.onEntries(queue, entry) ? FrameAction.CONTINUE : FrameAction.ABORT;
     }
 
-    private static boolean isNext(final QueueSubscription queue, final long queueOffset)
+    private static boolean isNext(final PullCursor queue, final long queueOffset)
     {
         final long nextOffset = queue.position().nextOffset();
-        return queueOffset == nextOffset || queueOffset > nextOffset && queue.topic().hasGaps();
+        return queueOffset == nextOffset || queueOffset > nextOffset && queue.selection().hasGaps();
     }
 
     /** A message was handed out before, or follows a gap. */
-    private FrameAction onOther(final QueueSubscription queue, final long queueOffset, final int length)
+    private FrameAction onOther(final C queue, final long queueOffset, final int length)
     {
         if (queueOffset < queue.position().nextOffset())
         {
@@ -331,7 +331,7 @@ public abstract class PullStream implements SessionFrameHandler
     private FrameAction onRecordPart(final DirectBuffer buffer, final int begin)
     {
         final long pullId = partDecoder.pullId();
-        final QueueSubscription queue = find(pullId);
+        final C queue = find(pullId);
         if (null == queue)
         {
             return FrameAction.CONTINUE;
@@ -386,7 +386,7 @@ public abstract class PullStream implements SessionFrameHandler
 
     private void onEnd(final PullEndDecoder end)
     {
-        final QueueSubscription queue = find(end.pullId());
+        final C queue = find(end.pullId());
         if (null == queue)
         {
             return;
@@ -411,7 +411,6 @@ public abstract class PullStream implements SessionFrameHandler
 
             case CORRUPT:
                 readRange(queue, end);
-                queue.onMissed(1);
                 queue.onMoved(toOffset);
                 onDamaged(queue, toOffset - 1, end.damagedPosition(),
                     String.format(Locale.ROOT, "commitlog/%020d", end.damagedFile()));
@@ -428,7 +427,7 @@ public abstract class PullStream implements SessionFrameHandler
                 break;
 
             default:
-                if (ErrorCode.REQUEST_INVALID == status && queue.topic().hasDeniedKeys())
+                if (ErrorCode.REQUEST_INVALID == status && queue.selection().hasDeniedKeys())
                 {
                     // The right is back, and the next session defines the list.
                     session.end(ErrorCode.ACCESS_DENIED, "the keys of " + queue + " were refused");
@@ -439,7 +438,7 @@ public abstract class PullStream implements SessionFrameHandler
         }
     }
 
-    private static void readRange(final QueueSubscription queue, final PullEndDecoder end)
+    private static void readRange(final PullCursor queue, final PullEndDecoder end)
     {
         queue.minOffset(end.minQueueOffset());
         queue.maxOffset(end.maxQueueOffset());

@@ -3,6 +3,7 @@ package io.perigee.client.internal.subscribe.delivery;
 import io.perigee.client.Subscriber;
 import io.perigee.client.internal.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.subscribe.queue.Pull;
+import io.perigee.client.internal.subscribe.queue.PullCursor;
 import io.perigee.client.internal.subscribe.queue.QueueRefusals;
 import io.perigee.client.internal.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
@@ -217,8 +218,8 @@ public final class Pulls
     }
 
     /** The same in any session. Returns false if there was no room for it. */
-    public static boolean giveCredit(
-        final QueueSubscription queue, final SubscriberProxy proxy, final int usualBytes, final NanoClock clock)
+    static boolean giveCredit(
+        final PullCursor queue, final SubscriberProxy proxy, final int usualBytes, final NanoClock clock)
     {
         final Pull pull = queue.pull();
         if (0 != pull.id() && pull.isCreditDue(queue.creditBytes(usualBytes)))

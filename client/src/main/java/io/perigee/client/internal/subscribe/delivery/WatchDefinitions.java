@@ -1,6 +1,7 @@
 package io.perigee.client.internal.subscribe.delivery;
 
 import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.subscribe.queue.TopicSelection;
 import io.perigee.client.internal.subscribe.queue.TopicSubscription;
 import io.perigee.client.internal.subscribe.queue.WatchChange;
 import io.perigee.client.internal.subscribe.queue.WatchProxy;
@@ -22,7 +23,7 @@ import java.util.Map;
  * that the broker cannot take ends the session, unless the pulls of its topic are refused too. Without a list of tags
  * the broker sends all messages, and the client selects.
  */
-public final class WatchDefinitions
+final class WatchDefinitions
 {
     private static final int FIRST_SCHEMA_VERSION = 13;
 
@@ -30,7 +31,7 @@ public final class WatchDefinitions
     private final List<TopicSubscription> topics;
     private final SubscriptionListener listener;
     private final Int2ObjectHashMap<Definition> byId = new Int2ObjectHashMap<>();
-    private final Map<TopicSubscription, Definition> tagLists = new HashMap<>();
+    private final Map<TopicSelection, Definition> tagLists = new HashMap<>();
     private final List<Definition> keyLists = new ArrayList<>();
     private final ArrayDeque<WatchChange> unsent = new ArrayDeque<>(0);
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
@@ -50,13 +51,13 @@ public final class WatchDefinitions
     }
 
     /** Whether the broker of the open session has watch lists, and reports the offsets that it skips. */
-    public boolean areSupported()
+    boolean areSupported()
     {
         return session.handshake().schemaVersion() >= FIRST_SCHEMA_VERSION;
     }
 
     /** Define the tags of a topic if they need a list. Returns false until its queues may be pulled. */
-    public boolean defineTags(final TopicSubscription topic)
+    boolean defineTags(final TopicSelection topic)
     {
         if (!topic.needsTagList() || !areSupported())
         {
@@ -71,7 +72,7 @@ public final class WatchDefinitions
     }
 
     /** Free the list of a topic that is no longer read, or has another id. */
-    public void dropTags(final TopicSubscription topic)
+    void dropTags(final TopicSelection topic)
     {
         final Definition dropped = tagLists.remove(topic);
         if (null != dropped)
@@ -180,7 +181,7 @@ public final class WatchDefinitions
             byId.values().stream().allMatch((list) -> list.isAnswered || list.hasKeys && list.topic.keys().isDenied());
     }
 
-    private void define(final TopicSubscription topic)
+    private void define(final TopicSelection topic)
     {
         if (null != topic.keys() && !areSupported())
         {
@@ -202,7 +203,7 @@ public final class WatchDefinitions
         unsent.add(list.topic.keys().takeChange());
     }
 
-    private Definition newDefinition(final TopicSubscription topic, final boolean hasKeys)
+    private Definition newDefinition(final TopicSelection topic, final boolean hasKeys)
     {
         final Definition list = new Definition(++lastId, topic, hasKeys);
         requests = null == requests ? new WatchProxy(session) : requests;
@@ -228,11 +229,11 @@ public final class WatchDefinitions
     private static final class Definition
     {
         private final int id;
-        private final TopicSubscription topic;
+        private final TopicSelection topic;
         private final boolean hasKeys;
         private boolean isAnswered;
 
-        Definition(final int id, final TopicSubscription topic, final boolean hasKeys)
+        Definition(final int id, final TopicSelection topic, final boolean hasKeys)
         {
             this.id = id;
             this.topic = topic;

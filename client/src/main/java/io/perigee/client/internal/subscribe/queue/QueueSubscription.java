@@ -12,7 +12,7 @@ import static io.perigee.client.internal.subscribe.queue.QueuePosition.UNKNOWN;
 /**
  * A queue that a subscriber reads. Lives as long as its topic; in each session it is located, then pulled.
  */
-public final class QueueSubscription
+public final class QueueSubscription extends PullCursor
 {
     /**
      * Steps of a session.
@@ -37,25 +37,19 @@ public final class QueueSubscription
         .fromAny(State.NOT_OWNED, State.GROUP_OFFSET_DUE, State.START_OFFSET_DUE, State.PULL_DUE);
 
     private final TopicSubscription topic;
-    private final int queueId;
-    private final QueuePosition position = new QueuePosition();
     private final QueueCommit commit = new QueueCommit();
     private final QueueLease lease = new QueueLease();
-    private final Pull pull = new Pull();
     /** Null unless the topic is read from its last values. */
     private final LastValueRead lastValues;
     /** Null unless the topic is conflated. */
     private final PacedCredit pacedCredit;
-    private final QueueWatch watch;
     private State state = State.START_OFFSET_DUE;
     private String reason = "new";
     private boolean isLocating;
     private long groupOffset = UNKNOWN;
-    private long minOffset = UNKNOWN;
     private int resetEpoch = -1;
     private long resetEpochLogId;
     private boolean isSought;
-    private long maxOffset = UNKNOWN;
     private long missedMessages;
     private ErrorCode refusal = ErrorCode.OK;
     private String refusalDetail = "";
@@ -64,11 +58,10 @@ public final class QueueSubscription
 
     QueueSubscription(final TopicSubscription topic, final int queueId)
     {
+        super(topic, queueId);
         this.topic = topic;
-        this.queueId = queueId;
         this.lastValues = topic.newLastValueRead();
         this.pacedCredit = null != lastValues && lastValues.conflates() ? new PacedCredit() : null;
-        this.watch = null == topic.keys() ? null : new QueueWatch(topic.keys(), null != lastValues);
     }
 
     public TopicSubscription topic()
@@ -76,20 +69,10 @@ public final class QueueSubscription
         return topic;
     }
 
-    public int queueId()
-    {
-        return queueId;
-    }
-
     /** Where to start without a committed offset: an offset, or one of the constants of the filter. */
     public long startOffset()
     {
         return topic.startOffset(queueId);
-    }
-
-    public QueuePosition position()
-    {
-        return position;
     }
 
     public QueueCommit commit()
@@ -100,17 +83,6 @@ public final class QueueSubscription
     public QueueLease lease()
     {
         return lease;
-    }
-
-    public Pull pull()
-    {
-        return pull;
-    }
-
-    /** Null without a watch list. */
-    public QueueWatch watch()
-    {
-        return watch;
     }
 
     public State state()
@@ -139,17 +111,6 @@ public final class QueueSubscription
     public long groupOffset()
     {
         return groupOffset;
-    }
-
-    /** First stored offset, as the broker last reported it; {@link QueuePosition#UNKNOWN} if it has not. */
-    public long minOffset()
-    {
-        return minOffset;
-    }
-
-    public void minOffset(final long queueOffset)
-    {
-        minOffset = queueOffset;
     }
 
     /** Why the queue could not be read last; OK since it was read again. */
@@ -196,16 +157,6 @@ public final class QueueSubscription
     int resetEpoch()
     {
         return resetEpoch;
-    }
-
-    public long maxOffset()
-    {
-        return maxOffset;
-    }
-
-    public void maxOffset(final long queueOffset)
-    {
-        maxOffset = queueOffset;
     }
 
     public long missedMessages()
@@ -346,7 +297,7 @@ public final class QueueSubscription
         transition(mustWait ? state : State.PULL_DUE, "sought");
     }
 
-    /** The broker sends messages where this subscriber has asked for them. */
+    @Override
     public void onConfirmed()
     {
         position.confirm();
@@ -365,17 +316,12 @@ public final class QueueSubscription
         return null != lastValues && lastValues.isActive() ? lastValues : null;
     }
 
-    boolean readsLastValues()
-    {
-        return null != lastValues;
-    }
-
     public boolean awaitsSnapshot()
     {
         return null != lastValues && !lastValues.isSnapshotComplete() && State.NOT_OWNED != state;
     }
 
-    /** Whether a message that does not have the next offset is a last value. */
+    @Override
     public boolean isLastValue(final long queueOffset)
     {
         return null != lastValues() && (lastValues.conflates() || queueOffset > position.nextOffset());
@@ -393,13 +339,13 @@ public final class QueueSubscription
             position.toStore();
     }
 
-    /** The credit of the queue, given that of a queue without conflation. */
+    @Override
     public int creditBytes(final int usualBytes)
     {
         return null == pacedCredit ? usualBytes : pacedCredit.bytes(topic.creditBytes(usualBytes));
     }
 
-    /** The same when the broker gets more credit: that of a conflated queue then follows the application's pace. */
+    @Override
     public int renewCredit(final int usualBytes, final NanoClock clock)
     {
         if (null != pacedCredit)
@@ -409,11 +355,7 @@ public final class QueueSubscription
         return creditBytes(usualBytes);
     }
 
-    /**
-     * A frame of messages has arrived, and names the end of the queue.
-     *
-     * @param drainCount polls so far that have found no more messages.
-     */
+    @Override
     public void onRecords(final long endOffset, final long drainCount)
     {
         onConfirmed();
@@ -427,7 +369,7 @@ public final class QueueSubscription
         }
     }
 
-    /** The broker has sent or left out all messages before an offset. */
+    @Override
     public void onReadTo(final long queueOffset)
     {
         if (null != lastValues())
@@ -486,7 +428,7 @@ public final class QueueSubscription
         transition(State.PULL_DUE, status.name());
     }
 
-    /** The broker goes on at another offset. */
+    @Override
     public void onMoved(final long queueOffset)
     {
         moveTo(queueOffset);

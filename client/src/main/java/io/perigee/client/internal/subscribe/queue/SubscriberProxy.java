@@ -108,34 +108,15 @@ public final class SubscriberProxy extends RequestProxy
     public long pull(final GroupMembership membership, final QueueSubscription queue, final int longPollMs)
     {
         final LastValueRead lastValues = queue.lastValues();
-        final long selected = null == queue.watch() && 0 == queue.topic().tagListId() ? 1 : pullWatch(queue);
+        final long selected = pullWatch(queue, null != lastValues && lastValues.needsSnapshot());
         final long announced = null == lastValues || selected <= 0 ? selected : pullLastValues(queue, lastValues);
         if (announced <= 0)
         {
             return announced;
         }
 
-        final long[] tagHashes = queue.topic().tagHashes();
-        final PullEncoder.TagHashesEncoder hashes = pullEncoder
-            .wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .pullId(queue.pull().id())
-            .queueOffset(queue.position().nextOffset())
-            .lastTerm(queue.position().lastTerm())
-            .creditLimitBytes(queue.pull().creditLimitBytes())
-            .topicId(queue.topic().topicId())
-            .queueId(queue.queueId())
-            .longPollMs(longPollMs)
-            .logId(queue.position().logId())
-            .positionTerm(queue.position().term())
-            .generation(queue.lease().generation())
-            .groupId(queue.lease().isHeld() ? membership.groupId() : 0)
-            .takesExcerpts(1)
-            .filterId(queue.topic().filterId())
-            .tagHashesCount(tagHashes.length);
-        for (final long hash : tagHashes)
-        {
-            hashes.next().tagHash(hash);
-        }
+        encodePull(queue, longPollMs);
+        pullEncoder.generation(queue.lease().generation()).groupId(queue.lease().isHeld() ? membership.groupId() : 0);
         if (null != lastValues && lastValues.needsSnapshot())
         {
             pullEncoder.queueOffset(TopicFilter.LATEST).lastTerm(0).logId(0).positionTerm(0);
@@ -148,8 +129,45 @@ public final class SubscriberProxy extends RequestProxy
         return write(pullEncoder.encodedLength());
     }
 
+    /** Pull a queue without a lease and without last values. */
+    public long pull(final PullCursor queue, final int longPollMs)
+    {
+        final long selected = pullWatch(queue, false);
+        if (selected <= 0)
+        {
+            return selected;
+        }
+        encodePull(queue, longPollMs);
+        return write(pullEncoder.encodedLength());
+    }
+
+    private void encodePull(final PullCursor queue, final int longPollMs)
+    {
+        final long[] tagHashes = queue.selection().tagHashes();
+        final PullEncoder.TagHashesEncoder hashes = pullEncoder
+            .wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(queue.pull().id())
+            .queueOffset(queue.position().nextOffset())
+            .lastTerm(queue.position().lastTerm())
+            .creditLimitBytes(queue.pull().creditLimitBytes())
+            .topicId(queue.selection().topicId())
+            .queueId(queue.queueId())
+            .longPollMs(longPollMs)
+            .logId(queue.position().logId())
+            .positionTerm(queue.position().term())
+            .generation(0)
+            .groupId(0)
+            .takesExcerpts(1)
+            .filterId(queue.selection().filterId())
+            .tagHashesCount(tagHashes.length);
+        for (final long hash : tagHashes)
+        {
+            hashes.next().tagHash(hash);
+        }
+    }
+
     /** Send the SQL filter of a topic from an offset on. Returns how much of it was written, which may be nothing. */
-    public int filterPart(final TopicSubscription topic, final int offset, final int maxFrameLengthBytes)
+    public int filterPart(final TopicSelection topic, final int offset, final int maxFrameLengthBytes)
     {
         final int room = Math.min(maxFrameLengthBytes, scratch.capacity()) - MessageHeaderEncoder.ENCODED_LENGTH -
             FilterPartEncoder.BLOCK_LENGTH - FilterPartEncoder.sliceHeaderLength();
@@ -162,16 +180,21 @@ public final class SubscriberProxy extends RequestProxy
         return write(filterPartEncoder.encodedLength()) > 0 ? length : 0;
     }
 
-    private long pullWatch(final QueueSubscription queue)
+    /** Name the lists of the next pull, if it has any. */
+    private long pullWatch(final PullCursor queue, final boolean startsSnapshot)
     {
+        if (null == queue.watch() && 0 == queue.selection().tagListId())
+        {
+            return 1;
+        }
         pullWatchEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
             .pullId(queue.pull().id())
-            .tagListId(queue.topic().tagListId())
-            .takesValues(queue.readsLastValues() ? 1 : 0)
+            .tagListId(queue.selection().tagListId())
+            .takesValues(queue.selection().readsLastValues() ? 1 : 0)
             .keyListId(0).valuesOffset(0).startedNumber(0).appliedNumber(0).completeNumber(0);
         if (null != queue.watch())
         {
-            queue.watch().onPull(pullWatchEncoder, null != queue.lastValues() && queue.lastValues().needsSnapshot());
+            queue.watch().onPull(pullWatchEncoder, startsSnapshot);
         }
         return write(pullWatchEncoder.encodedLength());
     }

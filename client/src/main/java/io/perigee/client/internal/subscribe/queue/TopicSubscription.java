@@ -6,35 +6,20 @@ import io.perigee.client.internal.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.TopicReplyDecoder;
-import io.perigee.protocol.watch.WatchList;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
  * A topic that a subscriber reads. Lives as long as the subscriber; the broker describes the topic in each session.
  */
-public final class TopicSubscription
+public final class TopicSubscription extends TopicSelection
 {
-    /** More do not fit into a pull, and need a list. */
-    private static final int MAX_TAG_HASHES = 64;
-    private static final long[] NO_TAGS = {};
-
     private final TopicFilter filter;
-    private final TagFilter tags;
-    private final long[] tagHashes;
-    private final byte[] sql;
-    private final int filterId;
     private final WatchedKeys keys;
-    private int tagListId;
-    private boolean sendsTags = true;
-    private ErrorCode sqlRefusal = ErrorCode.OK;
-    private String sqlRefusalDetail = "";
     private BrokerStart start;
     private QueueSubscription[] queues = {};
     /** Also the queues that the topic has lost: they keep their offsets if they return. */
     private QueueSubscription[] knownQueues = {};
-    private int topicId;
     private int queueCount;
     /** When the subscriber was connected first. */
     private int firstQueueCount;
@@ -51,44 +36,9 @@ public final class TopicSubscription
     /** @param index among the topics of the subscriber. */
     TopicSubscription(final TopicFilter filter, final int index)
     {
+        super(filter, new TagFilter(filter.tags()), index);
         this.filter = filter;
-        this.sql = filter.sql().getBytes(StandardCharsets.UTF_8);
-        this.filterId = 0 == sql.length ? 0 : index + 1;
-        this.tags = new TagFilter(filter.tags());
-        this.tagHashes = filter.tagHashes();
         this.keys = filter.hasKeys() ? new WatchedKeys(this, filter.keys()) : null;
-    }
-
-    private TopicSubscription(final TopicSubscription model, final TagFilter tags)
-    {
-        this.filter = model.filter;
-        this.sql = model.sql;
-        this.filterId = model.filterId;
-        this.tagHashes = tags.hashes();
-        this.keys = null;
-        this.tags = tags;
-    }
-
-    /** A queue of any topic, outside a subscriber, with this topic's SQL filter and its own tags. */
-    public QueueSubscription newDetachedQueue(final int queueId, final TagFilter clientTags)
-    {
-        return new QueueSubscription(new TopicSubscription(this, clientTags), queueId);
-    }
-
-    /** Name the topic of a detached queue. */
-    public void locate(final int newTopicId)
-    {
-        topicId = newTopicId;
-    }
-
-    public String name()
-    {
-        return filter.name();
-    }
-
-    public int topicId()
-    {
-        return topicId;
     }
 
     public int queueCount()
@@ -96,101 +46,10 @@ public final class TopicSubscription
         return queueCount;
     }
 
-    public TagFilter tags()
-    {
-        return tags;
-    }
-
-    /** Null without a watch list. */
+    @Override
     public WatchedKeys keys()
     {
         return keys;
-    }
-
-    /** Whether a session must define keys or tags before it pulls. */
-    public boolean needsList()
-    {
-        return null != keys || needsTagList();
-    }
-
-    public boolean hasDeniedKeys()
-    {
-        return null != keys && keys.isDenied();
-    }
-
-    public boolean needsTagList()
-    {
-        return tagHashes.length > MAX_TAG_HASHES && tagHashes.length <= WatchList.MAX_PATTERNS;
-    }
-
-    /** Names the tags in this session; 0 unless the broker has accepted them as a list. */
-    int tagListId()
-    {
-        return tagListId;
-    }
-
-    public void tagListId(final int id)
-    {
-        tagListId = id;
-    }
-
-    /** With false the next pulls name no tags, so that the client passes every offset. */
-    public void sendsTags(final boolean areSent)
-    {
-        sendsTags = areSent;
-    }
-
-    /** Those that a pull carries itself. */
-    public long[] tagHashes()
-    {
-        return sendsTags && tagHashes.length <= MAX_TAG_HASHES ? tagHashes : NO_TAGS;
-    }
-
-    public boolean hasSql()
-    {
-        return 0 != filterId;
-    }
-
-    /** Text of the SQL filter in UTF-8. */
-    public byte[] sql()
-    {
-        return sql;
-    }
-
-    /** Names the SQL filter in each session; 0 without one. */
-    public int filterId()
-    {
-        return filterId;
-    }
-
-    /** Why the broker has refused the SQL filter in this session; OK if it has not. */
-    public ErrorCode sqlRefusal()
-    {
-        return sqlRefusal;
-    }
-
-    public String sqlRefusalDetail()
-    {
-        return sqlRefusalDetail;
-    }
-
-    /** The broker refuses the SQL filter. Returns false if the other topics must not be read without this one. */
-    public boolean tryRefuseAlone(final ErrorCode code, final String detail)
-    {
-        sqlRefusal = code;
-        sqlRefusalDetail = detail;
-        return filter.isRefusedAlone();
-    }
-
-    public void onSqlAccepted()
-    {
-        sqlRefusal = ErrorCode.OK;
-    }
-
-    /** Whether the broker leaves messages out. */
-    public boolean hasGaps()
-    {
-        return tagHashes().length > 0 || 0 != tagListId || null != keys || hasSql();
     }
 
     /** The credit of one queue, given that of a topic without conflation. */
@@ -280,7 +139,7 @@ public final class TopicSubscription
         isAbsent = false;
         isHidden = false;
         Arrays.stream(queues).filter(QueueSubscription::isDenied).forEach(QueueSubscription::clearRefusal);
-        sqlRefusal = ErrorCode.OK;
+        onSqlAccepted();
     }
 
     public boolean isDescribed()

@@ -29,14 +29,14 @@ public final class WatchChange
         this.action = action;
     }
 
-    public static WatchChange defineTags(final int listId, final TopicSubscription topic)
+    public static WatchChange defineTags(final int listId, final TopicSelection topic)
     {
         final WatchChange change = new WatchChange(listId, topic.topicId(), 1, WatchAction.DEFINE_TAGS);
         change.tagHashes = topic.tags().hashes();
         return change;
     }
 
-    public static WatchChange drop(final int listId, final TopicSubscription topic)
+    public static WatchChange drop(final int listId, final TopicSelection topic)
     {
         return new WatchChange(listId, topic.topicId(), 2, WatchAction.DROP);
     }
