@@ -6,21 +6,13 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.session.Answer;
-import io.perigee.client.internal.session.BoundCalls;
 import io.perigee.client.internal.session.Connection;
-import io.perigee.client.internal.session.ConnectionHandler;
 import io.perigee.client.internal.subscribe.delivery.LogProgress;
 import io.perigee.client.internal.subscribe.delivery.LogStream;
-import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.subscribe.queue.TopicSubscription;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
-import io.perigee.transport.FrameAction;
-import io.perigee.transport.session.BrokerSession;
 import io.perigee.transport.session.SessionHandshake;
-import io.perigee.transport.thread.CompileBoundary;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.NanoClock;
 
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -28,58 +20,37 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The two sessions of a subscriber in log order: one describes the topics, the other brings the messages. After a
- * failure the next ones continue at the bookmark. If that would skip a message, the subscriber stops for good.
+ * The start of a subscriber in log order: each pair of sessions continues at the bookmark. If that would skip a
+ * message, the subscriber stops for good.
  */
-final class LogSessions implements ConnectionHandler
+final class LogSessions extends SessionPair
 {
     private static final int FIRST_SCHEMA_VERSION = 13;
-    private static final int FRAME_LIMIT = 64;
-    private static final long REQUEST_POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(500);
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    final SubscriberTopics topics;
-    final Connection connection;
     final LogProgress progress;
     final LogStream delivery;
 
-    private final NanoClock clock;
-    private final SubscriptionListener listener;
-    private final BrokerSession session;
-    private final BoundCalls<TopicSubscription> describing;
     /** Null if the subscription names its broker, and after the check. */
     private SoleBroker soleBroker;
-    /** The arguments of the last poll. */
-    private MessageHandler handler;
-    private int limit;
-    private long requestPollNs;
     private long pauseEndNs;
     private boolean isDescribed;
-    private boolean isConnected;
     private boolean wasConnected;
     private PerigeeException stop;
     private String stopDetail;
 
     LogSessions(final ClientContext context, final Subscription subscription)
     {
-        clock = context.nanoClock();
-        listener = subscription.listener();
-        topics = new SubscriberTopics(subscription.topics());
-        connection = new Connection(
-            context, topics.topics()[0].name(), subscription.broker(), Connection.ANY_REPLICA, this);
-        session = connection.session();
-        describing = connection.calls().bind(this::onDescription);
+        super(context, subscription, Connection.ANY_REPLICA);
         progress = new LogProgress(subscription.bookmark());
         delivery = new LogStream(context, subscription, topics, progress, this::onRefusal);
         soleBroker = subscription.broker().isEmpty() ? new SoleBroker(context, subscription.topics()) : null;
     }
 
-    /** Returns the number of messages that were handed out. */
+    @Override
     int poll(final MessageHandler messageHandler, final int messageLimit)
     {
-        handler = messageHandler;
-        limit = messageLimit;
-        final int delivered = null == stop ? CompileBoundary.call(LogSessions::pollSessions, this) : 0;
+        final int delivered = null == stop ? super.poll(messageHandler, messageLimit) : 0;
         if (null != stop)
         {
             close();
@@ -88,9 +59,10 @@ final class LogSessions implements ConnectionHandler
         return delivered;
     }
 
-    boolean isConnected()
+    @Override
+    LogStream delivery()
     {
-        return isConnected;
+        return delivery;
     }
 
     ErrorCode fault()
@@ -103,65 +75,54 @@ final class LogSessions implements ConnectionHandler
         return null == stop ? connection.explanation() : stopDetail;
     }
 
+    @Override
     void close()
     {
-        isConnected = false;
         if (!connection.isClosed())
         {
             endBrokerCheck();
-            connection.close();
-            delivery.close();
+            super.close();
         }
     }
 
     @Override
-    public void onSessionOpen()
+    void onOpen()
     {
-        explainSessionEnd(session);
         pauseEndNs = requestPollNs;
-        Stream.of(topics.topics()).forEach(TopicSubscription::onSessionOpen);
         delivery.connect(connection.broker(), requestPollNs);
     }
 
     @Override
-    public void onSessionEnded(final ErrorCode code, final String explanation)
+    void onEnded(final ErrorCode code)
     {
-        delivery.close();
         isDescribed = false;
-        isConnected = false;
-        listener.onDisconnected(code, explanation);
     }
 
     @Override
-    public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
+    boolean isReading()
     {
-        return connection.calls().onFrame(templateId, buffer, offset);
+        return delivery.isConfirmed() && delivery.session().isOpen();
     }
 
-    private int pollSessions()
+    @Override
+    void onConnected()
     {
-        final long nowNs = clock.nanoTime();
-        if (!isConnected || nowNs - requestPollNs >= REQUEST_POLL_INTERVAL_NS)
-        {
-            requestPollNs = nowNs;
-            CompileBoundary.run(LogSessions::pollRequests, this);
-        }
+        wasConnected = true;
+    }
 
-        final BrokerSession lane = delivery.session();
-        final int delivered = lane.isIdle() ? 0 : delivery.poll(nowNs, handler, limit);
-        if (lane.isIdle() && session.isOpen())
-        {
-            session.end(lane.endCode(), lane.endExplanation());
-        }
-        if (!isConnected || !delivery.isConfirmed())
+    @Override
+    int pollDelivery(final long nowNs, final MessageHandler handler, final int limit)
+    {
+        final int delivered = delivery.poll(nowNs, handler, limit);
+        if (!delivery.isConfirmed())
         {
             pollStart();
         }
-        delivery.invoker().rethrowFailure();
         return delivered;
     }
 
-    private void pollRequests()
+    @Override
+    void pollRequests()
     {
         connection.poll(requestPollNs, FRAME_LIMIT);
         if (session.isOpen() && !isDescribed && requestPollNs - pauseEndNs >= 0)
@@ -172,19 +133,12 @@ final class LogSessions implements ConnectionHandler
         {
             checkBroker();
         }
+        followDelivery();
     }
 
     private void pollStart()
     {
-        isConnected = delivery.isConfirmed();
-        if (isConnected)
-        {
-            wasConnected = true;
-            explainSessionEnd(delivery.session());
-            connection.clearFailures();
-            listener.onConnected();
-        }
-        else if (isDescribed && null == soleBroker && null == stop && session.isOpen() && delivery.session().isOpen())
+        if (isDescribed && null == soleBroker && null == stop && session.isOpen() && delivery.session().isOpen())
         {
             final SessionHandshake lane = delivery.session().handshake();
             if (lane.logId() == session.handshake().logId() && lane.term() == session.handshake().term())
@@ -239,19 +193,11 @@ final class LogSessions implements ConnectionHandler
             return;
         }
 
-        isDescribed = true;
-        for (final TopicSubscription topic : topics.topics())
-        {
-            isDescribed &= topic.isDescribed();
-            if (!topic.isDescribed() && !describing.contains(topic) &&
-                describing.size() < session.handshake().maxInFlight())
-            {
-                describing.add(topic, connection.calls().requests().topicDescribe(topic.name(), 0));
-            }
-        }
+        isDescribed = describeMissing(session.handshake().maxInFlight());
     }
 
-    private void onDescription(final TopicSubscription topic, final Answer answer)
+    @Override
+    void onDescription(final TopicSubscription topic, final Answer answer)
     {
         final long logId = session.handshake().logId();
         final boolean isSameLog = logId == progress.logId();
@@ -337,14 +283,6 @@ final class LogSessions implements ConnectionHandler
             stopDetail = !progress.isKnown() ? detail :
                 detail + (detail.isEmpty() ? "" : "; ") + "stopped at " + progress.bookmark();
             stop = new PerigeeException(code, stopDetail);
-        }
-    }
-
-    private void explainSessionEnd(final BrokerSession opened)
-    {
-        if (connection.explainSessionEnd(opened))
-        {
-            listener.onSessionEndExplained(connection.lastSessionEnd());
         }
     }
 }

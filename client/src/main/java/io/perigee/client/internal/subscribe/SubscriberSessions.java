@@ -5,9 +5,9 @@ import io.perigee.client.GroupAssignment;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.ProcessorListener;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.session.Answer;
 import io.perigee.client.internal.session.Calls;
 import io.perigee.client.internal.session.Connection;
-import io.perigee.client.internal.session.ConnectionHandler;
 import io.perigee.client.internal.subscribe.delivery.DeliverySession;
 import io.perigee.client.internal.subscribe.delivery.Pulls;
 import io.perigee.client.internal.subscribe.queue.GroupMembership;
@@ -15,44 +15,29 @@ import io.perigee.client.internal.subscribe.queue.OffsetCommits;
 import io.perigee.client.internal.subscribe.queue.PlainCommits;
 import io.perigee.client.internal.subscribe.queue.QueueRefusals;
 import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
-import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
+import io.perigee.client.internal.subscribe.queue.TopicSubscription;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupMembersDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.transport.FrameAction;
-import io.perigee.transport.session.BrokerSession;
-import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.DirectBuffer;
-
-import java.util.concurrent.TimeUnit;
 
 import static io.perigee.client.ClientContext.COMMIT_INTERVAL;
 import static io.perigee.client.ClientContext.ROUTE_INTERVAL;
 import static io.perigee.client.internal.session.Connection.ANY_REPLICA;
 
-/**
- * The two sessions of a subscriber, which start and end together: one for requests and commits, one for messages. After
- * a failure the next ones go on after the last message that was handed out.
- */
-final class SubscriberSessions implements ConnectionHandler
+/** The start of a subscriber that reads by queue, and its group: setup, leases and commits. */
+final class SubscriberSessions extends SessionPair
 {
-    private static final int FRAME_LIMIT = 64;
     /** A poll of a group member hands out messages for this part of the session timeout. */
     private static final int POLLS_PER_TIMEOUT = 16;
-    /** While messages flow, the request lane has nothing urgent, and is kept off the hot path. */
-    private static final long REQUEST_POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(500);
 
-    final SubscriberTopics topics;
     final GroupMembership membership;
-    final Connection connection;
     final OffsetCommits commits;
     final DeliverySession delivery;
     final SentBackMessages sentBack;
     final QueueRefusals refusals;
 
-    private final ClientContext context;
-    private final Subscription subscription;
-    private final BrokerSession session;
     private final SubscriptionSetup setup;
     private final QueueLeases leases;
     private final SubscriberStarts starts;
@@ -60,22 +45,11 @@ final class SubscriberSessions implements ConnectionHandler
     private final boolean isPaced;
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final GroupMembersDecoder membersDecoder = new GroupMembersDecoder();
-    /** The arguments of the last poll. */
-    private MessageHandler handler;
-    private int limit;
-    private long requestPollNs;
-    private boolean isConnected;
 
     /** @param steps null unless the offsets are stored in steps, which only a master can do. */
     SubscriberSessions(final ClientContext context, final Subscription subscription, final ProcessorListener steps)
     {
-        this.context = context;
-        this.subscription = subscription;
-        this.topics = new SubscriberTopics(subscription.topics());
-        this.connection = new Connection(context, topics.topics()[0].name(), subscription.broker(),
-            null == steps ? ANY_REPLICA : Connection.MASTER, this);
-        this.session = connection.session();
-        this.requestPollNs = context.nanoClock().nanoTime();
+        super(context, subscription, null == steps ? ANY_REPLICA : Connection.MASTER);
         final SubscriberProxy requests = new SubscriberProxy(session, connection.namespace());
         this.membership = new GroupMembership(null != subscription.assignment() ? subscription.assignment() :
             new GroupAssignment("one broker", subscription, GroupAssignment::averagely, context.random()));
@@ -87,76 +61,68 @@ final class SubscriberSessions implements ConnectionHandler
         this.isPaced = subscription.hasGroup() && !subscription.returnsCredit();
         if (isPaced)
         {
-            delivery.invoker().pace(context.nanoClock(), null != steps);
+            delivery.invoker().pace(clock, null != steps);
         }
         this.starts = new SubscriberStarts(context, connection, requests, subscription, topics, membership, commits);
         final QueueLocator locator = new QueueLocator(
             session, calls, subscription.listener(), topics, membership, commits, refusals, delivery.pulls());
-        this.setup = new SubscriptionSetup(connection, requests, subscription, topics, membership, starts, locator,
-            context.get(ROUTE_INTERVAL));
+        this.setup = new SubscriptionSetup(
+            this, requests, subscription, membership, starts, locator, context.get(ROUTE_INTERVAL));
         this.sentBack = new SentBackMessages(calls, membership, subscription.listener());
         this.leases = new QueueLeases(connection, requests, membership, topics, subscription.listener(), setup, commits,
             delivery.pulls());
     }
 
-    /** Returns the number of messages that were handed out. */
-    int poll(final MessageHandler messageHandler, final int messageLimit)
+    @Override
+    int poll(final MessageHandler handler, final int limit)
     {
-        handler = messageHandler;
-        limit = messageLimit;
-
-        return CompileBoundary.call(SubscriberSessions::pollSessions, this);
+        final int delivered = super.poll(handler, limit);
+        if (limit > 0 && !delivery.session().isIdle())
+        {
+            refusals.throwBlockage();
+        }
+        return delivered;
     }
 
-    private int pollSessions()
+    @Override
+    DeliverySession delivery()
     {
-        final long nowNs = context.nanoClock().nanoTime();
-        if (!isConnected || commits.isFlushing() || nowNs - requestPollNs >= REQUEST_POLL_INTERVAL_NS)
-        {
-            requestPollNs = nowNs;
-            CompileBoundary.run(SubscriberSessions::pollRequests, this);
-        }
-        else if (commits.awaitsAnswers())
-        {
-            connection.poll(nowNs, FRAME_LIMIT);
-        }
-        if (delivery.session().isIdle())
-        {
-            return 0;
-        }
+        return delivery;
+    }
 
+    @Override
+    boolean hasUrgentRequests()
+    {
+        return commits.isFlushing();
+    }
+
+    @Override
+    boolean awaitsAnswers()
+    {
+        return commits.awaitsAnswers();
+    }
+
+    @Override
+    int pollDelivery(final long nowNs, final MessageHandler handler, final int limit)
+    {
         delivery.invoker().deadlineNs(nowNs + session.handshake().timeoutNs() / POLLS_PER_TIMEOUT);
         final int delivered = delivery.poll(nowNs, handler, membership.isLeaseValid(nowNs) ? limit : 0);
         if (isPaced && (delivered > 0 || delivery.invoker().hasFailed()))
         {
             onHandled(nowNs);
         }
-        if (isConnected != (setup.isDone() && delivery.isPulling() && leases.isSettled()))
-        {
-            onPullingChanged();
-        }
-        if (delivery.session().isIdle())
-        {
-            session.end(delivery.session().endCode(), delivery.session().endExplanation());
-        }
-        delivery.invoker().rethrowFailure();
-        if (limit > 0)
-        {
-            refusals.throwBlockage();
-        }
-
         return delivered;
     }
 
-    /** Whether both sessions are open, and each queue is read or refused. */
-    boolean isConnected()
+    @Override
+    boolean isReading()
     {
-        return isConnected;
+        return setup.isDone() && delivery.isPulling() && leases.isSettled();
     }
 
     boolean leaveGroup()
     {
-        return isConnected && (leases.hasLeft() || leases.leave());
+        return isConnected() && (leases.hasLeft() || leases.leave());
     }
 
     boolean tryRelease()
@@ -165,27 +131,17 @@ final class SubscriberSessions implements ConnectionHandler
         return leases.areRequestsAnswered();
     }
 
-    void close()
-    {
-        connection.close();
-        endDelivery();
-        commits.onSessionEnded(ErrorCode.SHUTTING_DOWN);
-    }
-
     @Override
-    public void onSessionOpen()
+    void onOpen()
     {
-        explainSessionEnd(session);
-        setup.onSessionOpen(context.nanoClock().nanoTime());
+        setup.onSessionOpen(clock.nanoTime());
         commits.onSessionOpen(connection.broker().isMaster());
     }
 
     @Override
-    public void onSessionEnded(final ErrorCode code, final String explanation)
+    void onDescription(final TopicSubscription topic, final Answer answer)
     {
-        endDelivery();
-        commits.onSessionEnded(code);
-        subscription.listener().onDisconnected(code, explanation);
+        setup.onDescription(topic, answer);
     }
 
     @Override
@@ -194,7 +150,7 @@ final class SubscriberSessions implements ConnectionHandler
         if (GroupMembersDecoder.TEMPLATE_ID != templateId)
         {
             return commits.onFrame(templateId, buffer, offset) ?
-                FrameAction.CONTINUE : connection.calls().onFrame(templateId, buffer, offset);
+                FrameAction.CONTINUE : super.onSessionFrame(templateId, buffer, offset);
         }
         leases.onMembers(membersDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
         return FrameAction.CONTINUE;
@@ -207,7 +163,7 @@ final class SubscriberSessions implements ConnectionHandler
 
     private void onHandled(final long startNs)
     {
-        final long nowNs = context.nanoClock().nanoTime();
+        final long nowNs = clock.nanoTime();
         final boolean mayBeExpired = nowNs - startNs >= session.handshake().timeoutNs() / 4 * 3;
         if (mayBeExpired)
         {
@@ -216,7 +172,8 @@ final class SubscriberSessions implements ConnectionHandler
         commits.onHandled(nowNs - startNs, mayBeExpired);
     }
 
-    private void pollRequests()
+    @Override
+    void pollRequests()
     {
         final long nowNs = requestPollNs;
         starts.pollApplication();
@@ -254,33 +211,19 @@ final class SubscriberSessions implements ConnectionHandler
         }
     }
 
-    private void onPullingChanged()
+    @Override
+    void onConnected()
     {
-        isConnected = !isConnected;
-        if (isConnected)
-        {
-            leases.acquireAll();
-            explainSessionEnd(delivery.session());
-            connection.clearFailures();
-            subscription.listener().onConnected();
-        }
+        leases.acquireAll();
     }
 
-    private void explainSessionEnd(final BrokerSession opened)
+    @Override
+    void onEnded(final ErrorCode code)
     {
-        if (connection.explainSessionEnd(opened))
-        {
-            subscription.listener().onSessionEndExplained(connection.lastSessionEnd());
-        }
-    }
-
-    private void endDelivery()
-    {
-        delivery.close();
         membership.onSessionEnded();
         leases.onSessionEnded();
         sentBack.onSessionEnded();
         refusals.onSessionEnded();
-        isConnected = false;
+        commits.onSessionEnded(code);
     }
 }

@@ -43,6 +43,7 @@ final class SubscriptionSetup
         .from(Step.LOCATE, Step.DONE)
         .fromAny(Step.DESCRIBE);
 
+    private final SessionPair sessions;
     private final Connection connection;
     private final SubscriberProxy requests;
     private final Subscription subscription;
@@ -51,7 +52,6 @@ final class SubscriptionSetup
     private final SubscriberStarts starts;
     private final QueueLocator locator;
     private final OffsetScan minOffsets;
-    private final BoundCalls<TopicSubscription> describing;
     private final BoundCalls<String> joining;
     private final long checkIntervalNs;
     private Step step = Step.DESCRIBE;
@@ -62,24 +62,23 @@ final class SubscriptionSetup
     private long nextScanNs;
 
     SubscriptionSetup(
-        final Connection connection,
+        final SessionPair sessions,
         final SubscriberProxy requests,
         final Subscription subscription,
-        final SubscriberTopics topics,
         final GroupMembership membership,
         final SubscriberStarts starts,
         final QueueLocator locator,
         final long checkIntervalNs)
     {
-        this.connection = connection;
+        this.sessions = sessions;
+        this.connection = sessions.connection;
         this.requests = requests;
         this.subscription = subscription;
-        this.topics = topics;
+        this.topics = sessions.topics;
         this.membership = membership;
         this.starts = starts;
         this.locator = locator;
         this.minOffsets = new OffsetScan(connection.calls(), RequestProxy.OFFSET_MIN, QueueSubscription::minOffset);
-        this.describing = connection.calls().bind(this::onDescription);
         this.joining = connection.calls().bind(this::onJoinAnswer);
         this.checkIntervalNs = checkIntervalNs;
     }
@@ -94,10 +93,6 @@ final class SubscriptionSetup
         pollTimeNs = nowNs;
         pauseEndNs = nowNs;
         nextCheckNs = nowNs + checkIntervalNs;
-        for (final TopicSubscription topic : topics.topics())
-        {
-            topic.onSessionOpen();
-        }
     }
 
     boolean isJoining()
@@ -153,7 +148,7 @@ final class SubscriptionSetup
         }
     }
 
-    private void onDescription(final TopicSubscription topic, final Answer answer)
+    void onDescription(final TopicSubscription topic, final Answer answer)
     {
         if (!answer.isLatest())
         {
@@ -203,16 +198,11 @@ final class SubscriptionSetup
             nextCheckNs = pollTimeNs + checkIntervalNs;
             uncheckedCount = all.length;
         }
-        while (uncheckedCount > 0 && describing.size() < MAX_CHECKS && describe(all[all.length - uncheckedCount]))
+        while (uncheckedCount > 0 && sessions.unansweredDescriptions() < MAX_CHECKS &&
+            sessions.describe(all[all.length - uncheckedCount]))
         {
             uncheckedCount--;
         }
-    }
-
-    /** Returns false if there was no room for the request. */
-    private boolean describe(final TopicSubscription topic)
-    {
-        return describing.add(topic, requests.topicDescribe(topic.name(), 0));
     }
 
     private void onJoinAnswer(final String group, final Answer answer)
@@ -245,15 +235,9 @@ final class SubscriptionSetup
         }
         if (!areAllKnown || !isAnyDescribed || topics.areAllHidden())
         {
-            for (final TopicSubscription topic : topics.topics())
-            {
-                if (!topic.isDescribed() && !describing.contains(topic))
-                {
-                    describe(topic);
-                }
-            }
+            sessions.describeMissing(Integer.MAX_VALUE);
         }
-        else if (describing.isEmpty())
+        else if (0 == sessions.unansweredDescriptions())
         {
             // A topic that is described later would count as read, but have no queues in this session.
             topics.onAllDescribed();
