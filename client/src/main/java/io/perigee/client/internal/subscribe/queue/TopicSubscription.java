@@ -6,6 +6,7 @@ import io.perigee.client.internal.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.TopicReplyDecoder;
+import io.perigee.transport.Transitions;
 
 import java.util.Arrays;
 
@@ -14,6 +15,28 @@ import java.util.Arrays;
  */
 public final class TopicSubscription extends TopicSelection
 {
+    /** The result of the last description in this session. */
+    private enum State
+    {
+        /** The broker has not answered, or the request must be repeated. */
+        UNKNOWN,
+        /** The queues can be read. A later change ends the session. */
+        DESCRIBED,
+        /** The broker does not have the topic. */
+        MISSING,
+        /** The policy keeps the broker from describing the topic. */
+        HIDDEN,
+        /** The topic lacks the permission to read, or a queue of the filter. */
+        UNREADABLE
+    }
+
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.UNKNOWN, State.values())
+        .from(State.MISSING, State.values())
+        .from(State.HIDDEN, State.values())
+        .from(State.UNREADABLE, State.values())
+        .from(State.DESCRIBED, State.UNKNOWN);
+
     private final TopicFilter filter;
     private final WatchedKeys keys;
     private BrokerStart start;
@@ -28,10 +51,7 @@ public final class TopicSubscription extends TopicSelection
     /** Whether the topic of these queues is deleted. */
     private boolean isDeleted;
     private boolean wasRecreated;
-    private boolean isDescribed;
-    private boolean isAbsent;
-    private boolean isMissing;
-    private boolean isHidden;
+    private State state = State.UNKNOWN;
 
     /** @param index among the topics of the subscriber. */
     TopicSubscription(final TopicFilter filter, final int index)
@@ -135,34 +155,32 @@ public final class TopicSubscription extends TopicSelection
 
     public void onSessionOpen()
     {
-        isDescribed = false;
-        isAbsent = false;
-        isHidden = false;
+        transition(State.UNKNOWN);
         Arrays.stream(queues).filter(QueueSubscription::isDenied).forEach(QueueSubscription::clearRefusal);
         onSqlAccepted();
     }
 
     public boolean isDescribed()
     {
-        return isDescribed;
+        return State.DESCRIBED == state;
     }
 
     /** Whether the topic does not exist or may not be read, so that other topics must not wait for it. */
     public boolean isAbsent()
     {
-        return isAbsent;
+        return State.UNKNOWN != state && State.DESCRIBED != state;
     }
 
     /** Whether the broker did not have the topic at the start of the session. */
     public boolean isMissing()
     {
-        return isMissing;
+        return State.MISSING == state;
     }
 
     /** Whether the application has named the topic, and the broker has not had it since, or denies it. */
     public boolean isAwaited()
     {
-        return (isHidden || isMissing && 0 == topicId) && !isOptional();
+        return (isHidden() || isMissing() && 0 == topicId) && !isOptional();
     }
 
     boolean isOptional()
@@ -173,13 +191,13 @@ public final class TopicSubscription extends TopicSelection
     /** Whether the policy has kept the broker from describing the topic in this session. */
     boolean isHidden()
     {
-        return isHidden;
+        return State.HIDDEN == state;
     }
 
     /** Whether the policy denies the topic, or the reading of its queues. */
     public boolean isDenied()
     {
-        return isHidden || Arrays.stream(queues).anyMatch(QueueSubscription::isDenied);
+        return isHidden() || Arrays.stream(queues).anyMatch(QueueSubscription::isDenied);
     }
 
     /**
@@ -196,23 +214,21 @@ public final class TopicSubscription extends TopicSelection
         final SubscriptionListener listener)
     {
         final ErrorCode status = status(reply);
-        isMissing = ErrorCode.TOPIC_NOT_FOUND == status;
-        isHidden = ErrorCode.ACCESS_DENIED == status;
-        if (brokerLogId == logId && (isMissing ? isMaster : ErrorCode.OK == status && reply.topicId() != topicId))
+        transition(switch (status)
+        {
+            case TOPIC_NOT_FOUND -> State.MISSING;
+            case ACCESS_DENIED -> State.HIDDEN;
+            case TOPIC_NOT_READABLE -> State.UNREADABLE;
+            default -> State.UNKNOWN;
+        });
+        if (brokerLogId == logId && (isMissing() ? isMaster : ErrorCode.OK == status && reply.topicId() != topicId))
         {
             onDeleted(listener);
         }
-        if (isHidden || isMissing && filter.isOptional())
-        {
-            isAbsent = true;
-            wasMissing |= isMissing;
-            return ErrorCode.OK;
-        }
         if (ErrorCode.OK != status)
         {
-            isAbsent = ErrorCode.TOPIC_NOT_READABLE == status || isMissing;
-            wasMissing |= isMissing;
-            return status;
+            wasMissing |= isMissing();
+            return isHidden() || isMissing() && filter.isOptional() ? ErrorCode.OK : status;
         }
 
         if (isDeleted)
@@ -233,11 +249,11 @@ public final class TopicSubscription extends TopicSelection
         firstQueueCount = 0 == firstQueueCount ? queueCount : firstQueueCount;
         if (lacksQueues(queueCount))
         {
-            isAbsent = true;
+            transition(State.UNREADABLE);
             return ErrorCode.QUEUE_NOT_FOUND;
         }
 
-        isDescribed = true;
+        transition(State.DESCRIBED);
         selectQueues(listener);
 
         return ErrorCode.OK;
@@ -247,6 +263,11 @@ public final class TopicSubscription extends TopicSelection
     void forgetId()
     {
         topicId = 0;
+    }
+
+    private void transition(final State next)
+    {
+        state = TRANSITIONS.check(state, next);
     }
 
     private void onDeleted(final SubscriptionListener listener)
@@ -284,16 +305,16 @@ public final class TopicSubscription extends TopicSelection
     public ErrorCode change(final TopicReplyDecoder reply)
     {
         final ErrorCode status = status(reply);
-        if (isDescribed ? ErrorCode.ACCESS_DENIED == status : isHidden && ErrorCode.TOPIC_NOT_FOUND == status)
+        if (isDescribed() ? ErrorCode.ACCESS_DENIED == status : isHidden() && ErrorCode.TOPIC_NOT_FOUND == status)
         {
             return ErrorCode.TOPIC_CHANGED;
         }
         if (ErrorCode.OK != status || lacksQueues(readQueueCount(reply)))
         {
-            return isDescribed ? status : ErrorCode.OK;
+            return isDescribed() ? status : ErrorCode.OK;
         }
 
-        return isDescribed && reply.topicId() == topicId && readQueueCount(reply) == queueCount ?
+        return isDescribed() && reply.topicId() == topicId && readQueueCount(reply) == queueCount ?
             ErrorCode.OK : ErrorCode.TOPIC_CHANGED;
     }
 
