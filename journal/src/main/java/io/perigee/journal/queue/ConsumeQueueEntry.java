@@ -9,6 +9,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 /**
  * Where a message of a queue lies in the log. An owner reads one entry after the other into the same instance, which
  * keeps a copy of the block that it has read last from a file, or of the following entries of a page.
@@ -92,6 +94,13 @@ public final class ConsumeQueueEntry
         distance = newDistance;
     }
 
+    /** False if the kept entries show that the next message of the queue does not follow this one in the log. */
+    public boolean mayHaveNeighbour(final ConsumeQueue queue, final long queueOffset)
+    {
+        return !isKept(queue, queueOffset + 1) ||
+            buffer.getLong((int)(queueOffset + 1 - keptOffset) * LENGTH, LITTLE_ENDIAN) - position < length;
+    }
+
     /** {@linkplain BatchCache#touch Touch} the last message and the next ones, as far as they are kept. */
     public void touch(final BatchCache cache, final long queueOffset, final int count)
     {
@@ -147,7 +156,7 @@ public final class ConsumeQueueEntry
     /** Read one of the copied entries; false if it is not among them. */
     boolean readKept(final ConsumeQueue queue, final long queueOffset)
     {
-        final boolean isKept = queue == keptQueue && queueOffset >= keptOffset && queueOffset < keptOffset + keptCount;
+        final boolean isKept = isKept(queue, queueOffset);
         if (isKept)
         {
             read(buffer, (int)(queueOffset - keptOffset) * LENGTH);
@@ -193,5 +202,10 @@ public final class ConsumeQueueEntry
         Words.putLong(base, address + LENGTH_OFFSET, Words.pair(length, (int)tagHash));
         Words.putLong(
             base, address + TAG_HASH_OFFSET, 0 == distance ? (int)tagHash : Words.pair((int)tagHash, distance));
+    }
+
+    private boolean isKept(final ConsumeQueue queue, final long queueOffset)
+    {
+        return queue == keptQueue && queueOffset >= keptOffset && queueOffset < keptOffset + keptCount;
     }
 }

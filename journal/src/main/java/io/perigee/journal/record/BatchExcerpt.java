@@ -119,10 +119,14 @@ public final class BatchExcerpt
             {
                 break;
             }
-            expanded += BatchLayout.expandedLength(
+            final int eachLength = BatchLayout.expandedLength(
                 base, header, head, BatchLayout.payloadLength(head) + DeltaEntry.sharedLength(delta));
-            entry = next;
-            entries++;
+            final int run = !BatchLayout.isShort(head) ? 1 : countAlike(
+                base, header + entry, head, Math.min(room, end - next),
+                Math.min(maxCount - entries, 1 + (int)Math.min(credit - expanded - 1, Integer.MAX_VALUE) / eachLength));
+            expanded += run * eachLength;
+            entry += run * (next - entry);
+            entries += run;
         }
         count = entries;
         entriesLength = entry - distance;
@@ -189,6 +193,20 @@ public final class BatchExcerpt
     public int expandedLength()
     {
         return expandedLength;
+    }
+
+    /** Count a short entry, and the next ones that differ only in their bodies and fit the room after it. */
+    private static int countAlike(
+        final byte[] base, final long entry, final long head, final int room, final long maxCount)
+    {
+        final int step = BatchLayout.entryLength(head);
+        final long headStep = BatchLayout.head(step, 0, 1, 0, 0) - BatchLayout.head(0, 0, 0, 0, 0);
+        int run = 1;
+        while (run < maxCount && run * step <= room && head + run * headStep == Words.getLong(base, entry + run * step))
+        {
+            run++;
+        }
+        return run;
     }
 
     private boolean tryAddModel(final byte[] base, final long header, final int model, final int room)

@@ -143,7 +143,7 @@ public final class CatchUpReader
         }
 
         final int copy = 0 == entry.distance() ? NOT_COPIED : records.offset();
-        if (cursor.mayStartExcerpt(entry))
+        if (cursor.mayStartExcerpt(entry, offset))
         {
             final long maxCount = Math.min(endOffset, source.excerptLimit(offset)) - offset;
             excerpt.measure(records.buffer(), copy, entry.distance(), cursor.scope,

@@ -99,9 +99,10 @@ public final class QueueCursor
     }
 
     /** Whether the message of an entry may be sent together with its neighbours. */
-    boolean mayStartExcerpt(final ConsumeQueueEntry entry)
+    boolean mayStartExcerpt(final ConsumeQueueEntry entry, final long queueOffset)
     {
-        return takesExcerpts && entry.distance() > 0 && 0 == pull.partOffset;
+        return takesExcerpts && entry.distance() > 0 && 0 == pull.partOffset &&
+            entry.mayHaveNeighbour(entries(), queueOffset);
     }
 
     /**

@@ -81,7 +81,7 @@ public final class TailReader
             publisher.budget().onMessages(1);
             cursor.position = entry.position();
             final long maxCount = maxOffset - offset;
-            final int count = offset < matchedEnd ? add(cursor, maxCount) : take(cursor, offset, maxCount);
+            final int count = offset < matchedEnd ? add(cursor, offset, maxCount) : take(cursor, offset, maxCount);
             if (0 == count)
             {
                 break;
@@ -116,12 +116,12 @@ public final class TailReader
             }
         }
 
-        return isWanted ? add(cursor, maxCount) : 1;
+        return isWanted ? add(cursor, offset, maxCount) : 1;
     }
 
-    private int add(final QueueCursor cursor, final long maxCount)
+    private int add(final QueueCursor cursor, final long offset, final long maxCount)
     {
-        if (cursor.mayStartExcerpt(entry) &&
+        if (cursor.mayStartExcerpt(entry, offset) &&
             hotTail.measure(excerpt, entry, cursor.scope, maxCount, publisher.room(), publisher.creditLeft()) &&
             excerpt.count() > 1)
         {
