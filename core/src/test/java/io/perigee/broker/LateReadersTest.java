@@ -6,6 +6,7 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FilterPartEncoder;
 import io.perigee.protocol.PullEndDecoder;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.transport.Lane;
@@ -13,6 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Random;
 
@@ -48,8 +50,7 @@ class LateReadersTest
         fixture.runUntilIdle();
         assertEquals(sentCount, first.take());
 
-        fixture.storage.flipBit(
-            Path.of("/data", DirectoryLayout.COMMIT_LOG, PositionName.of(0)), first.lastPosition + BODY_LENGTH, 0);
+        damage(first.lastPosition);
         second.client.credit(1, MUCH_CREDIT);
         fixture.runUntilIdle();
         assertEquals(sentCount, second.take());
@@ -58,6 +59,33 @@ class LateReadersTest
         fixture.runUntilIdle();
         assertTrue(later.take() < sentCount);
         assertEquals(ErrorCode.CORRUPT, later.endStatus);
+    }
+
+    @Test
+    void shouldReportRotToFilterAlthoughDeliveryHasCopy()
+    {
+        sendRuns(3);
+        restart();
+        final TestClient client = TestClient.connected(fixture, Lane.DELIVERY);
+        final byte[] filter = "a IS NULL".getBytes(StandardCharsets.UTF_8);
+        client.deliver(new FilterPartEncoder().wrapAndApplyHeader(client.buffer, 0, client.header)
+            .sessionId(client.sessionId).sequence(client.nextSequence++).filterId(1).lengthBytes(filter.length)
+            .putSlice(filter, 0, filter.length).encodedLength());
+        client.reply();
+        client.filterId = 1;
+        final Reader filtered = new Reader(client, 1, 0, 0);
+        final Reader first = new Reader(1, 0, MUCH_CREDIT);
+        fixture.runUntilIdle();
+        assertEquals(sentCount, first.take());
+
+        damage(first.lastPosition);
+        client.credit(1, MUCH_CREDIT);
+        for (int i = 0; i < 100; i++)
+        {
+            fixture.cycle(1_000);
+        }
+        assertTrue(filtered.take() < sentCount);
+        assertEquals(ErrorCode.CORRUPT, filtered.endStatus);
     }
 
     @Test
@@ -153,6 +181,12 @@ class LateReadersTest
         }
     }
 
+    private void damage(final long position)
+    {
+        fixture.storage.flipBit(
+            Path.of("/data", DirectoryLayout.COMMIT_LOG, PositionName.of(0)), position + BODY_LENGTH, 0);
+    }
+
     private void restart()
     {
         fixture.stop();
@@ -162,13 +196,19 @@ class LateReadersTest
     /** A session whose pulls all read the same queue. It checks the order and the body of each message. */
     private final class Reader
     {
-        private final TestClient client = TestClient.connected(fixture, Lane.DELIVERY);
+        private final TestClient client;
         private final long[] nextOffsets;
         private long lastPosition;
         private ErrorCode endStatus = ErrorCode.OK;
 
         Reader(final int pulls, final long queueOffset, final long credit)
         {
+            this(TestClient.connected(fixture, Lane.DELIVERY), pulls, queueOffset, credit);
+        }
+
+        Reader(final TestClient client, final int pulls, final long queueOffset, final long credit)
+        {
+            this.client = client;
             nextOffsets = new long[pulls];
             for (int i = 0; i < pulls; i++)
             {

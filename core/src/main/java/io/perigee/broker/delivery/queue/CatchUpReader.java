@@ -82,9 +82,11 @@ public final class CatchUpReader
         return publisher.sendProgress(cursor.pull, position, cursor.nextOffset, maxOffset);
     }
 
-    /** Check the next message. If it cannot be read, the pull waits for a repair or ends. */
+    /** Check a message that another agent could not read. If that fails again, the pull waits for a repair or ends. */
     public boolean checkNext(final QueueCursor cursor)
     {
+        // The other agent has read the segment, which may have been damaged since a copy was made.
+        publisher.budget().cache().clear();
         final int result = records.read(cursor, cursor.nextOffset);
         if (VerifiedRecordReader.VALID != result)
         {
