@@ -63,8 +63,8 @@ public final class LogOrderReader
     private final TopicQueue[] runQueues = new TopicQueue[MAX_RUNS];
     private final int[] runLengths = new int[MAX_RUNS];
     private int runCount;
-    /** Position of the hot record in the reader, which the frames and pulls of a duty cycle share. */
-    private long hotPosition = NO_POSITION;
+    /** Position of the record in the reader, which the frames and pulls of a duty cycle share. */
+    private long readerPosition = NO_POSITION;
     /** The record that was loaded last. */
     private UnsafeBuffer buffer;
     private int record;
@@ -94,13 +94,13 @@ public final class LogOrderReader
         this.segmentLength = log.identity().segmentLength();
     }
 
-    public void beginCycle()
+    void beginCycle()
     {
-        hotPosition = NO_POSITION;
+        readerPosition = NO_POSITION;
     }
 
     /** Release the segment that was read last, between two cycles. */
-    public void release()
+    void release()
     {
         reader.release();
     }
@@ -441,7 +441,8 @@ public final class LogOrderReader
         }
 
         recordPosition = position;
-        recordLength = isHot(log, position) ? loadHot(position) : loadVerified(position);
+        recordLength = position == readerPosition || isHot(log, position) ?
+            loadInPlace(position) : loadVerified(position);
         if (LogReader.DAMAGED == recordLength && publisher.isEmpty())
         {
             onDamage(log, position, endPosition);
@@ -449,10 +450,10 @@ public final class LogOrderReader
         return recordLength > 0 && isGenuine(log);
     }
 
-    private int loadHot(final long position)
+    private int loadInPlace(final long position)
     {
-        final int length = position == hotPosition ? reader.length() : reader.at(position);
-        hotPosition = length > 0 ? position : NO_POSITION;
+        final int length = position == readerPosition ? reader.length() : reader.at(position);
+        readerPosition = length > 0 ? position : NO_POSITION;
         buffer = reader.buffer();
         record = reader.offset();
         return length;
@@ -461,7 +462,7 @@ public final class LogOrderReader
     private int loadVerified(final long position)
     {
         final int length = cache.verifiedAt(reader, position);
-        hotPosition = NO_POSITION;
+        readerPosition = length > 0 && NOT_COPIED == cache.offset() ? position : NO_POSITION;
         buffer = NOT_COPIED == cache.offset() ? reader.buffer() : cache.buffer();
         record = NOT_COPIED == cache.offset() ? reader.offset() : cache.offset();
         return length;

@@ -36,7 +36,7 @@ public final class LogPullAdapter
         this.quotaHits = ctx.counters().quotaHits();
     }
 
-    public PullSession open(
+    PullSession open(
         final DeliverySession session, final PullLogDecoder frame, final LogOrderReader reader, final long nowNs)
     {
         final PullSession pull = new PullSession(session, frame.pullId(), Long.MAX_VALUE, frame.creditLimitBytes());
