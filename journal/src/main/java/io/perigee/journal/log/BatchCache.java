@@ -37,7 +37,7 @@ public final class BatchCache
     /** Prevents the compiler from removing the reads of {@link #touch}. */
     private int touchedSum;
 
-    /** @param keptLength a copy stays valid after its use until so many further bytes were verified. */
+    /** @param keptLength a copy stays valid after its use until so many further bytes were copied. */
     public BatchCache(final int segmentLength, final int keptLength)
     {
         this.keptLength = keptLength;

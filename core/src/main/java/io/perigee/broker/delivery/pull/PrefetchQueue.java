@@ -5,8 +5,8 @@ import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 import java.util.ArrayDeque;
 
 /**
- * Pulls on their way from delivery to the prefetcher and back. A bounded number of them is with the prefetcher; the
- * others wait here for their turn, so that each gets a stretch before one gets its second.
+ * Requests on their way from delivery to an agent that prefetches, and back. A bounded number of them is with that
+ * agent; the others wait here for their turn, so that each pull gets a stretch before one gets its second.
  */
 public final class PrefetchQueue
 {
@@ -42,7 +42,7 @@ public final class PrefetchQueue
     }
 
     /** A pull whose request was answered; null if there is none. Delivery only. */
-    public PullSession poll()
+    PullSession poll()
     {
         final PullSession pull = done.poll();
         if (null != pull)
@@ -60,13 +60,13 @@ public final class PrefetchQueue
         waiting.removeIf(PullSession::isOver);
     }
 
-    /** The next pull to prefetch for; null if there is none. The prefetcher only. */
+    /** The next pull to prefetch for; null if there is none. The other agent only. */
     public PullSession next()
     {
         return requests.poll();
     }
 
-    /** Return a pull with its answer. The prefetcher only. */
+    /** Return a pull with its answer. The other agent only. */
     public void complete(final PullSession pull)
     {
         // There are never more requests than places.

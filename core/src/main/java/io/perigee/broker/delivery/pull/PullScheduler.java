@@ -19,7 +19,7 @@ import static io.perigee.broker.config.BrokerContext.FRAMES_PER_CYCLE;
  * <ol>
  * <li>Pulls whose prefetch, repair or pause is over become ready.</li>
  * <li>Each <i>live</i> pull, which is near the end of the log, sends its messages.</li>
- * <li>The <i>late</i> pulls share a budget of work, in equal parts for each session. The next cycle follows at once, so
+ * <li>The <i>late</i> pulls share a budget of work, in equal turns for each session. The next cycle follows at once, so
  * they get all time that live messages leave.</li>
  * <li>Ending pulls send their last frames, and timeouts are checked.</li>
  * </ol>
@@ -37,6 +37,8 @@ public final class PullScheduler
     private static final int MAX_GROWTH_LENGTH = 256 * 1024;
     /** A live pull is at most this part of a stretch before the end of the log. */
     private static final int LIVE_DIVISOR = 4;
+    /** One that has reached the end stays live for so many times that length, so that a short pause costs nothing. */
+    private static final int SLIP_FACTOR = 32;
     /** Each visit of a late session is charged this much, even if its link has no room. */
     private static final int VISIT_LENGTH = 512;
 
@@ -186,7 +188,11 @@ public final class PullScheduler
         switch (pull.state())
         {
             case READY -> ready(pull);
-            case LONG_POLL -> pull.source().await();
+            case LONG_POLL ->
+            {
+                pull.hasCaughtUp = true;
+                pull.source().await();
+            }
             case UNREADABLE -> unreadable.add(pull);
             case ENDING ->
             {
@@ -207,6 +213,7 @@ public final class PullScheduler
             live.addLast(pull);
             return;
         }
+        pull.hasCaughtUp = false;
         if (pull.session().late.isEmpty())
         {
             late.addLast(pull.session());
@@ -216,7 +223,8 @@ public final class PullScheduler
 
     private boolean isLive(final PullSession pull)
     {
-        return pull.source().position() >= dispatchPosition - growthLength - liveLength;
+        final int maxLag = pull.hasCaughtUp ? SLIP_FACTOR * liveLength : liveLength;
+        return pull.source().position() >= dispatchPosition - growthLength - maxLag;
     }
 
     private int serveLive(final long nowNs)
@@ -255,7 +263,7 @@ public final class PullScheduler
                 late.addLast(session);
             }
             workCount += takeTurn(pull, FRAMES_PER_TURN, false, nowNs);
-            if (!budget.isLeft())
+            if (!budget.isLeft() && !publisher.isBlocked(session))
             {
                 catchUpBytes += ReadBudget.TURN_LENGTH;
                 catchUpNs = nowNs;

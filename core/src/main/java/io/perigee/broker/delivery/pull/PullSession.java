@@ -48,6 +48,8 @@ public final class PullSession
     public long nextSample;
     /** Null unless a user reads a topic that exists. */
     public PullAccess access;
+    /** Whether it has reached the end of its messages, and has not been late since. */
+    boolean hasCaughtUp;
 
     private final DeliverySession session;
     private final long id;

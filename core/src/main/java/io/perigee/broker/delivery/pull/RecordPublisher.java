@@ -87,7 +87,7 @@ public final class RecordPublisher
         return budget;
     }
 
-    public void beginCycle(final long newNowNs)
+    void beginCycle(final long newNowNs)
     {
         cycle++;
         nowNs = newNowNs;

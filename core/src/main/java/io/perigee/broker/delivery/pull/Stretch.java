@@ -113,6 +113,7 @@ public final class Stretch
     /** @param isSingle whether it holds only one message or record. */
     void begin(final boolean isSingle, final long nowNs)
     {
+        // The clock may start at any number.
         if (Math.abs(nowNs - clearedNs) >= REMEMBERED_NS)
         {
             clearedNs = nowNs;
