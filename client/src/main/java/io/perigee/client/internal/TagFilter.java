@@ -87,6 +87,11 @@ public final class TagFilter
         return tagsByHash.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
     }
 
+    public boolean acceptsAll()
+    {
+        return acceptsAll;
+    }
+
     /** Whether a message has one of the tags. */
     public boolean accepts(final RecordView message)
     {

@@ -500,6 +500,12 @@ public final class BatchLayout
         return BitUtil.align(headerLength(head) + payloadLength(head), RecordLayout.ALIGNMENT);
     }
 
+    /** The head of the next entry, if it differs in nothing but its place and payload. */
+    static long nextAlike(final long head, final int entryLength)
+    {
+        return head + entryLength + (1L << INDEX_SHIFT);
+    }
+
     /** The queue offset and the queue of any entry, as a full entry stores them. */
     static long offsetAndQueue(final byte[] base, final long header, final int distance, final long head)
     {

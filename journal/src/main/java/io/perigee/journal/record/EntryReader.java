@@ -22,6 +22,7 @@ public final class EntryReader
 {
     /** Off the heap, like frames: an accessor that meets both kinds of buffer is compiled to slower code. */
     private final UnsafeBuffer copy = new UnsafeBuffer(ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH));
+    private final long copyAddress = copy.addressOffset();
     private final EntryBuffer shown = new EntryBuffer(this, copy);
     private final RecordView view = new RecordView();
 
@@ -43,12 +44,18 @@ public final class EntryReader
     private long offsetAndQueue;
     /** The topic and the lengths of keys and properties, as in a full entry. */
     private long topicAndLengths;
-    /** The header and the payload of the expanded record have these lengths. */
+    /** The next four fields describe the expanded record. */
     private int headerLength;
-    private int payloadLength;
+    private int expandedLength;
+    private int bodyOffset;
+    private int bodyLength;
+    /** The expanded record would start at this offset of the source if its body were that of the entry. */
+    private int start;
     /** Whether the view shows this entry, and its payload or its header is not in the copy. */
     private boolean lacksPayload;
     private boolean lacksHeader;
+    /** Whether the copy has the header of an entry that is {@linkplain #nextAlike() like} this one. */
+    private boolean hasAlikeHeader;
 
     /**
      * Turn to a record.
@@ -107,7 +114,31 @@ public final class EntryReader
         offsetAndQueue = BatchLayout.offsetAndQueue(base, address, entry, newHead);
         headerLength = RecordLayout.HEADER_LENGTH +
             BatchLayout.extensionLength(producerId, bornDelayMs - BatchLayout.bornOffsetMs(newHead));
-        payloadLength = BatchLayout.payloadLength(newHead) + DeltaEntry.sharedLength(delta);
+        final int payloadLength = BatchLayout.payloadLength(newHead) + DeltaEntry.sharedLength(delta);
+        expandedLength = RecordLayout.recordLength(headerLength - RecordLayout.HEADER_LENGTH + payloadLength);
+        bodyOffset = headerLength + BatchLayout.attributesLength(topicAndLengths);
+        bodyLength = headerLength + payloadLength - bodyOffset;
+        // The header and the model before the entry keep the start within the record.
+        start = entry + BatchLayout.headerLength(newHead) - DeltaEntry.sharedLength(delta) - headerLength;
+        hasAlikeHeader = false;
+        return true;
+    }
+
+    /** Go to the next entry, if it differs from this short one in nothing but its place and payload. */
+    public boolean nextAlike()
+    {
+        final int entry = endOffset;
+        final int step = entry - offset;
+        final long nextHead = BatchLayout.nextAlike(head, step);
+        if (!BatchLayout.isShort(nextHead) || step > recordLength - entry || nextHead != word(entry))
+        {
+            return false;
+        }
+        offset = entry;
+        endOffset = entry + step;
+        start += step;
+        head = nextHead;
+        offsetAndQueue++;
         return true;
     }
 
@@ -168,14 +199,12 @@ public final class EntryReader
     /** Length of the message as a record of its own. */
     public int expandedLength()
     {
-        return RecordLayout.recordLength(headerLength - RecordLayout.HEADER_LENGTH + payloadLength);
+        return expandedLength;
     }
 
     /** The message as a record of its own, until the reader moves. */
     public RecordView expand()
     {
-        // The ends of both payloads coincide. The header and the model before the entry keep the start in the record.
-        final int start = offset + BatchLayout.headerLength(head) - DeltaEntry.sharedLength(delta) - headerLength;
         shown.moveTo(base, address + start, recordLength - start);
         lacksPayload = true;
         lacksHeader = true;
@@ -224,12 +253,12 @@ public final class EntryReader
 
     int bodyOffset()
     {
-        return headerLength + BatchLayout.attributesLength(topicAndLengths);
+        return bodyOffset;
     }
 
     int bodyLength()
     {
-        return payloadLength - BatchLayout.attributesLength(topicAndLengths);
+        return bodyLength;
     }
 
     /** Make the keys and properties readable, and return their offset. */
@@ -247,28 +276,51 @@ public final class EntryReader
     {
         if (lacksHeader)
         {
-            BatchLayout.expand(buffer, record, record + offset, position(), copy, 0, expandedLength());
-            showCopy();
-            lacksHeader = false;
+            writeRecord();
         }
         return 0;
     }
 
     void copyPayload()
     {
-        if (!lacksPayload)
+        if (lacksPayload)
         {
-            return;
+            writePayload();
         }
-        Words.putLong(null, copy.addressOffset() + expandedLength() - Long.BYTES, 0L);
-        final long target = copy.addressOffset() + headerLength;
+    }
+
+    private void writeRecord()
+    {
+        if (hasAlikeHeader)
+        {
+            Words.putLong(null, copyAddress + RecordLayout.DELIVERED_POSITION_OFFSET, position());
+            Words.putLong(null, copyAddress + RecordLayout.QUEUE_OFFSET_OFFSET, queueOffset());
+            if (0 != producerId)
+            {
+                Words.putLong(null, copyAddress + RecordLayout.PRODUCER_SEQUENCE_OFFSET, producerSequence());
+            }
+            copyPayload();
+        }
+        else
+        {
+            BatchLayout.expand(buffer, record, record + offset, position(), copy, 0, expandedLength);
+            hasAlikeHeader = true;
+            showCopy();
+        }
+        lacksHeader = false;
+    }
+
+    private void writePayload()
+    {
+        final long target = copyAddress + headerLength;
         if (BatchLayout.isDelta(head))
         {
+            Words.putLong(null, copyAddress + expandedLength - Long.BYTES, 0L);
             DeltaEntry.copyPayload(base, address + offset, head, delta, null, target);
         }
         else
         {
-            Words.copy(base, address + offset + BatchLayout.headerLength(head), null, target, payloadLength);
+            Words.copy(base, address + start + headerLength, null, target, expandedLength - headerLength);
         }
         showCopy();
     }
@@ -276,7 +328,7 @@ public final class EntryReader
     private void showCopy()
     {
         lacksPayload = false;
-        shown.moveTo(null, copy.addressOffset(), BatchLayout.MAX_LENGTH);
+        shown.moveTo(null, copyAddress, BatchLayout.MAX_LENGTH);
     }
 
     /** Returns false, and changes nothing, if the keys and properties do not lie within the entry and its model. */

@@ -49,6 +49,7 @@ class EntryReaderTest
     private final EntryReader reader = new EntryReader();
     private final BatchExcerpt excerpt = new BatchExcerpt();
     private final UnsafeBuffer expanded = new UnsafeBuffer(ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH));
+    private int alikeCount;
     private int inQueueCount;
 
     @Test
@@ -59,6 +60,7 @@ class EntryReaderTest
             final TestBatch batch = batch(new SplittableRandom(seed));
             assertMessages(batch, batch.record(), 0, batch.messages().size(), seed);
         }
+        assertTrue(alikeCount > SEEDS, alikeCount + " were alike");
         assertTrue(inQueueCount > SEEDS, inQueueCount + " have followed in their queue");
     }
 
@@ -95,7 +97,7 @@ class EntryReaderTest
                 withModelCount += reader.firstOffset() > FIRST_ENTRY_OFFSET ? 1 : 0;
             }
         }
-        assertTrue(withModelCount > SEEDS / 2, withModelCount + " had models");
+        assertTrue(withModelCount > SEEDS / 4, withModelCount + " had models");
     }
 
     @Test
@@ -159,7 +161,11 @@ class EntryReaderTest
         long position = POSITION + batch.distance(first);
         for (int i = first; i < end; i++)
         {
-            if (i > first && reader.nextInQueue())
+            if (i > first && reader.nextAlike())
+            {
+                alikeCount++;
+            }
+            else if (i > first && reader.nextInQueue())
             {
                 assertTrue(isSameQueue(batch.messages().get(i - 1), batch.messages().get(i)), text);
                 inQueueCount++;
@@ -175,7 +181,7 @@ class EntryReaderTest
             accessors.forEach((accessor) -> assertEquals(accessor.apply(alone), accessor.apply(view), text));
             position += reader.endOffset() - reader.offset();
         }
-        assertFalse(reader.nextInQueue() || reader.moveTo(reader.endOffset()), text);
+        assertFalse(reader.nextAlike() || reader.nextInQueue() || reader.moveTo(reader.endOffset()), text);
     }
 
     private static long countInScope(final TestBatch batch, final int first, final Scope scope)
@@ -215,13 +221,20 @@ class EntryReaderTest
         return IntStream.range(first, end).map((i) -> batch.alone(i, 0).capacity()).sum();
     }
 
-    /** Any batch, or a packed one with three tags, in which a second topic continues the offsets of the first. */
+    /** Messages whose neighbours often have the same length and born time. */
+    private static List<TestMessage> similar()
+    {
+        return IntStream.range(0, 30).mapToObj((i) -> new TestMessage(TestBatch.TOPIC_ID, 1,
+            1000 + i, 3, 4, STORE_MS + i / 11, "", "", Integer.toHexString(16 + i).repeat(i / 7 * 3))).toList();
+    }
+
+    /** Any batch, a similar one, or one with three tags in which a second topic continues the offsets of the first. */
     private static TestBatch batch(final SplittableRandom random)
     {
         final TestBatch any = TestBatch.random(random, new long[TestBatch.QUEUES], 30);
-        if (random.nextBoolean())
+        if (0 != random.nextInt(3))
         {
-            return any;
+            return random.nextBoolean() ? any : new TestBatch(any.producerId(), any.sequence(), STORE_MS, similar());
         }
         final List<TestMessage> tagged = IntStream.range(0, 20).mapToObj((i) -> new TestMessage(
             TestBatch.TOPIC_ID + i / 14, 1, 1000 + i, random.nextInt(3), 4, STORE_MS + i / 11, "k".repeat(i % 5),

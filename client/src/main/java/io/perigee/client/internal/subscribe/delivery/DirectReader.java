@@ -230,7 +230,7 @@ public final class DirectReader
         }
         buffer.putLong(record + RecordLayout.DELIVERED_POSITION_OFFSET, reader.position(), LITTLE_ENDIAN);
         final int before = invoker.delivered();
-        return count(queue, invoker.onRecord(queue, buffer, record, length), before);
+        return count(queue, invoker.onRecord(queue, buffer, record), before);
     }
 
     private boolean onBatch(final WindowReader reader, final int record, final int length)

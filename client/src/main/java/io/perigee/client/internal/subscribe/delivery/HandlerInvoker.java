@@ -121,10 +121,9 @@ public final class HandlerInvoker
     }
 
     /** Returns whether the message was handed out, or has another tag. */
-    boolean onRecord(final PullCursor queue, final DirectBuffer buffer, final int offset, final int length)
+    boolean onRecord(final PullCursor queue, final DirectBuffer buffer, final int offset)
     {
-        view.wrap(buffer, offset);
-        return onMessage(queue, view, view.queueOffset(), view.position(), view.term(), length);
+        return onMessages(queue, view.wrap(buffer, offset), null);
     }
 
     /**
@@ -133,20 +132,7 @@ public final class HandlerInvoker
      */
     boolean onEntries(final PullCursor queue, final EntryReader entry)
     {
-        final Pull pull = queue.pull();
-        final long pullId = pull.id();
-        final long term = entry.term();
-        do
-        {
-            if (!onMessage(queue, entry.expand(), entry.queueOffset(), entry.position(), term, entry.expandedLength()))
-            {
-                return false;
-            }
-        }
-        // A direct reader checks its credit after each message that is kept.
-        while (!keepsMessages && pull.id() == pullId && entry.nextInQueue());
-
-        return true;
+        return onMessages(queue, entry.expand(), entry);
     }
 
     /** The same for the last value of an added key, which lies before the position of its queue. */
@@ -177,40 +163,55 @@ public final class HandlerInvoker
         return queue.selection().tags().accepts(message) && (null == queue.watch() || queue.watch().accepts(message));
     }
 
-    private boolean onMessage(
-        final PullCursor queue,
-        final RecordView message,
-        final long queueOffset,
-        final long position,
-        final long term,
-        final int length)
+    /** @param entry null for a message that has a record of its own. */
+    private boolean onMessages(final PullCursor queue, final RecordView message, final EntryReader entry)
     {
         final Pull pull = queue.pull();
         final long pullId = pull.id();
         final QueuePosition queuePosition = queue.position();
-        if (!isSelected(queue, message))
+        final boolean takesAll = null == queue.watch() && queue.selection().tags().acceptsAll();
+        // A direct reader checks its credit after each message that is kept.
+        final boolean mayContinue = null != entry && !keepsMessages;
+        final long term = message.term();
+        long queueOffset = message.queueOffset();
+        do
         {
-            if (holdsPosition(queue))
+            final int length = message.length();
+            int keptLength = 0;
+            if (takesAll || isSelected(queue, message))
+            {
+                final long position = message.position();
+                queue.maxOffset(Math.max(queue.maxOffset(), queueOffset + 1));
+                if (!invoke(message))
+                {
+                    return false;
+                }
+                keptLength = keepsMessages ? length : 0;
+                onHandled(queue, queueOffset, position, keptLength);
+            }
+            else if (holdsPosition(queue))
             {
                 return false;
             }
-            queuePosition.onRead(queueOffset, term);
-            pull.onConsumed(length);
-            return true;
+            if (pull.id() == pullId || null != queue.watch() && queue.watch().wasInterrupted(pullId))
+            {
+                queuePosition.onRead(queueOffset++, term);
+                pull.onConsumed(length - keptLength);
+            }
         }
+        while (mayContinue && pull.id() == pullId && showNext(entry));
 
-        queue.maxOffset(Math.max(queue.maxOffset(), queueOffset + 1));
-        if (!invoke(message))
+        return true;
+    }
+
+    /** Let the view of a reader show the next entry, if that is the next message of its queue. */
+    private static boolean showNext(final EntryReader entry)
+    {
+        if (!entry.nextAlike() && !entry.nextInQueue())
         {
             return false;
         }
-        final int keptLength = keepsMessages ? length : 0;
-        onHandled(queue, queueOffset, position, keptLength);
-        if (pull.id() == pullId || null != queue.watch() && queue.watch().wasInterrupted(pullId))
-        {
-            queuePosition.onRead(queueOffset, term);
-            pull.onConsumed(length - keptLength);
-        }
+        entry.expand();
         return true;
     }
 

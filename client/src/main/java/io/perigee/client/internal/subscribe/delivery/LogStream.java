@@ -184,8 +184,16 @@ public final class LogStream extends PullStream<PullCursor>
     @Override
     FrameAction onEntries(final PullCursor queue, final EntryReader entry)
     {
-        return onMessage(entry.expand(), entry.position(), entry.term(), entry.expandedLength()) ?
-            FrameAction.CONTINUE : FrameAction.ABORT;
+        do
+        {
+            if (!onMessage(entry.expand(), entry.position(), entry.term(), entry.expandedLength()))
+            {
+                return FrameAction.ABORT;
+            }
+        }
+        while (entry.nextAlike());
+
+        return FrameAction.CONTINUE;
     }
 
     @Override

@@ -270,7 +270,7 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
             return onOther(queue, queueOffset, length);
         }
 
-        return invoker.onRecord(queue, buffer, offset, length) ? FrameAction.CONTINUE : FrameAction.ABORT;
+        return invoker.onRecord(queue, buffer, offset) ? FrameAction.CONTINUE : FrameAction.ABORT;
     }
 
     FrameAction onExcerpt(final C queue, final DirectBuffer buffer, final int offset, final int length)
