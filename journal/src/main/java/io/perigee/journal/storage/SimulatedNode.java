@@ -1,12 +1,12 @@
 package io.perigee.journal.storage;
 
+import org.agrona.collections.Int2ObjectHashMap;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -18,11 +18,11 @@ public final class SimulatedNode
     private static final byte[] NEVER_FORCED = new byte[PAGE_LENGTH];
 
     private final boolean isDirectory;
-    private final Map<Integer, byte[]> durablePages = new HashMap<>();
+    private final Int2ObjectHashMap<byte[]> durablePages = new Int2ObjectHashMap<>();
     /** Pages whose force failed: marked clean, but not on the device. */
-    private final Map<Integer, byte[]> lostPages = new HashMap<>();
+    private final Int2ObjectHashMap<byte[]> lostPages = new Int2ObjectHashMap<>();
     /** What pages held since they were last forced, oldest first: the kernel writes them back whenever it likes. */
-    private final Map<Integer, List<byte[]>> earlierPages = new HashMap<>();
+    private final Int2ObjectHashMap<List<byte[]>> earlierPages = new Int2ObjectHashMap<>();
     private final BitSet allocatedPages = new BitSet();
     private final BitSet unreadablePages = new BitSet();
     private byte[] image = new byte[PAGE_LENGTH];
@@ -268,9 +268,10 @@ public final class SimulatedNode
         node.image = image.clone();
         node.length = length;
         node.durableLength = durableLength;
-        node.durablePages.putAll(durablePages);
-        node.lostPages.putAll(lostPages);
-        earlierPages.forEach((page, versions) -> node.earlierPages.put(page, new ArrayList<>(versions)));
+        // Several threads may copy one file, and putAll would share its iterator among them.
+        durablePages.forEachInt(node.durablePages::put);
+        lostPages.forEachInt(node.lostPages::put);
+        earlierPages.forEachInt((page, versions) -> node.earlierPages.put(page, new ArrayList<>(versions)));
         node.allocatedPages.or(allocatedPages);
         node.unreadablePages.or(unreadablePages);
         return node;
