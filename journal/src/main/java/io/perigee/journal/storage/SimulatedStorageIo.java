@@ -32,18 +32,15 @@ public class SimulatedStorageIo implements StorageIo
     private long directoryForceCount;
     private long forcesUntilFailure;
     private int generation;
+    private boolean isPowered;
     private String fileSystemType = "ext4";
 
     /** A disk that never loses power. It is faster, because it does not keep the former content of mapped pages. */
     public static SimulatedStorageIo powered()
     {
-        return new SimulatedStorageIo()
-        {
-            @Override
-            protected void rememberMapped()
-            {
-            }
-        };
+        final SimulatedStorageIo disk = new SimulatedStorageIo();
+        disk.isPowered = true;
+        return disk;
     }
 
     /**
@@ -122,6 +119,7 @@ public class SimulatedStorageIo implements StorageIo
         }
         copy.capacityBytes = capacityBytes;
         copy.usedBytes = usedBytes;
+        copy.isPowered = isPowered;
         copy.fileSystemType = fileSystemType;
         return copy;
     }
@@ -465,7 +463,10 @@ public class SimulatedStorageIo implements StorageIo
 
     protected void rememberMapped()
     {
-        entries.values().forEach(SimulatedNode::rememberMapped);
+        if (!isPowered)
+        {
+            entries.values().forEach(SimulatedNode::rememberMapped);
+        }
     }
 
     /** Renames survive in their order, each as a whole. */
