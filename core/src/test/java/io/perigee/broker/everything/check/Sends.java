@@ -113,8 +113,11 @@ public final class Sends
         {
             for (final Stored other : record.topic.queue(record.place.queueId()))
             {
-                checker.require(other.sent.id < sent.id == other.offset < record.offset || !isOrdered(other.sent) ||
-                    !sent.sender.equals(other.sent.sender), Verdict.REORDERED, () -> sent + " and " + other.sent);
+                if (other.sent.id < sent.id != other.offset < record.offset && isOrdered(other.sent))
+                {
+                    checker.require(
+                        !sent.sender.equals(other.sent.sender), Verdict.REORDERED, () -> sent + " and " + other.sent);
+                }
             }
         }
     }
