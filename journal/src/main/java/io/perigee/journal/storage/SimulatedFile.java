@@ -117,12 +117,14 @@ final class SimulatedFile implements StorageFile
         @Override
         public UnsafeBuffer buffer()
         {
+            node.onMappingUsed();
             return buffer;
         }
 
         @Override
         public ByteBuffer newView()
         {
+            node.onMappingUsed();
             return node.view(position, length);
         }
 

@@ -25,6 +25,9 @@ public final class SimulatedNode
     private final Int2ObjectHashMap<List<byte[]>> earlierPages = new Int2ObjectHashMap<>();
     private final BitSet allocatedPages = new BitSet();
     private final BitSet unreadablePages = new BitSet();
+    /** Pages that may have changed since {@link #rememberMapped()}, other than through a mapping. */
+    private final BitSet changedPages = new BitSet();
+    private boolean isMappingUsed;
     private byte[] image = new byte[PAGE_LENGTH];
     private int length;
     private int durableLength;
@@ -92,6 +95,7 @@ public final class SimulatedNode
             for (int page = position & -PAGE_LENGTH; page < position + writeLength; page += PAGE_LENGTH)
             {
                 lostPages.remove(page);
+                changedPages.set(page / PAGE_LENGTH);
             }
         }
     }
@@ -142,6 +146,13 @@ public final class SimulatedNode
         grow(position + mapLength);
         mapping.run();
         mappings.add(mapping);
+        changedPages.set(0, (length + PAGE_LENGTH - 1) / PAGE_LENGTH);
+    }
+
+    /** A mapping has handed out its memory, so any page can change at any time from now on. */
+    void onMappingUsed()
+    {
+        isMappingUsed = true;
     }
 
     ByteBuffer view(final int position, final int viewLength)
@@ -175,9 +186,17 @@ public final class SimulatedNode
     /** Note what mapped pages hold now, as stores through a mapping are not seen. */
     void rememberMapped()
     {
-        if (!mappings.isEmpty())
+        if (isMappingUsed)
         {
             remember(0, length);
+        }
+        else if (!mappings.isEmpty())
+        {
+            for (int page = changedPages.nextSetBit(0); page >= 0; page = changedPages.nextSetBit(page + 1))
+            {
+                remember(page * PAGE_LENGTH, (page + 1) * PAGE_LENGTH);
+            }
+            changedPages.clear();
         }
     }
 
@@ -215,6 +234,7 @@ public final class SimulatedNode
     void flipBit(final int position, final int bit)
     {
         image[position] ^= (byte)(1 << bit);
+        changedPages.set(position / PAGE_LENGTH);
         final int page = position & -PAGE_LENGTH;
         durablePages.computeIfPresent(page, (key, content) -> flipped(content, position - page, bit));
         earlierPages.computeIfPresent(page, (key, versions) ->

@@ -170,6 +170,21 @@ class SimulatedStorageIoTest
     }
 
     @Test
+    void shouldKeepTheAgesOfAPageFromBeforeTheFirstUseOfItsMapping()
+    {
+        final StorageFile file = storageIo.create(FILE);
+        final MappedRegion region = file.map(0, 4096);
+        file.write(0, ByteBuffer.wrap(new byte[]{1}));
+        createWith(storageIo, DIRECTORY.resolve("first"), (byte)0);
+        final ByteBuffer view = region.newView().put(0, (byte)2);
+        createWith(storageIo, DIRECTORY.resolve("second"), (byte)0);
+        view.put(0, (byte)3);
+
+        assertEquals(
+            List.of(0, 1, 2, 3), storageIo.nodeOf(FILE).versions(0).stream().map((page) -> (int)page[0]).toList());
+    }
+
+    @Test
     void shouldLoseNamesThatWereNotForced()
     {
         int lost = 0;
