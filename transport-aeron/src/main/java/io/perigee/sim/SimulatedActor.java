@@ -103,9 +103,8 @@ public final class SimulatedActor
 
     private void scheduleStep(final long delayNs)
     {
-        final long stepGeneration = ++generation;
         dueNs = simulation.nowNs() + delayNs;
-        simulation.queue().scheduleAt(dueNs, () -> onDue(stepGeneration));
+        simulation.queue().scheduleAt(dueNs, new Step(this, ++generation));
     }
 
     private void onDue(final long stepGeneration)
@@ -126,6 +125,16 @@ public final class SimulatedActor
         {
             idleNs = workCount > 0 ? busyNs : Math.min(idleNs * backOffFactor, idleMaxNs);
             scheduleStep(random.nextLong(1, idleNs));
+        }
+    }
+
+    // A step is not a lambda, because code of the C1 compiler creates a lambda by a call into the JVM.
+    private record Step(SimulatedActor actor, long generation) implements Runnable
+    {
+        @Override
+        public void run()
+        {
+            actor.onDue(generation);
         }
     }
 }
