@@ -200,7 +200,7 @@ public final class BatchExcerpt
         final byte[] base, final long entry, final long head, final int room, final long maxCount)
     {
         final int step = BatchLayout.entryLength(head);
-        final long headStep = BatchLayout.head(step, 0, 1, 0, 0) - BatchLayout.head(0, 0, 0, 0, 0);
+        final long headStep = BatchLayout.nextAlike(head, step) - head;
         int run = 1;
         while (run < maxCount && run * step <= room && head + run * headStep == Words.getLong(base, entry + run * step))
         {

@@ -22,21 +22,21 @@ final class EntryBuffer extends UnsafeBuffer
     @Override
     public long addressOffset()
     {
-        reader.copyPayload();
+        reader.reveal();
         return addressOffset;
     }
 
     @Override
     public byte[] byteArray()
     {
-        reader.copyPayload();
+        reader.reveal();
         return byteArray;
     }
 
     @Override
     public ByteBuffer byteBuffer()
     {
-        reader.copyPayload();
+        reader.reveal();
         return super.byteBuffer();
     }
 

@@ -56,6 +56,8 @@ public final class EntryReader
     private boolean lacksHeader;
     /** Whether the copy has the header of an entry that is {@linkplain #nextAlike() like} this one. */
     private boolean hasAlikeHeader;
+    /** Whether the consumer has the memory of the copy, through which it may read later messages too. */
+    private boolean isRevealed;
 
     /**
      * Turn to a record.
@@ -208,9 +210,9 @@ public final class EntryReader
         shown.moveTo(base, address + start, recordLength - start);
         lacksPayload = true;
         lacksHeader = true;
-        if (0 != delta && endOffset == recordLength)
+        if (isRevealed || 0 != delta && endOffset == recordLength)
         {
-            // The padding of the expanded record may pass the end of the source.
+            // The padding of the last expanded record may pass the end of the source.
             copyPayload();
         }
         if (!view.showsEntries())
@@ -281,7 +283,13 @@ public final class EntryReader
         return 0;
     }
 
-    void copyPayload()
+    void reveal()
+    {
+        isRevealed = true;
+        copyPayload();
+    }
+
+    private void copyPayload()
     {
         if (lacksPayload)
         {

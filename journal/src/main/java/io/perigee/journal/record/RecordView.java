@@ -73,7 +73,7 @@ public final class RecordView
     }
 
     /**
-     * The bytes that hold the record.
+     * The bytes that hold the record. Read each part at the offset that its accessor returns for this message.
      *
      * @return the buffer that the offsets of this view are meant for.
      */

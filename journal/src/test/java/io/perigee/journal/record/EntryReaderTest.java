@@ -46,7 +46,7 @@ class EntryReaderTest
         (view) -> view.buffer().byteBuffer()
             .slice(view.buffer().wrapAdjustment() + view.bodyOffset(), view.bodyLength()));
 
-    private final EntryReader reader = new EntryReader();
+    private EntryReader reader = new EntryReader();
     private final BatchExcerpt excerpt = new BatchExcerpt();
     private final UnsafeBuffer expanded = new UnsafeBuffer(ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH));
     private int alikeCount;
@@ -150,13 +150,29 @@ class EntryReaderTest
         assertEquals(9, view.buffer().getByte(view.bodyOffset()));
     }
 
+    @Test
+    void shouldShowLaterMessagesThroughWrapperOfFirst()
+    {
+        final UnsafeBuffer record = new TestBatch(0, 0, STORE_MS, List.of(
+            new TestMessage(TestBatch.TOPIC_ID, 0, 0, 0, 0, STORE_MS, "", "", "0102"),
+            new TestMessage(TestBatch.TOPIC_ID, 0, 1, 0, 0, STORE_MS, "", "", "0304"))).record();
+        assertTrue(reader.wrap(record, 0, record.capacity(), POSITION) && reader.moveTo(FIRST_ENTRY_OFFSET));
+        final UnsafeBuffer wrapper = new UnsafeBuffer(reader.expand().buffer());
+
+        assertTrue(reader.nextInQueue());
+        assertEquals(3, wrapper.getByte(reader.expand().bodyOffset()));
+    }
+
     /** Calls the accessors of each message in another order. */
     private void assertMessages(
         final TestBatch batch, final UnsafeBuffer record, final int first, final int end, final int seed)
     {
         final String text = "seed " + seed;
         final Random random = new Random(seed);
-        final List<Function<RecordView, Object>> accessors = new ArrayList<>(ACCESSORS);
+        // The last three reveal the memory, after which a reader copies each message.
+        final List<Function<RecordView, Object>> accessors =
+            new ArrayList<>(ACCESSORS.subList(0, ACCESSORS.size() - 3 * (seed % 2)));
+        reader = new EntryReader();
         assertTrue(reader.wrap(record, 0, record.capacity(), POSITION));
         long position = POSITION + batch.distance(first);
         for (int i = first; i < end; i++)
