@@ -3,7 +3,7 @@ package io.perigee.transport.mux;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 
 /**
  * The frames of a branch that were read from the trunk and are not consumed yet; the window of the branch bounds them.
@@ -36,7 +36,7 @@ final class Backlog
         final int end = start + TrunkLayout.cost(length);
         if (end > added.capacity())
         {
-            added.wrap(Arrays.copyOf(added.byteArray(), Math.max(SMALL_LENGTH, end + end / 2)));
+            grow(Math.max(SMALL_LENGTH, end + end / 2));
         }
         added.putInt(start, length);
         added.putBytes(start + TrunkLayout.HEADER_LENGTH, buffer, offset, length);
@@ -92,5 +92,13 @@ final class Backlog
     void next()
     {
         readOffset += TrunkLayout.cost(length());
+    }
+
+    /** Kept buffers are off the heap, as the frames of a link of its own are: a handler may use their address. */
+    private void grow(final int capacity)
+    {
+        final ByteBuffer longer = keepsBuffers ? ByteBuffer.allocateDirect(capacity) : ByteBuffer.allocate(capacity);
+        added.getBytes(0, longer, 0, addedLength);
+        added.wrap(longer);
     }
 }
