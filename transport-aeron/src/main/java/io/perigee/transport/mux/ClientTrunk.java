@@ -86,7 +86,8 @@ final class ClientTrunk implements FrameHandler
     /** Whether a new branch belongs here. */
     boolean serves(final BrokerAddress otherAddress, final Lane otherLane)
     {
-        return lane == otherLane && address.equals(otherAddress) && !isSilent && !link.isClosed() && !link.isOutdated();
+        return lane == otherLane && address.equals(otherAddress) && !isSilent && !link.isClosed() &&
+            !link.isOutdated() && (!writer.isOpen() || link.isConnected());
     }
 
     TrunkPolicy policy()
