@@ -134,6 +134,11 @@ class SlowConnectSystemTest
     private void awaitAcceptance()
     {
         pair.connect(Lane.REQUEST).close();
+        pair.await("the stream of responses", () ->
+        {
+            pair.pollServer();
+            return session.isProgressing();
+        });
     }
 
     private void pollAfter(final long durationNs)
