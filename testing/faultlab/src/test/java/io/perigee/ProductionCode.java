@@ -55,14 +55,18 @@ final class ProductionCode
         "producer.RecallHandle", "service.Replay", "service.ServiceSetup"))
         .as("shared types of the client");
 
-    /** Further ones for the gateway: the client's calls, send queue, queue reads and message formats. */
+    /** Further ones for the gateway: the client's calls, send queue, pull stream and message formats. */
     static final DescribedPredicate<JavaClass> CLIENT_FOR_GATEWAY = topLevelNames("io.perigee.client.internal.", Set.of(
-        "AccessRefusals", "KeyRoute", "Namespace", "TopicRoutes", "TransactionSession",
-        "admin.AccessCalls", "admin.FutureCalls", "admin.GroupCalls", "admin.QueueCalls", "admin.TopicCalls",
-        "admin.TransactionCalls", "session.Call", "session.Deadline", "session.Result", "session.Sessions",
-        "message.CompactProperties", "producer.HalfMessage", "producer.MessageAttributes",
+        "AccessRefusals", "KeyRoute", "Namespace", "TopicFilter", "TopicRoutes", "TransactionSession",
+        "admin.AccessCalls", "admin.CallSession", "admin.GroupCalls", "admin.QueueCalls", "admin.TopicCalls",
+        "admin.TransactionCalls", "session.Call", "session.Calls", "session.Connection", "session.Deadline",
+        "session.PendingCall", "session.RequestProxy", "session.Result", "session.Retry", "session.Sessions",
+        "message.CompactProperties", "producer.HalfMessage", "producer.MessageAttributes", "producer.ReplyDestination",
         "producer.SendQueue", "publish.BrokerPublisher", "reply.ReplyInbox",
-        "subscribe.delivery.QueueRead", "subscribe.delivery.QueueReads"))
+        "subscribe.delivery.PullStream", "subscribe.delivery.Pulls", "subscribe.delivery.WatchDefinitions",
+        "subscribe.queue.Pull",
+        "subscribe.queue.QueuePosition", "subscribe.queue.QueueSubscription", "subscribe.queue.SubscriberProxy",
+        "subscribe.queue.SubscriberTopics", "subscribe.queue.TopicSubscription"))
         .as("types of the client for the gateway");
 
     /** The layer between the journal and real files; a client's stored offsets, mapped window and host's devices. */

@@ -2,6 +2,7 @@ package io.perigee.gateway.produce;
 
 import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.internal.producer.ReplyDestination;
 import io.perigee.client.internal.reply.Replies;
 import io.perigee.client.internal.reply.ReplyInbox;
 import io.perigee.common.message.MessageConst;
@@ -242,7 +243,7 @@ final class RequestReply
             final Map<String, String> properties = new HashMap<>();
             reply.properties(properties);
             properties.remove(MessageConst.PROPERTY_TAGS);
-            properties.remove(Replies.BROKER_PROPERTY);
+            properties.remove(ReplyDestination.BROKER_PROPERTY);
             if (reply.keysLength() > 0)
             {
                 properties.put(MessageConst.PROPERTY_KEYS,

@@ -5,13 +5,13 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.MessageLocation;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
-import io.perigee.client.internal.admin.FutureCalls;
 import io.perigee.client.internal.admin.GroupCalls;
 import io.perigee.client.internal.admin.GroupCalls.Membership;
 import io.perigee.client.internal.admin.QueueCalls;
 import io.perigee.client.internal.admin.TopicCalls;
 import io.perigee.client.internal.admin.TransactionCalls;
 import io.perigee.client.internal.session.Call;
+import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.BrokerSession;
 
@@ -39,7 +39,7 @@ public final class GroupSession
             memberships.clear();
             onSessionOpen.run();
         });
-        session = requests.session();
+        session = requests.connection.session();
     }
 
     public int poll(final long nowNs)
@@ -54,7 +54,7 @@ public final class GroupSession
 
     public void close()
     {
-        requests.close();
+        requests.connection.close();
     }
 
     /** Join a group, unless the session is its member already. Fails with GROUP_TAKEN if it has another one. */
@@ -130,7 +130,7 @@ public final class GroupSession
 
     public CompletableFuture<String> topicName(final int topicId)
     {
-        return requests.run(() -> TopicCalls.name(topicId).map(requests.namespace()::strip));
+        return requests.run(() -> TopicCalls.name(topicId).map(requests.connection.namespace()::strip));
     }
 
     public CompletableFuture<Integer> readQueueCount(final String topic)
@@ -160,7 +160,7 @@ public final class GroupSession
     /** The replica that the session is open with; null if there is none. */
     BrokerInfo replica()
     {
-        return session.isOpen() ? requests.broker() : null;
+        return session.isOpen() ? requests.connection.broker() : null;
     }
 
     private Call<Membership> membership(final String group)
@@ -189,7 +189,7 @@ public final class GroupSession
     private static Call<GroupOffset> committed(final int groupId, final QueueId queue)
     {
         return !queue.exists() ? Call.value(new GroupOffset(queue, 0, 0)) :
-            QueueCalls.committed(queue.topicId(), queue.queueId(), groupId)
+            QueueCalls.query(queue.topicId(), queue.queueId(), groupId, RequestProxy.OFFSET_COMMITTED)
             .map((stored) -> new GroupOffset(queue, stored.queueOffset(), stored.resetEpoch()));
     }
 

@@ -2,7 +2,6 @@ package io.perigee.gateway.session;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.internal.admin.AccessCalls;
-import io.perigee.client.internal.admin.FutureCalls;
 import io.perigee.client.internal.session.Call;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.protocol.access.EncodedPolicy;
@@ -39,13 +38,13 @@ public final class PolicySession
 
     public void close()
     {
-        requests.close();
+        requests.connection.close();
     }
 
     public CompletableFuture<Status> status()
     {
         return requests.run(() ->
-            requests.session().handshake().schemaVersion() < AccessCalls.FIRST_VERSION ?
+            requests.connection.session().handshake().schemaVersion() < AccessCalls.FIRST_VERSION ?
             Call.value(new Status(SecurityMode.OFF, 0, Broker.UNREPORTED, Long.MAX_VALUE)) :
             explained(AccessCalls.status()).map(PolicySession::convert));
     }

@@ -66,11 +66,6 @@ public final class QueueCalls
         return offset((out) -> out.offsetQuery(topicId, queueId, groupId, kind));
     }
 
-    public static Call<Offset> committed(final int topicId, final int queueId, final int groupId)
-    {
-        return query(topicId, queueId, groupId, RequestProxy.OFFSET_COMMITTED);
-    }
-
     public static Call<QueueOffsets> range(final String topic, final int topicId, final int queueId)
     {
         return query(topicId, queueId, 0, RequestProxy.OFFSET_MIN)

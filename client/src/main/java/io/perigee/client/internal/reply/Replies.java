@@ -16,8 +16,6 @@ public final class Replies
 {
     public static final String TOPIC = "%REPLY%";
     public static final int QUEUE_ID = 0;
-    /** Names the broker of the request. */
-    public static final String BROKER_PROPERTY = "__REPLY_BROKER";
 
     public static final byte[] REPLY_TO =
         MessageConst.PROPERTY_MESSAGE_REPLY_TO_CLIENT.getBytes(StandardCharsets.US_ASCII);

@@ -1,15 +1,13 @@
-package io.perigee.client.internal.admin;
+package io.perigee.gateway.session;
 
-import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.Namespace;
+import io.perigee.client.internal.admin.CallSession;
 import io.perigee.client.internal.session.Call;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.PendingCall;
 import io.perigee.client.internal.session.Retry;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.session.BrokerSession;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Runs calls with the gateway's timeouts, within which a failover is only a delay, and completes their futures. */
-public final class FutureCalls
+final class FutureCalls
 {
     /** RocketMQ's clients wait 5 s for an offset. */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(4);
@@ -27,12 +25,13 @@ public final class FutureCalls
     private static final long RETRY_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int MAX_WAITING = 32 * 1024;
 
-    private final Connection connection;
+    final Connection connection;
+
     private final NanoClock clock;
     private final CallSession session;
     private long lastOpenNs;
 
-    public FutureCalls(final ClientContext context, final String brokerName, final Runnable onOpen)
+    FutureCalls(final ClientContext context, final String brokerName, final Runnable onOpen)
     {
         clock = context.nanoClock();
         session = new CallSession(context, brokerName, Connection.ANY_REPLICA, onOpen,
@@ -41,7 +40,7 @@ public final class FutureCalls
         lastOpenNs = clock.nanoTime();
     }
 
-    public <T> CompletableFuture<T> run(final Supplier<Call<T>> attempt)
+    <T> CompletableFuture<T> run(final Supplier<Call<T>> attempt)
     {
         if (connection.calls().waitingCount() >= MAX_WAITING)
         {
@@ -55,33 +54,7 @@ public final class FutureCalls
         return done.thenApply((call) -> call.result().get());
     }
 
-    /** Whether a call that has failed with this code may succeed later. */
-    public static boolean isPassing(final ErrorCode code)
-    {
-        return Retry.OUTAGE.covers(code) || ErrorCode.LIMIT_REACHED == code;
-    }
-
-    public BrokerSession session()
-    {
-        return connection.session();
-    }
-
-    public BrokerInfo broker()
-    {
-        return connection.broker();
-    }
-
-    public Namespace namespace()
-    {
-        return connection.namespace();
-    }
-
-    public void close()
-    {
-        connection.close();
-    }
-
-    public int poll(final long nowNs)
+    int poll(final long nowNs)
     {
         final int workCount = session.poll(nowNs);
         lastOpenNs = connection.session().isOpen() ? nowNs : lastOpenNs;
