@@ -63,10 +63,7 @@ final class ProductionCode
         "session.PendingCall", "session.RequestProxy", "session.Result", "session.Retry", "session.Sessions",
         "message.CompactProperties", "producer.HalfMessage", "producer.MessageAttributes", "producer.ReplyDestination",
         "producer.SendQueue", "publish.BrokerPublisher", "reply.ReplyInbox",
-        "subscribe.delivery.PullStream", "subscribe.delivery.Pulls", "subscribe.delivery.WatchDefinitions",
-        "subscribe.queue.Pull",
-        "subscribe.queue.QueuePosition", "subscribe.queue.QueueSubscription", "subscribe.queue.SubscriberProxy",
-        "subscribe.queue.SubscriberTopics", "subscribe.queue.TopicSubscription"))
+        "subscribe.delivery.QueueRead", "subscribe.delivery.QueueReads"))
         .as("types of the client for the gateway");
 
     /** The layer between the journal and real files; a client's stored offsets, mapped window and host's devices. */
@@ -183,6 +180,7 @@ final class ProductionCode
             "log.LogScanner",
             "log.LogScrub",
             "log.LogIdentity",
+            "log.BatchCache",
             "log.MessageReader",
             "log.RemovalListener",
             "log.ReplayStart",
