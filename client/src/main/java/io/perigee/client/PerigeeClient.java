@@ -273,7 +273,7 @@ public final class PerigeeClient implements AutoCloseable
             subscription.copy().decompress(subscription.decompressesOr(!subscription.returnsCredit())),
             reporter("responder", subscription));
         final FaultReporter ofReplies = reporter("responder", subscription);
-        return new BrokerResponder(context, subscriber,
+        return new BrokerResponder(context, subscriber, subscriber.guard(), subscriber::stopPoll,
             (broker) -> newPublisher(Replies.TOPIC, broker, Replies.QUEUE_ID, true).reporter(ofReplies),
             new TopicCreation(Replies.TOPIC, this::admin, context.nanoClock()));
     }

@@ -12,7 +12,6 @@ import io.perigee.client.internal.CallGuard;
 import io.perigee.client.internal.TopicCreation;
 import io.perigee.client.internal.reply.Replies;
 import io.perigee.client.internal.session.Deadline;
-import io.perigee.client.internal.subscribe.PolledSubscriber;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
@@ -46,7 +45,8 @@ public final class BrokerResponder implements Responder
     private final UnsafeBuffer id = new UnsafeBuffer(0, 0);
     private final AsciiSequenceView text = new AsciiSequenceView();
     private final ClientContext context;
-    private final PolledSubscriber subscriber;
+    private final Subscriber subscriber;
+    private final Runnable stopPoll;
     private final CallGuard guard;
     private final Function<String, Publisher> publishers;
     private final TopicCreation creation;
@@ -57,17 +57,22 @@ public final class BrokerResponder implements Responder
     private boolean isRunOver;
 
     /**
+     * @param guard      of the subscriber.
+     * @param stopPoll   ends the subscriber's poll after the current message.
      * @param publishers opens one for the replies at the broker of a name.
      */
     public BrokerResponder(
         final ClientContext context,
-        final PolledSubscriber subscriber,
+        final Subscriber subscriber,
+        final CallGuard guard,
+        final Runnable stopPoll,
         final Function<String, Publisher> publishers,
         final TopicCreation creation)
     {
         this.context = context;
         this.subscriber = subscriber;
-        this.guard = subscriber.guard();
+        this.guard = guard;
+        this.stopPoll = stopPoll;
         this.publishers = publishers;
         this.creation = creation;
     }
@@ -233,7 +238,7 @@ public final class BrokerResponder implements Responder
         isRunOver = context.nanoClock().nanoTime() - runEndNs >= 0;
         if (isRunOver || !canReply())
         {
-            subscriber.stopPoll();
+            stopPoll.run();
         }
     }
 
