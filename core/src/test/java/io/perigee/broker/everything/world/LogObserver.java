@@ -91,9 +91,11 @@ public final class LogObserver
             reader.release();
         }
         highestPosition = Math.max(highestPosition, replica.endPosition());
-        if (startPosition != commitLog.minPosition())
+        // A removal is final with its checkpoint. The queues are trimmed from then on, before the segment leaves.
+        final long minPosition = Math.max(commitLog.minPosition(), commitLog.checkpoints().current().minPosition());
+        if (startPosition != minPosition)
         {
-            startPosition = commitLog.minPosition();
+            startPosition = minPosition;
             checker.note(() -> log.broker + " starts at " + startPosition);
             checker.require(highestPosition - startPosition >= keptLength,
                 Verdict.LOST, () -> "the log starts at " + startPosition + " and ends at " + highestPosition);
