@@ -77,6 +77,19 @@ class ServiceTest extends ClientFixture
     }
 
     @Test
+    void shouldRecreateTopicsThatVanishDuringTheFirstStart()
+    {
+        final CountingService service = new CountingService();
+        final ServiceInstance instance = client.addService(NAMES.service(), inputs(), service);
+        running.add(instance);
+        await(() -> service.saveCount > 0);
+        Stream.of(NAMES.ticks(), NAMES.snapshots(), NAMES.progress()).forEach(broker.admin()::deleteTopic);
+
+        apply("a");
+        assertEquals(List.of("1a"), fills());
+    }
+
+    @Test
     void shouldStandByOnlyAfterTheStepsThatWereStoredDuringItsStart()
     {
         final ServiceInstance first = start(new CountingService());

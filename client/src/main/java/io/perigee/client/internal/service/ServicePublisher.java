@@ -101,6 +101,13 @@ final class ServicePublisher implements AckHandler, AutoCloseable
         return topic;
     }
 
+    /** Look up all topics again, because they were recreated. */
+    void refreshTopics()
+    {
+        topics.forEach(PublishedTopic::forgetId);
+        topics.forEach(PublishedTopic::refresh);
+    }
+
     int poll()
     {
         final int workCount = publisher.poll();

@@ -28,6 +28,8 @@ final class Startup implements AutoCloseable
     private static final long RETRY_NS = MILLISECONDS.toNanos(100);
     /** A running instance replaces a snapshot that retention has removed, so a start queries again so often. */
     private static final int MAX_REMOVED_RETRIES = 20;
+    /** After this time a topic of a new service counts as removed, and not as unknown to a NameServer. */
+    private static final long MISSING_NS = MILLISECONDS.toNanos(3_000);
 
     private final ServiceSetup setup;
     private final ServiceNames names;
@@ -48,6 +50,9 @@ final class Startup implements AutoCloseable
     private Replica replica;
     private long manifestOffset;
     private long retryNs;
+    /** The last time at which the probe of a new service lacked no topic. */
+    private long completeNs;
+    private boolean hasLostTopics;
     private int damagedCount;
     private int removedRetries;
     private ErrorCode refusal = ErrorCode.OK;
@@ -207,6 +212,11 @@ final class Startup implements AutoCloseable
             // The start of the inputs is chosen afterwards, so that it cannot expire during a slow save.
             initialState = null == initialState ? new StateMachine(setup).save() : initialState;
             publisher = founder.apply(broker);
+            if (hasLostTopics)
+            {
+                publisher.refreshTopics();
+            }
+            completeNs = nowNs;
             enter(Stage.FOUNDING);
         }
         else
@@ -267,6 +277,14 @@ final class Startup implements AutoCloseable
         if (null == writer)
         {
             probe.poll(NO_HANDLER, 0);
+            completeNs = ErrorCode.TOPIC_NOT_FOUND == probe.fault() ? completeNs : nowNs;
+            if (nowNs - completeNs >= MISSING_NS)
+            {
+                // A restore, a crash or an operator has removed it since the query, which creates it again.
+                hasLostTopics = true;
+                enter(Stage.LOCATING);
+                return 1;
+            }
             if (null == Term.of(probe) || !publisher.isReady())
             {
                 return 0;
