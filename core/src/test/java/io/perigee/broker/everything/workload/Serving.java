@@ -206,7 +206,9 @@ final class Serving extends Workload
         {
             case TOPIC_DELETED, TOPIC_NOT_FOUND -> checker.mayLoseQueues();
             // In a restored log, a recreated topic cannot be told from that of another broker.
-            case BOOKMARK_OF_OTHER_LOG -> checker.mayLoseQueues() && log.hasDeleted(history.inputs);
+            // A backup can also precede the creation of a late topic.
+            case BOOKMARK_OF_OTHER_LOG -> checker.mayLoseQueues() &&
+                (log.hasDeleted(history.inputs) || NEW_TOPIC.equals(history.inputs) && log.takeBackCount > 0);
             case LOG_DAMAGED -> isDamaged;
             case BOOKMARK_EXPIRED -> hasRemoved;
             case SNAPSHOT_MISSING -> hasRemoved || isDamaged || log.takeBackCount > 0;
