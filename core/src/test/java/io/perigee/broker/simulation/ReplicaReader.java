@@ -38,6 +38,7 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
     private BitSet[] readOffsets;
     private SimulatedReplica mapped;
     private Subscriber subscriber;
+    private boolean isFromEarliest;
     private long readCount;
     private long lastPosition;
 
@@ -71,6 +72,13 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
     ReplicaReader bySql()
     {
         readOffsets = Stream.generate(BitSet::new).limit(nextOffsets.length).toArray(BitSet[]::new);
+        return this;
+    }
+
+    /** Let the broker name the first offset. To be called before the start of a lone reader. */
+    ReplicaReader fromEarliest()
+    {
+        isFromEarliest = true;
         return this;
     }
 
@@ -110,9 +118,12 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
         for (int topic = 0; topic < swarm.topicCount(); topic++)
         {
             subscription.topic(BrokerSwarm.topicName(topic));
-            if (!isMember)
+            if (!isMember && !isFromEarliest)
             {
                 subscription.fromOffset(0);
+            }
+            if (!isMember)
+            {
                 Arrays.fill(nextOffsets, 0);
             }
             if (null != readOffsets)

@@ -1,5 +1,6 @@
 package io.perigee.broker.simulation;
 
+import io.perigee.broker.LogAccess;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.history.LogComparison;
@@ -123,6 +124,24 @@ class ReplicationTest extends ReplicationFixture
         assertTrue(frames > 200, frames + " frames");
         assertEquals(frames, set.simulation.trace().count(TraceKind.READ_BESIDE_MASTER));
         assertEquals(3_100, reader.readCount());
+    }
+
+    @Test
+    void shouldStartANewReaderAtItsMasterIfASlaveHasRemovedMore()
+    {
+        final SimulatedReplica slave = set.add(ReplicaRole.SLAVE, (ctx) -> ctx.journal()
+            .set(JournalContext.RETENTION_LENGTH, 4L * SEGMENT_LENGTH)
+            .set(JournalContext.RETENTION_INTERVAL, SECOND_NS / 100));
+        send(3_000);
+        set.await(() -> slave.isReady() && LogAccess.of(slave.broker()).minPosition() > 0, "the slave keeps all");
+        stop(master);
+        final ReplicaReader reader = set.addReader(false).fromEarliest();
+        set.await(() -> null != reader.subscriber() && null != reader.subscriber().broker() &&
+            !reader.subscriber().broker().isMaster(), "the reader does not try the slave");
+        set.pass(SECOND_NS);
+        master.isHeld = false;
+
+        set.await(() -> 3_000 == reader.readCount(), "the reader lacks messages");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.perigee.client.internal.TopicFilter;
 import io.perigee.client.internal.session.Answer;
 import io.perigee.client.internal.session.BoundCalls;
 import io.perigee.client.internal.session.Calls;
+import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.client.internal.subscribe.delivery.Pulls;
 import io.perigee.client.internal.subscribe.queue.BrokerStart;
@@ -33,6 +34,8 @@ final class QueueLocator
     /** A clock that stands still moves the start at every reading. */
     private static final int MAX_REPEATS = 3;
     private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** The connection returns to a master that answers within this time, which ends the session with its slave. */
+    private static final long MASTER_WAIT_NS = TimeUnit.SECONDS.toNanos(3);
 
     private final BrokerSession session;
     private final RequestProxy requests;
@@ -47,6 +50,7 @@ final class QueueLocator
     private boolean isDue;
     private long nowNs;
     private long pauseEndNs;
+    private long openedNs;
 
     QueueLocator(
         final BrokerSession session,
@@ -73,6 +77,7 @@ final class QueueLocator
     {
         searches.clear();
         pauseEndNs = newNowNs;
+        openedNs = newNowNs;
     }
 
     /** A queue may have to be located that did not before. */
@@ -199,10 +204,21 @@ final class QueueLocator
             // An older broker sends no epoch.
             onGroupOffset(queue, answer.queueOffset(), Math.max(0, answer.offsets().resetEpoch()));
         }
+        else if (awaitsMaster(queue, answer.queueOffset()))
+        {
+            pauseEndNs = nowNs + BUSY_NS;
+        }
         else
         {
             onStartOffset(queue, answer.queueOffset());
         }
+    }
+
+    /** The retention of a slave may have removed messages that its master still has. */
+    private boolean awaitsMaster(final QueueSubscription queue, final long startOffset)
+    {
+        return Connection.MASTER != session.handshake().brokerId() && startOffset > 0 &&
+            TopicFilter.LATEST != queue.startOffset() && nowNs - openedNs < MASTER_WAIT_NS;
     }
 
     /** The broker has reported where the group is in a queue. */
