@@ -42,7 +42,7 @@ public final class MessageReader
      *
      * @param distance from the start of the record, as in the consume queue.
      * @return its length as it is delivered, {@link LogReader#NO_RECORD} if that part of the log was removed, or
-     *     {@link LogReader#DAMAGED}: {@link #defect()} has the reason.
+     *     {@link LogReader#DAMAGED}.
      */
     public int verifiedAt(final long position, final int distance)
     {
@@ -87,12 +87,6 @@ public final class MessageReader
         target.putBytes(targetOffset, view.buffer(), view.bodyOffset(), length);
 
         return true;
-    }
-
-    /** Why the last message was not valid, as the end of a sentence about its record. */
-    public String defect()
-    {
-        return isRecordValid ? "is that of another message" : reader.defect();
     }
 
     /** Whether the last record was valid, even if it lacks the message. */

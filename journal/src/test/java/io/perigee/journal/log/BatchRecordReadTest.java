@@ -100,7 +100,7 @@ class BatchRecordReadTest
 
         sent.keySet().forEach((position) -> assertEquals(position > length, messages.verifiedAt(position) > 0));
         messages.verifiedAt(sent.firstKey());
-        assertEquals("has a wrong checksum", messages.defect());
+        assertEquals("has a wrong checksum", reader.defect());
     }
 
     @Test
@@ -114,7 +114,7 @@ class BatchRecordReadTest
         log.flusher().force(appender.publish(0));
 
         assertEquals(LogReader.DAMAGED, messages.verifiedAt(BatchLayout.FIRST_ENTRY_OFFSET));
-        assertEquals(RecordDefect.ENTRIES.toString(), messages.defect());
+        assertEquals(RecordDefect.ENTRIES.toString(), reader.defect());
         assertEquals(RecordDefect.ENTRIES, log.newScanner().verify(0));
     }
 
