@@ -92,7 +92,7 @@ public final class TailReader
         return cursor.send(publisher, offset, maxOffset);
     }
 
-    /** A client that was behind is told that it has reached the end, even if it wanted none of the last messages. */
+    /** A client that was behind gets a frame at the end of the queue, even if it wanted none of the last messages. */
     private static boolean isFrameDue(final QueueCursor cursor)
     {
         cursor.pull.isUnconfirmed |= cursor.nextOffset > cursor.reportedOffset;

@@ -40,8 +40,9 @@ final class LastValueReader
     }
 
     /** As {@link PullSource#send}. */
-    boolean send(final QueueCursor cursor, final LastValueSource read)
+    boolean send(final LastValueSource read)
     {
+        final QueueCursor cursor = read.cursor;
         final long maxOffset = cursor.entries().maxOffset();
         feed.drain();
         final TopicValues topic = feed.table().topic(cursor.queue.topicId());

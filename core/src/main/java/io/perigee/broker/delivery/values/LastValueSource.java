@@ -106,7 +106,7 @@ final class LastValueSource extends CursorSource
     @Override
     protected boolean sendMessages(final long nowNs)
     {
-        return reader.send(cursor, this);
+        return reader.send(this);
     }
 
     @Override
