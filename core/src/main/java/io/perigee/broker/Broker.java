@@ -480,7 +480,7 @@ public final class Broker implements AutoCloseable
         delivery.searcher(new LastValueSearcher(ctx, features.searches, lastValues));
 
         // Delivery comes before ack: a consumer gets the message first, its producer the answer.
-        threads.startHot(role, commitLog.appender()::touch, features.timers, delivery::catchUpBytes,
+        threads.startHot(role, commitLog.appender()::touch, features.timers, delivery,
             List.of(ingress, role.sequencer()), List.of(dispatcher, delivery, ack));
         final Duty searcher = new Searcher(ctx, features.searches, keyIndex,
             checkpointer::followedPosition, commitLog, topics, startPosition);

@@ -3,6 +3,7 @@ package io.perigee.broker;
 import io.perigee.broker.append.FlushGate;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.delivery.Delivery;
 import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.journal.JournalContext;
 import io.perigee.pipeline.AgentScheduler;
@@ -23,7 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
@@ -77,20 +77,20 @@ final class BrokerThreads
 
     /**
      * @param touchLog runs on the thread of all duties, between its sleeps during a silence.
-     * @param catchUp  grows while readers catch up, which keeps that thread awake as new messages do.
+     * @param delivery keeps that thread awake while readers catch up, as new messages do.
      * @param writing  duties up to the append, whose frames to other replicas leave before the others work.
      */
     void startHot(
         final BrokerRole role,
         final Runnable touchLog,
         final TimerCoordinator timers,
-        final LongSupplier catchUp,
+        final Delivery delivery,
         final List<Duty> writing,
         final List<Duty> answering)
     {
         if (ThreadingMode.SHARED == ctx.get(THREADING))
         {
-            startEventLoop(role, new HotLoad(role.hasPeers(), touchLog, timers, catchUp), writing, answering);
+            startEventLoop(role, new HotLoad(role.hasPeers(), touchLog, timers, delivery), writing, answering);
         }
         else
         {
@@ -218,21 +218,27 @@ final class BrokerThreads
         private final boolean isReplica;
         private final Runnable touchLog;
         private final TimerCoordinator timers;
-        private final LongSupplier catchUp;
+        private final Delivery delivery;
 
         HotLoad(
-            final boolean isReplica, final Runnable touchLog, final TimerCoordinator timers, final LongSupplier catchUp)
+            final boolean isReplica, final Runnable touchLog, final TimerCoordinator timers, final Delivery delivery)
         {
             this.isReplica = isReplica;
             this.touchLog = touchLog;
             this.timers = timers;
-            this.catchUp = catchUp;
+            this.delivery = delivery;
         }
 
         @Override
         public long position()
         {
-            return ctx.positions().append().get() + catchUp.getAsLong();
+            return ctx.positions().append().get() + delivery.catchUpBytes();
+        }
+
+        @Override
+        public boolean isCatchingUp()
+        {
+            return delivery.isCatchingUp();
         }
 
         @Override

@@ -43,6 +43,9 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
         /** Grows by the bytes that are appended, and by those that are read for catch-up readers. */
         long position();
 
+        /** Whether catch-up readers fill the cycles. Live clients on the same core must not wait for such work. */
+        boolean isCatchingUp();
+
         /** Grows with each delayed message that enters its queue, also on a follower. */
         long timerBytes();
 
@@ -151,8 +154,7 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
         else if (workCount > 0)
         {
             waiter.idle(workCount, WaitPlan.YIELD);
-            if (!isOnSockets && 0 == busyCycles % BUSY_CYCLES_PER_YIELD &&
-                (budget.areCoresShared() || budget.hasOneHotCore()))
+            if (!isOnSockets && isYieldDue())
             {
                 doorbell.giveWay();
             }
@@ -185,6 +187,12 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
     {
         waiter.reset();
         lull.end();
+    }
+
+    private boolean isYieldDue()
+    {
+        return (0 == busyCycles % BUSY_CYCLES_PER_YIELD || load.isCatchingUp()) &&
+            (budget.areCoresShared() || budget.hasOneHotCore());
     }
 
     private void idleOnSockets()

@@ -1,5 +1,6 @@
 package io.perigee.broker;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.journal.record.RecordView;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -30,8 +32,10 @@ class LateReadersTest
     private static final int BODY_LENGTH = 100;
     private static final long MUCH_CREDIT = 1 << 30;
 
-    private final BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC);
+    private final BrokerFixture fixture =
+        new BrokerFixture(FlushMode.SYNC, (ctx) -> ctx.set(BrokerContext.SLAB_LENGTH, 128 * 1024));
     private final TestClient producer = TestClient.connected(fixture, Lane.REQUEST);
+    private int bodyLength = BODY_LENGTH;
     private int sentCount;
 
     @AfterEach
@@ -55,6 +59,7 @@ class LateReadersTest
         fixture.runUntilIdle();
         assertEquals(sentCount, second.take());
 
+        fixture.cycle(TimeUnit.MILLISECONDS.toNanos(250));
         final Reader later = new Reader(1, 0, MUCH_CREDIT);
         fixture.runUntilIdle();
         assertTrue(later.take() < sentCount);
@@ -161,9 +166,58 @@ class LateReadersTest
         assertTrue(lateCount > 0 && lateCount < 2 * sentCount, lateCount + " old messages in two cycles");
     }
 
-    private static String body(final long queueOffset)
+    @Test
+    void shouldShortenLateTurnsWhileMessagesFlow()
     {
-        return String.format("%" + BODY_LENGTH + "s", queueOffset);
+        sendRuns(20);
+        final Reader late = new Reader(100, 0, 1);
+        fixture.cycle(TimeUnit.MILLISECONDS.toNanos(20));
+        fixture.runUntilIdle();
+        late.giveCredit();
+        final int countAtRest = countOfTwoCycles(late);
+
+        producer.send(1, 0, body(sentCount));
+        for (int i = 0; i < 2 * PREFETCHER_AGENT; i++)
+        {
+            fixture.step(i % PREFETCHER_AGENT);
+        }
+        final int countInFlow = countOfTwoCycles(late);
+        assertTrue(countInFlow > 0 && countInFlow < countAtRest / 4, countInFlow + " against " + countAtRest);
+    }
+
+    @Test
+    void shouldNotSpendShortTurnOnLoadingItsRecord()
+    {
+        bodyLength = 700;
+        sendRuns(3);
+        restart();
+        final Reader late = new Reader(1, 0, 10 * BODY_LENGTH);
+        fixture.runUntilIdle();
+        late.take();
+        fixture.cycle(TimeUnit.MILLISECONDS.toNanos(250));
+        final TestClient sender = TestClient.connected(fixture, Lane.REQUEST);
+        final Reader dropsCopies = new Reader(1, sentCount, MUCH_CREDIT);
+        sender.send(1, 0, body(sentCount));
+        fixture.runUntilIdle();
+        assertEquals(1, dropsCopies.take());
+
+        late.client.credit(1, MUCH_CREDIT);
+        fixture.step(DELIVERY_AGENT);
+        final int count = late.take();
+        assertTrue(count > 5 && count < 2 * RUN_LENGTH, count + " messages in one turn");
+    }
+
+    private int countOfTwoCycles(final Reader reader)
+    {
+        reader.take();
+        fixture.step(DELIVERY_AGENT);
+        fixture.step(DELIVERY_AGENT);
+        return reader.take();
+    }
+
+    private String body(final long queueOffset)
+    {
+        return String.format("%" + bodyLength + "s", queueOffset);
     }
 
     private void sendRuns(final int count)

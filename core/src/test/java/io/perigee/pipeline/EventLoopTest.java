@@ -37,6 +37,7 @@ class EventLoopTest implements EventLoop.Load, ServerTransport
     private boolean canArm = true;
     private boolean needsPolling;
     private boolean arePatient;
+    private boolean isCatchingUp;
     private boolean isTimerDue;
     private long sessions = 1;
     private long timerBytes;
@@ -82,6 +83,14 @@ class EventLoopTest implements EventLoop.Load, ServerTransport
         assertEquals("park-100", flow(1));
         assertEquals("yield yield", cycles(1, 4));
         assertEquals("yield", idleAfter(SILENCE_NS), "after work on a quiet log");
+    }
+
+    @Test
+    void shouldYieldAfterEachCycleOfACatchUp()
+    {
+        isCatchingUp = true;
+        start(Source.CLIENTS);
+        assertEquals("yield yield yield", cycles(1, 3));
     }
 
     @Test
@@ -256,6 +265,12 @@ class EventLoopTest implements EventLoop.Load, ServerTransport
     public boolean areClientsPatient()
     {
         return arePatient;
+    }
+
+    @Override
+    public boolean isCatchingUp()
+    {
+        return isCatchingUp;
     }
 
     @Override

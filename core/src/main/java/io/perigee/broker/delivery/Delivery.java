@@ -148,6 +148,12 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         return pulls.catchUpBytes();
     }
 
+    /** Whether readers that catch up fill the duty cycles. For the thread of delivery. */
+    public boolean isCatchingUp()
+    {
+        return pulls.isCatchingUp(nowNs());
+    }
+
     /**
      * The agent that waits for the disk on behalf of catch-up readers. To be called before delivery starts.
      *

@@ -20,7 +20,7 @@ import static io.perigee.broker.config.BrokerContext.FRAMES_PER_CYCLE;
  * <li>Pulls whose prefetch, repair or pause is over become ready.</li>
  * <li>Each <i>live</i> pull, which is near the end of the log, sends its messages.</li>
  * <li>The <i>late</i> pulls share a budget of work, in equal turns for each session. The next cycle follows at once, so
- * they get all time that live messages leave.</li>
+ * they get all time that live messages leave. The budget is short while such messages flow.</li>
  * <li>Ending pulls send their last frames, and timeouts are checked.</li>
  * </ol>
  * A ready pull stands in exactly one list. A list drops a pull that has ended when its turn comes.
@@ -32,8 +32,10 @@ public final class PullScheduler
     private static final int TIMEOUTS_PER_CYCLE = 64;
     /** A live turn is longer by a multiple of the growth of the log, so that a reader keeps up at full load. */
     private static final int GROWTH_FACTOR = 4;
-    /** The same for the budget of late pulls, in which a byte of the log can count three times. */
-    private static final int LATE_GROWTH_FACTOR = 8;
+    /** The least budget of late pulls in a cycle while messages flow. A new message waits for that much work. */
+    private static final int SHORT_TURN_LENGTH = 8 * 1024;
+    /** Messages count as flowing for this time after the log has grown. */
+    private static final long FLOW_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int MAX_GROWTH_LENGTH = 256 * 1024;
     /** A live pull is at most this part of a stretch before the end of the log. */
     private static final int LIVE_DIVISOR = 4;
@@ -63,6 +65,9 @@ public final class PullScheduler
     private long dispatchPosition;
     /** The growth of the log since the last cycle. */
     private int growthLength;
+    private long grownNs;
+    /** Whether the late pulls wait for the next cycle. They never do so twice in a row. */
+    private boolean isLateDeferred;
     private long catchUpBytes;
     /** When that number last grew. */
     private long catchUpNs;
@@ -90,6 +95,7 @@ public final class PullScheduler
     {
         nextTickNs = nowNs + TICK_NS;
         catchUpNs = nowNs - TICK_NS;
+        grownNs = nowNs - FLOW_NS;
     }
 
     public int doWork(final long nowNs)
@@ -100,6 +106,9 @@ public final class PullScheduler
         final long lastPosition = dispatchPosition;
         dispatchPosition = dispatch.get();
         growthLength = (int)Math.min(dispatchPosition - lastPosition, MAX_GROWTH_LENGTH);
+        grownNs = growthLength > 0 ? nowNs : grownNs;
+        // New messages leave, and are acknowledged, at the end of their cycle.
+        isLateDeferred = growthLength > 0 && !isLateDeferred;
 
         workCount += serveLive(nowNs) + (late.isEmpty() ? 0 : serveLate(nowNs));
         for (int turns = Math.min(ending.size(), FRAMES_PER_CYCLE); turns > 0; turns--)
@@ -115,6 +124,12 @@ public final class PullScheduler
     public long catchUpBytes()
     {
         return catchUpBytes;
+    }
+
+    /** Whether late pulls have lately had more work than their turns hold. */
+    public boolean isCatchingUp(final long nowNs)
+    {
+        return nowNs - catchUpNs < FLOW_NS;
     }
 
     /** Add a pull that was just opened. */
@@ -235,6 +250,7 @@ public final class PullScheduler
             final PullSession pull = live.pollFirst();
             final int limit =
                 FRAMES_PER_TURN + GROWTH_FACTOR * growthLength / pull.session().link().maxFrameLengthBytes();
+            budget.renew(ReadBudget.TURN_LENGTH);
             frames += takeTurn(pull, publisher.isBlocked(pull.session()) ? 0 : limit, true, nowNs);
         }
         return frames;
@@ -242,7 +258,14 @@ public final class PullScheduler
 
     private int serveLate(final long nowNs)
     {
-        final long limit = budget.spent() + ReadBudget.TURN_LENGTH + (long)LATE_GROWTH_FACTOR * growthLength;
+        if (isLateDeferred)
+        {
+            return 1;
+        }
+
+        // The growth leaves late pulls a share of the long cycles at full load. More of it would slow the publishers.
+        final int length = nowNs - grownNs < FLOW_NS ? SHORT_TURN_LENGTH + growthLength : ReadBudget.TURN_LENGTH;
+        final long limit = budget.spent() + length;
         int workCount = 0;
         int blockedCount = 0;
         while (blockedCount < late.size() && budget.spent() < limit)
@@ -262,6 +285,7 @@ public final class PullScheduler
             {
                 late.addLast(session);
             }
+            budget.renew(length);
             workCount += takeTurn(pull, FRAMES_PER_TURN, false, nowNs);
             if (!budget.isLeft() && !publisher.isBlocked(session))
             {
@@ -275,7 +299,6 @@ public final class PullScheduler
     /** A late turn has one budget, and a live turn one for each frame. */
     private int takeTurn(final PullSession pull, final int frameLimit, final boolean isLiveTurn, final long nowNs)
     {
-        budget.renew();
         if (PullSession.State.READY != pull.state())
         {
             return 0;
@@ -299,7 +322,7 @@ public final class PullScheduler
             sent++;
             if (isLiveTurn && isLive(pull))
             {
-                budget.renew();
+                budget.renew(ReadBudget.TURN_LENGTH);
             }
         }
         if (sent > 0)

@@ -9,7 +9,7 @@ import io.perigee.journal.record.BatchLayout;
  */
 public final class ReadBudget
 {
-    /** The work of a turn. The record that crosses this limit is completed. */
+    /** The most work of a turn, after its first batch record. The record that crosses this limit is completed. */
     static final int TURN_LENGTH = 64 * 1024;
     /** To find and examine a message takes about as long as to verify so many bytes. */
     private static final int MESSAGE_LENGTH = 128;
@@ -17,11 +17,12 @@ public final class ReadBudget
     private final BatchCache cache;
     private long otherBytes;
     private long limit;
+    private long verifiedBeforeTurn;
 
     public ReadBudget(final int segmentLength)
     {
         // A frame refers to copies until it is sent.
-        cache = new BatchCache(segmentLength, TURN_LENGTH + BatchLayout.MAX_LENGTH);
+        cache = new BatchCache(segmentLength, TURN_LENGTH + 2 * BatchLayout.MAX_LENGTH);
     }
 
     /** The cache of all pulls. Each record that it verifies is charged to the current turn. */
@@ -30,9 +31,13 @@ public final class ReadBudget
         return cache;
     }
 
+    /**
+     * The first batch record of a turn is free. A short turn would otherwise end before it has used that record, and
+     * other readers could replace the copy before the next turn.
+     */
     public boolean isLeft()
     {
-        return spent() < limit;
+        return spent() - Math.min(cache.verifiedBytes() - verifiedBeforeTurn, BatchLayout.MAX_LENGTH) < limit;
     }
 
     public void onMessages(final int count)
@@ -45,9 +50,11 @@ public final class ReadBudget
         otherBytes += length;
     }
 
-    void renew()
+    /** Start a turn of at most {@link #TURN_LENGTH}. */
+    void renew(final int length)
     {
-        limit = spent() + TURN_LENGTH;
+        limit = spent() + Math.min(length, TURN_LENGTH);
+        verifiedBeforeTurn = cache.verifiedBytes();
     }
 
     /** The work of all turns so far. */
