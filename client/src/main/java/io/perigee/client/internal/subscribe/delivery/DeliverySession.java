@@ -106,7 +106,7 @@ public final class DeliverySession extends PullStream<QueueSubscription>
         }
         session.close();
         slave.close();
-        lists.reset();
+        definitions.endLists();
     }
 
     /**
@@ -126,10 +126,13 @@ public final class DeliverySession extends PullStream<QueueSubscription>
         {
             direct.poll(nowNs, frameLimit);
         }
-        pollLists();
-        if (defineFilters())
+        definitions.report();
+        if (definitions.poll(nowNs))
         {
-            filters.retry(nowNs);
+            pulls.direct().giveBackChanged();
+        }
+        if (definitions.areAnswered())
+        {
             pulls.poll(nowNs);
         }
         session.tracer().poll();
@@ -206,15 +209,6 @@ public final class DeliverySession extends PullStream<QueueSubscription>
         return FrameAction.CONTINUE;
     }
 
-    private void pollLists()
-    {
-        lists.report();
-        if (lists.poll())
-        {
-            pulls.direct().giveBackChanged();
-        }
-    }
-
     private FrameAction onWatchMark(final WatchMarkDecoder mark)
     {
         final QueueSubscription queue = pulls.find(mark.pullId());
@@ -228,7 +222,7 @@ public final class DeliverySession extends PullStream<QueueSubscription>
         }
 
         queue.onWatchMark(mark);
-        lists.report();
+        definitions.report();
         return FrameAction.CONTINUE;
     }
 

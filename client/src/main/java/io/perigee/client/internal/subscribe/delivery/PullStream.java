@@ -44,9 +44,8 @@ import java.util.Locale;
 public abstract class PullStream<C extends PullCursor> implements SessionFrameHandler
 {
     final BrokerSession session;
-    final WatchDefinitions lists;
+    final Definitions definitions;
     final HandlerInvoker invoker;
-    final FilterDefinitions filters;
     final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     boolean isDropping;
     /** Polls that have found no more messages. */
@@ -79,8 +78,7 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
         this.isAtSlave = isAtSlave;
         this.session = Sessions.newSession(context, Lane.DELIVERY, this);
         this.invoker = new HandlerInvoker(subscription, commits, session.tracer());
-        this.filters = new FilterDefinitions(session, selections, isAtSlave);
-        this.lists = new WatchDefinitions(session, listed, subscription.listener());
+        this.definitions = new Definitions(session, selections, listed, subscription.listener(), isAtSlave);
     }
 
     /** The queue of a frame, to which the following calls and messages belong; null if its pull has ended. */
@@ -107,8 +105,7 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
     {
         resumeOffset = 0;
         resumeEntry = 0;
-        filters.begin(nowNs);
-        lists.reset();
+        definitions.begin(nowNs);
         session.connect(broker.address(), broker.name(), nowNs);
     }
 
@@ -130,18 +127,7 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
     /** Whether the session is open, and the broker has accepted its filters. */
     public boolean isReady()
     {
-        return session.isOpen() && filters.areAccepted() && lists.areDefined();
-    }
-
-    /** Send the filters that are due, and return whether all are accepted. */
-    boolean defineFilters()
-    {
-        if (filters.areAccepted())
-        {
-            return lists.areDefined();
-        }
-        filters.poll();
-        return false;
+        return session.isOpen() && definitions.areAnswered();
     }
 
     /** Shared by frames and direct read. It is created for the first batch record. */
@@ -169,11 +155,11 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
                 break;
 
             case FilterReplyDecoder.TEMPLATE_ID:
-                filters.onReply(buffer, offset);
+                definitions.onFilterReply(buffer, offset);
                 break;
 
             case WatchReplyDecoder.TEMPLATE_ID:
-                lists.onReply(buffer, offset);
+                definitions.onListReply(buffer, offset);
                 break;
 
             case TraceDecoder.TEMPLATE_ID:

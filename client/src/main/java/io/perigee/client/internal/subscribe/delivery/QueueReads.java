@@ -82,8 +82,7 @@ public final class QueueReads extends PullStream<QueueRead>
     {
         invoker.beginPoll(handler, Integer.MAX_VALUE);
         final int workCount = session.poll(nowNs, FRAME_LIMIT);
-        defineFilters();
-        lists.poll();
+        definitions.poll(nowNs);
         invoker.rethrowFailure();
         while (!unsentStops.isEmpty() && requests.pullStop(unsentStops.peekLong()) > 0)
         {
@@ -95,11 +94,11 @@ public final class QueueReads extends PullStream<QueueRead>
     /** The read stays without a pull if the link has no room, and until the broker has its list of tags. */
     public void pull(final QueueRead read, final int creditBytes)
     {
-        if (!lists.defineTags(read.selection()))
+        if (!definitions.defineTags(read.selection()))
         {
             return;
         }
-        read.selection().sendsTags(lists.areSupported());
+        read.selection().sendsTags(definitions.supportsLists());
         read.position().readFrom(session.handshake().logId(), session.handshake().term());
         read.pull().start(++lastPullId, creditBytes, false);
         if (requests.pull(read, LONG_POLL_MS) > 0)
@@ -131,7 +130,7 @@ public final class QueueReads extends PullStream<QueueRead>
     /** Free the list of tags of a read that has ended, or whose topic gets another id. */
     public void dropTags(final QueueRead read)
     {
-        lists.dropTags(read.selection());
+        definitions.dropTags(read.selection());
     }
 
     @Override

@@ -97,7 +97,8 @@ final class SlaveDelivery
     private boolean connect(final long nowNs)
     {
         connection.poll(nowNs, 1);
-        isOpen = delivery.defineFilters() && delivery.session().isOpen();
+        delivery.definitions.poll(nowNs);
+        isOpen = delivery.isReady();
         if (isOpen)
         {
             pulls.onSlaveOpen(delivery.session());

@@ -6,12 +6,10 @@ import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.client.internal.start.StartPoint;
 import io.perigee.protocol.CreditEncoder;
 import io.perigee.protocol.DirectReportEncoder;
-import io.perigee.protocol.FilterPartEncoder;
 import io.perigee.protocol.GroupPollEncoder;
 import io.perigee.protocol.GroupStartAction;
 import io.perigee.protocol.GroupStartEncoder;
 import io.perigee.protocol.LeaseRequestEncoder;
-import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.PullLastValuesEncoder;
 import io.perigee.protocol.PullLogEncoder;
@@ -35,7 +33,6 @@ public final class SubscriberProxy extends RequestProxy
     private final GroupStartEncoder groupStartEncoder = new GroupStartEncoder();
     private final LeaseRequestEncoder leaseRequestEncoder = new LeaseRequestEncoder();
     private final PullEncoder pullEncoder = new PullEncoder();
-    private final FilterPartEncoder filterPartEncoder = new FilterPartEncoder();
     private final PullLastValuesEncoder lastValuesEncoder = new PullLastValuesEncoder();
     private final PullWatchEncoder pullWatchEncoder = new PullWatchEncoder();
     private final CreditEncoder creditEncoder = new CreditEncoder();
@@ -164,20 +161,6 @@ public final class SubscriberProxy extends RequestProxy
         {
             hashes.next().tagHash(hash);
         }
-    }
-
-    /** Send the SQL filter of a topic from an offset on. Returns how much of it was written, which may be nothing. */
-    public int filterPart(final TopicSelection topic, final int offset, final int maxFrameLengthBytes)
-    {
-        final int room = Math.min(maxFrameLengthBytes, scratch.capacity()) - MessageHeaderEncoder.ENCODED_LENGTH -
-            FilterPartEncoder.BLOCK_LENGTH - FilterPartEncoder.sliceHeaderLength();
-        final int length = Math.min(room, topic.sql().length - offset);
-        filterPartEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .filterId(topic.filterId())
-            .lengthBytes(topic.sql().length)
-            .takesRefusal(1)
-            .putSlice(topic.sql(), offset, length);
-        return write(filterPartEncoder.encodedLength()) > 0 ? length : 0;
     }
 
     /** Name the lists of the next pull, if it has any. */

@@ -2,6 +2,7 @@ package io.perigee.client.internal.subscribe.queue;
 
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.session.RequestProxy;
+import io.perigee.protocol.FilterPartEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.WatchEncoder;
 import io.perigee.protocol.WatchEncoder.PatternsEncoder;
@@ -9,15 +10,30 @@ import io.perigee.protocol.watch.WatchedPattern;
 import io.perigee.transport.session.BrokerSession;
 
 /**
- * Writes the changes of watch lists to a delivery session.
+ * Writes SQL filters and the changes of watch lists to a delivery session.
  */
-public final class WatchProxy extends RequestProxy
+public final class DefinitionProxy extends RequestProxy
 {
     private final WatchEncoder encoder = new WatchEncoder();
+    private final FilterPartEncoder filterPartEncoder = new FilterPartEncoder();
 
-    public WatchProxy(final BrokerSession session)
+    public DefinitionProxy(final BrokerSession session)
     {
         super(session, Namespace.NONE);
+    }
+
+    /** Send the SQL filter of a topic from an offset on. Returns how much of it was written, which may be nothing. */
+    public int filterPart(final TopicSelection topic, final int offset, final int maxFrameLengthBytes)
+    {
+        final int room = Math.min(maxFrameLengthBytes, scratch.capacity()) - MessageHeaderEncoder.ENCODED_LENGTH -
+            FilterPartEncoder.BLOCK_LENGTH - FilterPartEncoder.sliceHeaderLength();
+        final int length = Math.min(room, topic.sql().length - offset);
+        filterPartEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .filterId(topic.filterId())
+            .lengthBytes(topic.sql().length)
+            .takesRefusal(1)
+            .putSlice(topic.sql(), offset, length);
+        return write(filterPartEncoder.encodedLength()) > 0 ? length : 0;
     }
 
     /** Send the rest of a change. Returns false if there was no room for all of it. */
