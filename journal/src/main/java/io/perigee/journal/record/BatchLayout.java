@@ -292,13 +292,11 @@ public final class BatchLayout
 
         final byte[] to = target.byteArray();
         final long copy = Words.address(target, offset, length);
-        final long flags = -payloadLength & RecordLayout.UNUSED_LENGTH_MASK |
-            (extensionLength > 0 ? RecordLayout.EXTENSION_FLAG : 0);
         Words.putLong(to, copy + length - Long.BYTES, 0L);
         Words.putLong(to, copy, length | Words.getLong(from, header) & HIGH_HALF);
         Words.putLong(to, copy + RecordLayout.DELIVERED_POSITION_OFFSET, position);
-        Words.putLong(to, copy + RecordLayout.MAGIC_OFFSET, RecordLayout.MAGIC | RecordType.MESSAGE << TYPE_SHIFT |
-            flags << FLAGS_SHIFT | Words.getLong(from, header + RecordLayout.MAGIC_OFFSET) & HIGH_HALF);
+        Words.putLong(to, copy + RecordLayout.MAGIC_OFFSET, pair(magicAndFlags(payloadLength, extensionLength > 0),
+            Words.getInt(from, header + RecordLayout.PREV_CRC_OFFSET)));
         expandFields(from, header, header + distance, head, delta, (int)bornDelayMs, to, copy);
         if (extensionLength > 0)
         {
@@ -422,6 +420,14 @@ public final class BatchLayout
         Words.putLong(to, copy + RecordLayout.STORE_TIMESTAMP_OFFSET, timeAndQueue);
         Words.putLong(to, copy + RecordLayout.TAG_HASH_OFFSET, tagAndFlag);
         Words.putLong(to, copy + RecordLayout.BORN_DELAY_OFFSET, bornAndLengths);
+    }
+
+    /** The magic, type and flags of an expanded record. */
+    static int magicAndFlags(final int payloadLength, final boolean isExtended)
+    {
+        final int flags =
+            -payloadLength & RecordLayout.UNUSED_LENGTH_MASK | (isExtended ? RecordLayout.EXTENSION_FLAG : 0);
+        return RecordLayout.MAGIC | RecordType.MESSAGE << TYPE_SHIFT | flags << FLAGS_SHIFT;
     }
 
     /** A batch record without a producer id has no sequence or epoch either. */

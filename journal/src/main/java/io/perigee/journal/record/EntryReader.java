@@ -10,12 +10,9 @@ import static io.perigee.journal.record.BatchLayout.SHORT_HEADER_LENGTH;
 
 /**
  * Shows the entries of a batch record, or of an {@linkplain BatchExcerpt excerpt}, as the records that a consumer gets.
- * A message is copied only as far as its consumer needs that:
- * <ol>
- * <li>The fields, the body, and the keys and properties of a full entry are read in place.
- * <li>The payload is copied for the keys and properties of a delta entry, and for the {@linkplain EntryBuffer address}.
- * <li>The whole record is written for {@link RecordView#offset()}.
- * </ol>
+ * Fields, keys, body and stored properties are read in place. The record is written to a copy when its
+ * {@linkplain EntryBuffer buffer} is read elsewhere, or has revealed its memory.
+ * <p>
  * Safe for arbitrary bytes, which must not change while they are wrapped. One owner.
  */
 public final class EntryReader
@@ -51,9 +48,8 @@ public final class EntryReader
     private int bodyLength;
     /** The expanded record would start at this offset of the source if its body were that of the entry. */
     private int start;
-    /** Whether the view shows this entry, and its payload or its header is not in the copy. */
-    private boolean lacksPayload;
-    private boolean lacksHeader;
+    /** Whether the view shows an entry that is not in the copy. */
+    private boolean isInPlace;
     /** Whether the copy has the header of an entry that is {@linkplain #nextAlike() like} this one. */
     private boolean hasAlikeHeader;
     /** Whether the consumer has the memory of the copy, through which it may read later messages too. */
@@ -81,8 +77,7 @@ public final class EntryReader
         producerId = word(RecordLayout.PRODUCER_ID_OFFSET);
         bornDelayMs = (word(RecordLayout.STORE_TIMESTAMP_OFFSET) & RecordLayout.STORE_TIMESTAMP_MASK) -
             word(RecordLayout.BORN_TIMESTAMP_OFFSET);
-        lacksPayload = false;
-        lacksHeader = false;
+        isInPlace = false;
         view.wrapEntries(this, source, recordOffset);
         return true;
     }
@@ -207,13 +202,14 @@ public final class EntryReader
     /** The message as a record of its own, until the reader moves. */
     public RecordView expand()
     {
-        shown.moveTo(base, address + start, recordLength - start);
-        lacksPayload = true;
-        lacksHeader = true;
-        if (isRevealed || 0 != delta && endOffset == recordLength)
+        if (isRevealed)
         {
-            // The padding of the last expanded record may pass the end of the source.
-            copyPayload();
+            writeRecord();
+        }
+        else
+        {
+            isInPlace = true;
+            showBody();
         }
         if (!view.showsEntries())
         {
@@ -224,7 +220,7 @@ public final class EntryReader
 
     DirectBuffer shown()
     {
-        return shown;
+        return isRevealed ? copy : shown;
     }
 
     long tagAndFlag()
@@ -263,80 +259,108 @@ public final class EntryReader
         return bodyLength;
     }
 
-    /** Make the keys and properties readable, and return their offset. */
-    int showAttributes()
+    int keysOffset()
     {
-        if (BatchLayout.isDelta(head))
-        {
-            copyPayload();
-        }
         return headerLength;
     }
 
-    /** Make the whole record readable, and return its offset. */
-    int showRecord()
+    /** Move the buffer to memory that has a range of the record. */
+    void show(final int index, final int length)
     {
-        if (lacksHeader)
+        if (isInPlace && index >= bodyOffset && length <= bodyOffset + bodyLength - index)
         {
-            writeRecord();
+            showBody();
         }
-        return 0;
+        else if (isInPlace && index >= headerLength && length <= headerLength + keysLength() - index)
+        {
+            final long keysStart = address + start + DeltaEntry.sharedLength(delta);
+            shown.moveTo(base, keysStart, headerLength, headerLength + keysLength());
+        }
+        else
+        {
+            showCopy();
+        }
     }
 
     void reveal()
     {
         isRevealed = true;
-        copyPayload();
-    }
-
-    private void copyPayload()
-    {
-        if (lacksPayload)
-        {
-            writePayload();
-        }
-    }
-
-    private void writeRecord()
-    {
-        if (hasAlikeHeader)
-        {
-            Words.putLong(null, copyAddress + RecordLayout.DELIVERED_POSITION_OFFSET, position());
-            Words.putLong(null, copyAddress + RecordLayout.QUEUE_OFFSET_OFFSET, queueOffset());
-            if (0 != producerId)
-            {
-                Words.putLong(null, copyAddress + RecordLayout.PRODUCER_SEQUENCE_OFFSET, producerSequence());
-            }
-            copyPayload();
-        }
-        else
-        {
-            BatchLayout.expand(buffer, record, record + offset, position(), copy, 0, expandedLength);
-            hasAlikeHeader = true;
-            showCopy();
-        }
-        lacksHeader = false;
-    }
-
-    private void writePayload()
-    {
-        final long target = copyAddress + headerLength;
-        if (BatchLayout.isDelta(head))
-        {
-            Words.putLong(null, copyAddress + expandedLength - Long.BYTES, 0L);
-            DeltaEntry.copyPayload(base, address + offset, head, delta, null, target);
-        }
-        else
-        {
-            Words.copy(base, address + start + headerLength, null, target, expandedLength - headerLength);
-        }
         showCopy();
+    }
+
+    /** Keys and properties are shown with the body, unless the model has a part of them. */
+    private void showBody()
+    {
+        final int first = 0 == DeltaEntry.sharedLength(delta) ? headerLength : bodyOffset;
+        shown.moveTo(base, address + start, first, bodyOffset + bodyLength);
     }
 
     private void showCopy()
     {
-        lacksPayload = false;
-        shown.moveTo(null, copyAddress, BatchLayout.MAX_LENGTH);
+        if (isInPlace)
+        {
+            isInPlace = false;
+            writeRecord();
+        }
+        shown.moveTo(null, copyAddress, 0, BatchLayout.MAX_LENGTH);
+    }
+
+    /** The result is that of {@link BatchLayout#expand}, which would decode and check the entry again. */
+    private void writeRecord()
+    {
+        if (!hasAlikeHeader)
+        {
+            writeAlikeFields();
+            hasAlikeHeader = true;
+        }
+        put(RecordLayout.DELIVERED_POSITION_OFFSET, position());
+        put(RecordLayout.QUEUE_OFFSET_OFFSET, queueOffset());
+        if (headerLength > RecordLayout.HEADER_LENGTH)
+        {
+            put(RecordLayout.PRODUCER_SEQUENCE_OFFSET, producerSequence());
+        }
+
+        final long payload = copyAddress + headerLength;
+        if (0 == DeltaEntry.sharedLength(delta))
+        {
+            Words.copy(base, address + start + headerLength, null, payload, bodyOffset + bodyLength - headerLength);
+        }
+        else
+        {
+            DeltaEntry.copyPayload(base, address + offset, head, delta, null, payload);
+        }
+    }
+
+    /** Write the padding and the fields that alike entries have in common. */
+    private void writeAlikeFields()
+    {
+        final boolean isExtended = headerLength > RecordLayout.HEADER_LENGTH;
+        put(expandedLength - Long.BYTES, 0L);
+        put(RecordLayout.LENGTH_OFFSET, expandedLength, word(RecordLayout.LENGTH_OFFSET));
+        put(RecordLayout.MAGIC_OFFSET, BatchLayout.magicAndFlags(bodyOffset + bodyLength - headerLength, isExtended),
+            word(RecordLayout.MAGIC_OFFSET));
+        put(RecordLayout.TERM_OFFSET, Words.pair((int)term, topicId()));
+        put(RecordLayout.STORE_TIMESTAMP_OFFSET, offsetAndQueue & ~RecordLayout.STORE_TIMESTAMP_MASK |
+            word(RecordLayout.STORE_TIMESTAMP_OFFSET) & RecordLayout.STORE_TIMESTAMP_MASK);
+        put(RecordLayout.TAG_HASH_OFFSET, tagAndFlag());
+        put(RecordLayout.BORN_DELAY_OFFSET, (int)(bornDelayMs - BatchLayout.bornOffsetMs(head)), topicAndLengths);
+        if (isExtended)
+        {
+            put(RecordLayout.PRODUCER_ID_OFFSET, producerId);
+            put(RecordLayout.PRODUCER_EPOCH_OFFSET, word(RecordLayout.PRODUCER_EPOCH_OFFSET));
+            put(RecordLayout.BORN_TIMESTAMP_OFFSET, bornTimestampMs());
+        }
+    }
+
+    /** Write a word with its first four bytes replaced. */
+    private void put(final int offsetInCopy, final int first, final long word)
+    {
+        put(offsetInCopy, Words.pair(first, (int)(word >>> Integer.SIZE)));
+    }
+
+    private void put(final int offsetInCopy, final long word)
+    {
+        Words.putLong(null, copyAddress + offsetInCopy, word);
     }
 
     /** Returns false, and changes nothing, if the keys and properties do not lie within the entry and its model. */

@@ -73,7 +73,7 @@ public final class RecordView
     }
 
     /**
-     * The bytes that hold the record. Read each part at the offset that its accessor returns for this message.
+     * The bytes that hold the record.
      *
      * @return the buffer that the offsets of this view are meant for.
      */
@@ -85,7 +85,7 @@ public final class RecordView
     /** Start of the record in the {@link #buffer()}. */
     public int offset()
     {
-        return null == entry ? offset : entry.showRecord();
+        return null == entry ? offset : 0;
     }
 
     /**
@@ -236,7 +236,7 @@ public final class RecordView
     /** Start of the keys in the {@link #buffer()}. */
     public int keysOffset()
     {
-        return null == entry ? keysOffset : entry.showAttributes();
+        return null == entry ? keysOffset : entry.keysOffset();
     }
 
     /** Length of the keys in bytes. */

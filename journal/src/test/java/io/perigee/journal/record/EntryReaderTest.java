@@ -2,20 +2,29 @@ package io.perigee.journal.record;
 
 import io.perigee.journal.record.BatchExcerpt.Scope;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import static io.perigee.journal.record.BatchLayout.FIRST_ENTRY_OFFSET;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -36,6 +45,7 @@ class EntryReaderTest
         RecordView::keysOffset, RecordView::keysLength, RecordView::propertiesOffset, RecordView::propertiesLength,
         RecordView::bodyOffset, RecordView::bodyLength, RecordView::originLength, RecordView::toString,
         EntryReaderTest::properties,
+        (view) -> view.buffer().capacity(),
         (view) -> view.property("a"),
         (view) -> bytes(view.buffer(), view.offset(), view.length()),
         (view) -> bytes(view.buffer(), view.keysOffset(), view.keysLength()),
@@ -62,6 +72,46 @@ class EntryReaderTest
         }
         assertTrue(alikeCount > SEEDS, alikeCount + " were alike");
         assertTrue(inQueueCount > SEEDS, inQueueCount + " have followed in their queue");
+    }
+
+    @Test
+    void shouldAnswerEachReadOfBufferAsRecordThatMessageHasAlone() throws IllegalAccessException
+    {
+        final List<Method> reads = Stream.of(DirectBuffer.class.getMethods())
+            .filter((method) -> method.getName().matches("(get|parse|check|bounds).*"))
+            .sorted(Comparator.comparing(Method::toString)).toList();
+        final Set<Method> compared = new HashSet<>();
+        for (int seed = 0; seed < SEEDS; seed++)
+        {
+            final SplittableRandom random = new SplittableRandom(seed);
+            final TestBatch batch = batch(random);
+            final UnsafeBuffer record = batch.record();
+            record.putInt(RecordLayout.CRC_OFFSET, ~seed);
+            record.putInt(RecordLayout.PREV_CRC_OFFSET, -seed);
+            reader.wrap(record, 0, record.capacity(), POSITION);
+            for (int i = 0, entry = FIRST_ENTRY_OFFSET; reader.moveTo(entry); i++, entry = reader.endOffset())
+            {
+                final UnsafeBuffer alone = batch.alone(i, POSITION + entry);
+                alone.putInt(RecordLayout.CRC_OFFSET, ~seed);
+                alone.putInt(RecordLayout.PREV_CRC_OFFSET, -seed);
+                final DirectBuffer shown = reader.expand().buffer();
+                for (int k = 0; k < 3; k++)
+                {
+                    final Method method = reads.get(random.nextInt(reads.size()));
+                    final int first = 0 == random.nextInt(4) ? 0 : RecordLayout.headerLength(alone, 0) - 1;
+                    final int index = random.nextInt(first, alone.capacity());
+                    final int length = random.nextInt(12);
+                    final String expected = read(method, alone, index, length);
+                    if (!expected.contains("OutOfBounds"))
+                    {
+                        assertEquals(expected, read(method, shown, index, length), "seed " + seed + ": " + method);
+                        compared.add(method);
+                    }
+                }
+            }
+            reader = new EntryReader();
+        }
+        assertEquals(Set.copyOf(reads), compared);
     }
 
     @Test
@@ -161,6 +211,7 @@ class EntryReaderTest
 
         assertTrue(reader.nextInQueue());
         assertEquals(3, wrapper.getByte(reader.expand().bodyOffset()));
+        assertEquals(1, RecordLayout.queueOffset(wrapper, 0));
     }
 
     /** Calls the accessors of each message in another order. */
@@ -198,6 +249,28 @@ class EntryReaderTest
             position += reader.endOffset() - reader.offset();
         }
         assertFalse(reader.nextAlike() || reader.nextInQueue() || reader.moveTo(reader.endOffset()), text);
+    }
+
+    /** Returns the result or the exception of a method, and the contents of its targets. */
+    private static String read(final Method method, final DirectBuffer buffer, final int index, final int length)
+        throws IllegalAccessException
+    {
+        final byte[] bytes = new byte[2 * length];
+        final StringBuilder text = new StringBuilder();
+        final Map<Class<?>, Object> values = Map.of(int.class, length, byte[].class, bytes, Appendable.class, text,
+            ByteBuffer.class, ByteBuffer.wrap(bytes), MutableDirectBuffer.class, new UnsafeBuffer(bytes),
+            ByteOrder.class, 0 == length % 2 ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN);
+        final Object[] arguments = Stream.of(method.getParameterTypes()).map(values::get).toArray();
+        arguments[0] = index;
+        try
+        {
+            final Object result = method.invoke(buffer, arguments);
+            return result + Arrays.toString(bytes) + text;
+        }
+        catch (final InvocationTargetException ex)
+        {
+            return ex.getCause().toString();
+        }
     }
 
     private static long countInScope(final TestBatch batch, final int first, final Scope scope)

@@ -43,6 +43,13 @@ import java.util.Locale;
  */
 public abstract class PullStream<C extends PullCursor> implements SessionFrameHandler
 {
+    static
+    {
+        // A reader has a subclass of UnsafeBuffer. Its first use discards compiled code that reads buffers, which
+        // must not happen in the first burst of messages.
+        new EntryReader();
+    }
+
     final BrokerSession session;
     final Definitions definitions;
     final HandlerInvoker invoker;
