@@ -6,6 +6,7 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.subscribe.PolledSubscriber;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ConnectReplyDecoder;
@@ -80,6 +81,20 @@ class DirectReadTest extends SubscriberCluster
         await(() -> offsets.contains(299L));
         assertEquals(LongStream.range(0, 300).boxed().toList(), offsets);
         assertTrue(subscriber.directMessages() > 0);
+    }
+
+    @Test
+    void shouldStopAPollWithinABatchRecord()
+    {
+        subscribeActive(UnaryOperator.identity());
+        final long directBefore = subscriber.directMessages();
+        member.limit = 0;
+        send(10, (i) -> message(0, "m"));
+        passMs(5);
+
+        assertEquals(1, subscriber.poll((message) -> ((PolledSubscriber)subscriber).stopPoll(), 100));
+        assertEquals(9, subscriber.poll((message) -> {}, 100));
+        assertEquals(directBefore + 10, subscriber.directMessages());
     }
 
     @Test

@@ -4,6 +4,8 @@ import io.perigee.broker.LogAccess;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.history.LogComparison;
+import io.perigee.client.Subscription;
+import io.perigee.client.internal.subscribe.PolledSubscriber;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.SimulatedStorageIo;
@@ -176,6 +178,26 @@ class ReplicationTest extends ReplicationFixture
         slave.die(false, 60 * SECOND_NS);
 
         set.await(reader::isAtEnd, "the reader stops");
+    }
+
+    @Test
+    void shouldStopAPollAtTheMasterAndAtTheSlave()
+    {
+        addSlave();
+        send(3_000);
+        final PolledSubscriber subscriber =
+            (PolledSubscriber)set.client().addSubscriber(new Subscription().topic(BrokerSwarm.topicName(0)));
+
+        int total = 0;
+        for (int i = 0; i < 10_000 && total < 3_000; i++)
+        {
+            final int count = subscriber.poll((message) -> subscriber.stopPoll(), 100);
+            assertTrue(count <= 1, count + " messages after " + total);
+            total += count;
+            set.pass(SECOND_NS / 10_000);
+        }
+        assertEquals(3_000, total);
+        assertTrue(set.simulation.trace().count(TraceKind.READ_BESIDE_MASTER) > 20);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.internal.subscribe.PolledSubscriber;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.SimulatedStorageIo;
@@ -52,6 +53,26 @@ class SubscriberTest extends SubscriberFixture
         assertEquals(4, subscriber.queueCount("orders"));
         assertEquals(3, subscriber.nextOffset(TOPIC, 0));
         assertEquals(3, subscriber.maxOffset(TOPIC, 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldEndOnlyThePollThatItsHandlerStops(final boolean isInLogOrder)
+    {
+        broker.store(0, "a", "b", "c", "d", "e");
+        connect(isInLogOrder ? new Subscription().topic("orders").inLogOrder() : queue0());
+        final MessageHandler stopsAtSecond = (message) ->
+        {
+            collect.onMessage(message);
+            if (1 == message.queueOffset())
+            {
+                ((PolledSubscriber)subscriber).stopPoll();
+            }
+        };
+
+        assertEquals(2, subscriber.poll(stopsAtSecond, 10));
+        assertEquals(3, subscriber.poll(stopsAtSecond, 10));
+        assertEquals(List.of("0:a", "0:b", "0:c", "0:d", "0:e"), messages);
     }
 
     @Test
