@@ -58,10 +58,9 @@ final class ProductionCode
     /** Further ones for the gateway: the client's calls, send queue, pull stream and message formats. */
     static final DescribedPredicate<JavaClass> CLIENT_FOR_GATEWAY = topLevelNames("io.perigee.client.internal.", Set.of(
         "AccessRefusals", "KeyRoute", "Namespace", "TopicFilter", "TopicRoutes", "TransactionSession",
-        "admin.AccessCalls", "admin.CallSession", "admin.GroupCalls", "admin.QueueCalls", "admin.TopicCalls",
-        "admin.TransactionCalls", "session.Call", "session.Calls", "session.Connection", "session.Deadline",
-        "session.PendingCall", "session.RequestProxy", "session.Result", "session.Retry", "session.Sessions",
-        "message.CompactProperties", "producer.HalfMessage", "producer.MessageAttributes", "producer.ReplyDestination",
+        "admin.AccessCalls", "admin.FailoverCalls", "admin.GroupCalls", "admin.QueueCalls", "admin.TopicCalls",
+        "admin.TransactionCalls", "session.Call", "session.Deadline", "session.RequestProxy", "session.Result",
+        "session.Sessions", "producer.HalfMessage", "producer.MessageAttributes",
         "producer.SendQueue", "publish.BrokerPublisher", "reply.ReplyInbox",
         "subscribe.delivery.QueueRead", "subscribe.delivery.QueueReads"))
         .as("types of the client for the gateway");

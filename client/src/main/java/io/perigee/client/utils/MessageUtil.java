@@ -3,7 +3,6 @@ package io.perigee.client.utils;
 import io.perigee.client.TraceParent;
 import io.perigee.client.common.ClientErrorCode;
 import io.perigee.client.exception.MQClientException;
-import io.perigee.client.internal.producer.ReplyDestination;
 import io.perigee.client.internal.reply.Replies;
 import io.perigee.common.MixAll;
 import io.perigee.common.message.Message;
@@ -46,7 +45,7 @@ public final class MessageUtil
         COPIED.stream().filter(request::hasProperty)
             .forEach((name) -> MessageAccessor.putProperty(reply, name, request.getProperty(name)));
         MessageAccessor.putProperty(reply, MessageConst.PROPERTY_MESSAGE_TYPE, MixAll.REPLY_MESSAGE_FLAG);
-        MessageAccessor.putProperty(reply, ReplyDestination.BROKER_PROPERTY, request.getBrokerName());
+        MessageAccessor.putProperty(reply, Replies.BROKER_PROPERTY, request.getBrokerName());
         return reply;
     }
 

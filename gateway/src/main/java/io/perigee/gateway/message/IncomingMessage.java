@@ -37,31 +37,30 @@ public final class IncomingMessage
 
     private final Command command;
     private final byte[] body;
+    /** This message has no body or topic. */
+    private final Message attributes;
     private final Map<String, String> properties;
     private final String topic;
     private final int queueId;
     private long arrivalMs;
 
     private IncomingMessage(
-        final Command command,
-        final byte[] body,
-        final Map<String, String> properties,
-        final String topic,
-        final int queueId)
+        final Command command, final byte[] body, final Message attributes, final String topic, final int queueId)
     {
         this.command = command;
         this.body = body;
-        this.properties = properties;
+        this.attributes = attributes;
+        this.properties = MessageAccessor.properties(attributes);
         this.topic = topic;
         this.queueId = queueId;
     }
 
     public static IncomingMessage of(final Command send)
     {
-        final Map<String, String> properties = parse(send.text(field(send, "i", "properties"), ""));
-        Compression.inwards(properties, send.intValue(field(send, "f", "sysFlag"), 0));
+        final Message attributes = parse(send.text(field(send, "i", "properties"), ""));
+        Compression.inwards(MessageAccessor.properties(attributes), send.intValue(field(send, "f", "sysFlag"), 0));
         return new IncomingMessage(
-            send, send.body(), properties, topicOf(send), send.intValue(field(send, "e", "queueId")));
+            send, send.body(), attributes, topicOf(send), send.intValue(field(send, "e", "queueId")));
     }
 
     public static String topicOf(final Command send)
@@ -82,7 +81,7 @@ public final class IncomingMessage
      */
     public IncomingMessage to(final String otherTopic, final int otherQueueId)
     {
-        return new IncomingMessage(command, body, properties, otherTopic, otherQueueId);
+        return new IncomingMessage(command, body, attributes, otherTopic, otherQueueId);
     }
 
     /**
@@ -168,7 +167,7 @@ public final class IncomingMessage
     public OutgoingMessage toOutgoing()
     {
         final String group = transactionGroup();
-        final OutgoingMessage message = encode(properties, flag(), group);
+        final OutgoingMessage message = encode(attributes, flag(), group);
         final boolean namesDelay = Delay.NONE != message.delayKind() ||
             null == group && properties.containsKey(MessageConst.PROPERTY_DELAY_TIME_LEVEL);
         if (namesDelay && 0 == SystemTopics.groupStart(topic))
@@ -240,11 +239,9 @@ public final class IncomingMessage
         }
     }
 
-    private static OutgoingMessage encode(final Map<String, String> properties, final int flag, final String group)
+    private static OutgoingMessage encode(final Message message, final int flag, final String group)
     {
-        final Message message = new Message();
         message.setFlag(flag);
-        MessageAccessor.setProperties(message, properties);
         try
         {
             return new MessageAttributes(null == group ? message : new HalfMessage(message, group), null)
@@ -256,15 +253,15 @@ public final class IncomingMessage
         }
     }
 
-    private static Map<String, String> parse(final String text)
+    private static Message parse(final String text)
     {
         if (text.length() > Short.MAX_VALUE)
         {
             throw illegal("The properties of the message take more than " + Short.MAX_VALUE + " bytes");
         }
-        final Map<String, String> properties = PropertyText.parse(text);
-        BrokerProperties.inwards(properties);
-        return properties;
+        final Message message = new Message();
+        BrokerProperties.inwards(PropertyText.parse(text, MessageAccessor.properties(message)));
+        return message;
     }
 
     /**

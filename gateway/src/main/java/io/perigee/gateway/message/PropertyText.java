@@ -1,6 +1,5 @@
 package io.perigee.gateway.message;
 
-import io.perigee.client.internal.message.CompactProperties;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;
@@ -31,11 +30,10 @@ public final class PropertyText
     }
 
     /**
-     * Skips properties without a name or a value, as RocketMQ does. Safe for arbitrary input.
+     * Adds to a map and returns it. Skips properties without a name or a value, as RocketMQ does. Safe for any input.
      */
-    public static Map<String, String> parse(final String text)
+    public static Map<String, String> parse(final String text, final Map<String, String> properties)
     {
-        final Map<String, String> properties = new CompactProperties();
         int nameEnd = -1;
         int start = 0;
         while (start < text.length())

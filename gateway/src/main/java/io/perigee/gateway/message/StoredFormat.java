@@ -131,7 +131,6 @@ public final class StoredFormat
             properties.put(
                 "KEYS", record.buffer().getStringWithoutLengthUtf8(record.keysOffset(), record.keysLength()));
         }
-        properties.putAll(PropertyText.parse(new String(added, StandardCharsets.UTF_8)));
-        return properties;
+        return PropertyText.parse(new String(added, StandardCharsets.UTF_8), properties);
     }
 }

@@ -2,7 +2,6 @@ package io.perigee.gateway.produce;
 
 import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeClient;
-import io.perigee.client.internal.producer.ReplyDestination;
 import io.perigee.client.internal.reply.Replies;
 import io.perigee.client.internal.reply.ReplyInbox;
 import io.perigee.common.message.MessageConst;
@@ -243,7 +242,7 @@ final class RequestReply
             final Map<String, String> properties = new HashMap<>();
             reply.properties(properties);
             properties.remove(MessageConst.PROPERTY_TAGS);
-            properties.remove(ReplyDestination.BROKER_PROPERTY);
+            properties.remove(Replies.BROKER_PROPERTY);
             if (reply.keysLength() > 0)
             {
                 properties.put(MessageConst.PROPERTY_KEYS,

@@ -5,8 +5,8 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.TransactionInfo;
 import io.perigee.client.internal.Names;
 import io.perigee.client.internal.TransactionSession;
+import io.perigee.client.internal.admin.FailoverCalls;
 import io.perigee.client.internal.producer.HalfMessage;
-import io.perigee.client.internal.session.Retry;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.client.Member;
@@ -139,7 +139,7 @@ final class Transactions
     {
         queries.topicOfTransaction(id).whenComplete((topic, failure) ->
         {
-            if (null != failure && isPassing(Futures.code(failure)))
+            if (null != failure && FailoverCalls.isTemporary(Futures.code(failure)))
             {
                 loop.after(LOOKUP_PAUSE_MS, () -> lookUp(request, id));
                 return;
@@ -185,11 +185,6 @@ final class Transactions
     {
         final int decision = end.intValue("commitOrRollback");
         return COMMIT == decision || ROLLBACK == decision;
-    }
-
-    private static boolean isPassing(final ErrorCode code)
-    {
-        return Retry.OUTAGE.covers(code) || ErrorCode.LIMIT_REACHED == code;
     }
 
     private Open remember(final long id, final String topic)

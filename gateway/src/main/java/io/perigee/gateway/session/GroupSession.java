@@ -5,13 +5,13 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.MessageLocation;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
+import io.perigee.client.internal.admin.FailoverCalls;
 import io.perigee.client.internal.admin.GroupCalls;
 import io.perigee.client.internal.admin.GroupCalls.Membership;
 import io.perigee.client.internal.admin.QueueCalls;
 import io.perigee.client.internal.admin.TopicCalls;
 import io.perigee.client.internal.admin.TransactionCalls;
 import io.perigee.client.internal.session.Call;
-import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.BrokerSession;
 
@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
+import static io.perigee.gateway.session.Futures.run;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /**
@@ -28,18 +29,18 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 public final class GroupSession
 {
     private final Map<String, Membership> memberships = new HashMap<>();
-    private final FutureCalls requests;
+    private final FailoverCalls requests;
     private final BrokerSession session;
 
     /** @param onSessionOpen runs at the start of each session, which has no memberships. */
     public GroupSession(final ClientContext context, final String brokerName, final Runnable onSessionOpen)
     {
-        requests = new FutureCalls(context, brokerName, () ->
+        requests = new FailoverCalls(context, brokerName, () ->
         {
             memberships.clear();
             onSessionOpen.run();
         });
-        session = requests.connection.session();
+        session = requests.session();
     }
 
     public int poll(final long nowNs)
@@ -54,25 +55,25 @@ public final class GroupSession
 
     public void close()
     {
-        requests.connection.close();
+        requests.close();
     }
 
     /** Join a group, unless the session is its member already. Fails with GROUP_TAKEN if it has another one. */
     public CompletableFuture<Membership> join(final String group)
     {
-        return requests.run(() -> membership(group));
+        return run(requests, () -> membership(group));
     }
 
     public CompletableFuture<Void> leave(final String group)
     {
-        return requests.run(() -> !memberships.containsKey(group) ? Call.value(ErrorCode.OK) :
+        return run(requests, () -> !memberships.containsKey(group) ? Call.value(ErrorCode.OK) :
             GroupCalls.leave(group).about(group)).thenRun(() -> memberships.remove(group));
     }
 
     /** Read a group's offset without joining it. */
     public CompletableFuture<GroupOffset> committed(final String group, final QueueName name)
     {
-        return requests.run(() -> GroupCalls.id(group).about(group)
+        return run(requests, () -> GroupCalls.id(group).about(group)
             .then((groupId) -> find(name).then((queue) -> committed(groupId, queue))));
     }
 
@@ -81,7 +82,7 @@ public final class GroupSession
         final String group, final GroupOffset last, final long queueOffset, final boolean mayMoveBack)
     {
         final QueueId queue = last.queue();
-        return requests.run(() -> membership(group).then((member) -> QueueCalls
+        return run(requests, () -> membership(group).then((member) -> QueueCalls
             .offset((out) -> out.offsetCommit(queue.topicId(), queue.queueId(), member.groupId(), member.generation(),
                 queueOffset, queue.logId(), last.resetEpoch(), false))
             .then((stored) -> !mayMoveBack || stored.queueOffset() <= queueOffset ? Call.value(stored) :
@@ -97,13 +98,13 @@ public final class GroupSession
     public CompletableFuture<?> sendBack(
         final String group, final MessageLocation message, final int delayLevel, final int maxRetries)
     {
-        return requests.run(() -> membership(group).then((member) -> QueueCalls.offset((out) -> out.sendBack(
+        return run(requests, () -> membership(group).then((member) -> QueueCalls.offset((out) -> out.sendBack(
             message.topicId(), message.queueId(), member.groupId(), message.position(), delayLevel, maxRetries))));
     }
 
     public CompletableFuture<Range> range(final QueueName name)
     {
-        return requests.run(() -> find(name).then((queue) -> !queue.exists() ? Call.value(new Range(queue, 0, 0)) :
+        return run(requests, () -> find(name).then((queue) -> !queue.exists() ? Call.value(new Range(queue, 0, 0)) :
             QueueCalls.range(name.topic(), queue.topicId(), queue.queueId())
             .map((offsets) -> new Range(queue, offsets.minOffset(), offsets.maxOffset()))));
     }
@@ -111,7 +112,7 @@ public final class GroupSession
     /** The offset of the first message that was stored at a time or later; the end of the queue if there is none. */
     public CompletableFuture<Long> offsetAt(final QueueName name, final long timestampMs)
     {
-        return requests.run(() -> find(name).then((queue) -> !queue.exists() ? Call.value(0L) :
+        return run(requests, () -> find(name).then((queue) -> !queue.exists() ? Call.value(0L) :
             QueueCalls.byTime(queue.topicId(), queue.queueId(), timestampMs)
             .map((found) -> found.first().queueOffset())));
     }
@@ -124,43 +125,43 @@ public final class GroupSession
     /** The same, with the length of its payload: 0 from an older broker. */
     public CompletableFuture<Map.Entry<MessageLocation, Long>> messageAndLengthAt(final long position)
     {
-        return requests.run(() -> QueueCalls.byPosition(position)
+        return run(requests, () -> QueueCalls.byPosition(position)
             .map((found) -> Map.entry(found.first(), Math.max(0, found.backlog().bytes()))));
     }
 
     public CompletableFuture<String> topicName(final int topicId)
     {
-        return requests.run(() -> TopicCalls.name(topicId).map(requests.connection.namespace()::strip));
+        return run(requests, () -> TopicCalls.name(topicId).map(requests.namespace()::strip));
     }
 
     public CompletableFuture<Integer> readQueueCount(final String topic)
     {
-        return requests.run(() -> TopicCalls.describe(topic).about(topic).map(TopicInfo::readQueueCount));
+        return run(requests, () -> TopicCalls.describe(topic).about(topic).map(TopicInfo::readQueueCount));
     }
 
     /** Have a missing topic created, if the broker does that at a first use. */
     public CompletableFuture<?> useTopic(final String topic, final int maxQueues)
     {
-        return requests.run(() -> TopicCalls.create(topic, TopicCalls.AUTOMATIC, maxQueues).about(topic));
+        return run(requests, () -> TopicCalls.create(topic, TopicCalls.AUTOMATIC, maxQueues).about(topic));
     }
 
     /** Create a topic of traces, replies or a group, with one queue. */
     public CompletableFuture<?> createTopic(final String topic)
     {
-        return requests.run(() -> TopicCalls.createOwn(topic, 1).about(topic));
+        return run(requests, () -> TopicCalls.createOwn(topic, 1).about(topic));
     }
 
     /** The topic of an open transaction; null if it has ended. */
     public CompletableFuture<String> topicOfTransaction(final long id)
     {
-        return requests.run(() -> TransactionCalls.topicId(id).recover(ErrorCode.TRANSACTION_ENDED, 0))
+        return run(requests, () -> TransactionCalls.topicId(id).recover(ErrorCode.TRANSACTION_ENDED, 0))
             .thenCompose((topicId) -> 0 == topicId ? completedFuture(null) : topicName(topicId));
     }
 
     /** The replica that the session is open with; null if there is none. */
     BrokerInfo replica()
     {
-        return session.isOpen() ? requests.connection.broker() : null;
+        return requests.replica();
     }
 
     private Call<Membership> membership(final String group)
@@ -189,7 +190,7 @@ public final class GroupSession
     private static Call<GroupOffset> committed(final int groupId, final QueueId queue)
     {
         return !queue.exists() ? Call.value(new GroupOffset(queue, 0, 0)) :
-            QueueCalls.query(queue.topicId(), queue.queueId(), groupId, RequestProxy.OFFSET_COMMITTED)
+            QueueCalls.committed(queue.topicId(), queue.queueId(), groupId)
             .map((stored) -> new GroupOffset(queue, stored.queueOffset(), stored.resetEpoch()));
     }
 

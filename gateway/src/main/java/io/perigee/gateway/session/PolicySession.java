@@ -2,6 +2,7 @@ package io.perigee.gateway.session;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.internal.admin.AccessCalls;
+import io.perigee.client.internal.admin.FailoverCalls;
 import io.perigee.client.internal.session.Call;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.protocol.access.EncodedPolicy;
@@ -9,10 +10,12 @@ import io.perigee.protocol.access.SecurityMode;
 
 import java.util.concurrent.CompletableFuture;
 
+import static io.perigee.gateway.session.Futures.run;
+
 /** Reads the security mode and the policy of a broker. No request of a client can delay this session. */
 public final class PolicySession
 {
-    private final FutureCalls requests;
+    private final FailoverCalls requests;
 
     /**
      * The state of access control at a broker.
@@ -28,7 +31,7 @@ public final class PolicySession
 
     public PolicySession(final ClientContext context, final String brokerName)
     {
-        requests = new FutureCalls(context, brokerName, () -> {});
+        requests = new FailoverCalls(context, brokerName, () -> {});
     }
 
     public int poll(final long nowNs)
@@ -38,20 +41,19 @@ public final class PolicySession
 
     public void close()
     {
-        requests.connection.close();
+        requests.close();
     }
 
     public CompletableFuture<Status> status()
     {
-        return requests.run(() ->
-            requests.connection.session().handshake().schemaVersion() < AccessCalls.FIRST_VERSION ?
+        return run(requests, () -> requests.session().handshake().schemaVersion() < AccessCalls.FIRST_VERSION ?
             Call.value(new Status(SecurityMode.OFF, 0, Broker.UNREPORTED, Long.MAX_VALUE)) :
             explained(AccessCalls.status()).map(PolicySession::convert));
     }
 
     public CompletableFuture<EncodedPolicy> policy()
     {
-        return requests.run(() -> explained(AccessCalls.policy()));
+        return run(requests, () -> explained(AccessCalls.policy()));
     }
 
     private static Status convert(final AccessCalls.Status status)

@@ -48,7 +48,7 @@ class IncomingMessageTest
     @Test
     void shouldSkipIncompleteProperties()
     {
-        assertEquals(Map.of("a", "b", "e", "f"), PropertyText.parse("a\1b\2\2\1x\2c\2d\1\2e\1f"));
+        assertEquals(Map.of("a", "b", "e", "f"), PropertyText.parse("a\1b\2\2\1x\2c\2d\1\2e\1f", new HashMap<>()));
     }
 
     @Test
@@ -62,7 +62,7 @@ class IncomingMessageTest
             final Map<String, String> expected = new HashMap<>();
             property.matcher(text).results().forEach((match) -> expected.put(match.group(1), match.group(2)));
 
-            assertEquals(expected, PropertyText.parse(text.toString()), "seed " + seed);
+            assertEquals(expected, PropertyText.parse(text.toString(), new HashMap<>()), "seed " + seed);
         }
     }
 

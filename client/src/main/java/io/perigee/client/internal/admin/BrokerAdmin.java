@@ -260,7 +260,7 @@ public final class BrokerAdmin implements Admin
     {
         final int topicId = describeTopic(topic).topicId();
         final int groupId = calls.get(GroupCalls.id(group), group, connection.needs(Right.GROUPS, group));
-        return read(QueueCalls.query(topicId, queueId, groupId, RequestProxy.OFFSET_COMMITTED), topic, queueId)
+        return read(QueueCalls.committed(topicId, queueId, groupId), topic, queueId)
             .queueOffset();
     }
 

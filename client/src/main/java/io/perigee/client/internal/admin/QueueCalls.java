@@ -60,8 +60,13 @@ public final class QueueCalls
         return Call.of(writer, (answer) -> new Offset(answer.queueOffset(), answer.offsets().resetEpoch()));
     }
 
+    public static Call<Offset> committed(final int topicId, final int queueId, final int groupId)
+    {
+        return query(topicId, queueId, groupId, RequestProxy.OFFSET_COMMITTED);
+    }
+
     /** As {@link RequestProxy#offsetQuery}. */
-    public static Call<Offset> query(final int topicId, final int queueId, final int groupId, final int kind)
+    static Call<Offset> query(final int topicId, final int queueId, final int groupId, final int kind)
     {
         return offset((out) -> out.offsetQuery(topicId, queueId, groupId, kind));
     }

@@ -236,7 +236,7 @@ final class ReplyAgent implements Agent
             {
                 final Message reply = reader.read(record, Replies.TOPIC, inbox.broker());
                 MessageAccessor.clearProperty(reply, MessageConst.PROPERTY_TAGS);
-                MessageAccessor.clearProperty(reply, ReplyDestination.BROKER_PROPERTY);
+                MessageAccessor.clearProperty(reply, Replies.BROKER_PROPERTY);
                 request.complete(reply);
             }
         }

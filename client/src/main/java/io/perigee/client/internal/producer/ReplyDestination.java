@@ -13,9 +13,6 @@ import java.util.List;
  */
 public final class ReplyDestination implements Destination
 {
-    /** Names the broker of the request. */
-    public static final String BROKER_PROPERTY = "__REPLY_BROKER";
-
     private final Destination queue;
 
     private ReplyDestination(final String brokerName)
@@ -26,7 +23,7 @@ public final class ReplyDestination implements Destination
     /** Also restores the tag, which the application may have replaced. Returns the fallback for other messages. */
     static Destination of(final Message message, final Destination fallback)
     {
-        final String brokerName = message.getProperty(BROKER_PROPERTY);
+        final String brokerName = message.getProperty(Replies.BROKER_PROPERTY);
         final String replyTo = message.getProperty(MessageConst.PROPERTY_MESSAGE_REPLY_TO_CLIENT);
         if (null == brokerName || null == replyTo)
         {

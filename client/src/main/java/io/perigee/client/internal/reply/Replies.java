@@ -16,6 +16,8 @@ public final class Replies
 {
     public static final String TOPIC = "%REPLY%";
     public static final int QUEUE_ID = 0;
+    /** In a reply of the classic API, this property names the broker of the request. */
+    public static final String BROKER_PROPERTY = "__REPLY_BROKER";
 
     public static final byte[] REPLY_TO =
         MessageConst.PROPERTY_MESSAGE_REPLY_TO_CLIENT.getBytes(StandardCharsets.US_ASCII);
