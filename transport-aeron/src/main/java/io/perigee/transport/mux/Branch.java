@@ -230,9 +230,6 @@ abstract class Branch implements Link
     /** Bytes that the other end may send ahead of the consumed frames. */
     abstract int windowLength();
 
-    /** Whether a frame of the backlog can be read, after a swap if it needs one. */
-    abstract boolean hasNextFrame();
-
     /** Whether a write must not report the peer's close yet, because the owner would drop the frames before it. */
     boolean isEndUnread()
     {
@@ -311,7 +308,7 @@ abstract class Branch implements Link
     {
         int count = 0;
         FrameAction action = FrameAction.CONTINUE;
-        while (FrameAction.CONTINUE == action && count < frameLimit && hasNextFrame() && !isClosed)
+        while (FrameAction.CONTINUE == action && count < frameLimit && backlog.hasNext() && !isClosed)
         {
             action = deliver(handler, backlog.buffer(), backlog.offset(), backlog.length());
             if (FrameAction.ABORT != action)

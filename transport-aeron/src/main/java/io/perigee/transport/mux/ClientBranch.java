@@ -89,19 +89,6 @@ final class ClientBranch extends Branch implements ClientLink
     }
 
     @Override
-    boolean hasNextFrame()
-    {
-        if (backlog.needsSwap())
-        {
-            synchronized (backlog)
-            {
-                backlog.swap();
-            }
-        }
-        return backlog.hasNext();
-    }
-
-    @Override
     boolean isEndUnread()
     {
         return isEndUnread;
@@ -122,10 +109,7 @@ final class ClientBranch extends Branch implements ClientLink
 
     void onFrame(final DirectBuffer buffer, final int offset, final int length)
     {
-        synchronized (backlog)
-        {
-            backlog.add(buffer, offset, length);
-        }
+        backlog.add(buffer, offset, length);
         // A keep-alive can wait for the owner's next poll.
         if (length < MessageHeaderDecoder.ENCODED_LENGTH || KeepAliveDecoder.TEMPLATE_ID !=
             buffer.getShort(offset + MessageHeaderDecoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN))

@@ -47,10 +47,8 @@ final class ClientTrunk implements FrameHandler
     private final AtomicInteger pollCount = new AtomicInteger();
     private final AtomicLong polledNs = new AtomicLong();
     private final AtomicBoolean isPolled = new AtomicBoolean();
-    /** Guarded by this. */
-    private final Int2ObjectHashMap<ClientBranch> branches = new Int2ObjectHashMap<>();
-    /** Of the thread that polls: saves the lock for frames in a row. */
-    private ClientBranch lastRead;
+    /** Each change replaces the map under the lock of this trunk, so that a look-up needs no lock. */
+    private volatile Int2ObjectHashMap<ClientBranch> branches = new Int2ObjectHashMap<>();
     private int lastBranchId;
     private long lastUsedNs;
     private long nextHelloNs;
@@ -122,7 +120,7 @@ final class ClientTrunk implements FrameHandler
         return hasEnded;
     }
 
-    synchronized boolean isUnused()
+    boolean isUnused()
     {
         return branches.isEmpty();
     }
@@ -138,7 +136,9 @@ final class ClientTrunk implements FrameHandler
                 return null;
             }
             branch = new ClientBranch(this, writer, ++lastBranchId, wake);
-            branches.put(branch.branchId(), branch);
+            final Int2ObjectHashMap<ClientBranch> more = new Int2ObjectHashMap<>(branches);
+            more.put(branch.branchId(), branch);
+            branches = more;
             windowLength = policy.windowLength(branches.size());
         }
         branch.getInLine();
@@ -149,7 +149,9 @@ final class ClientTrunk implements FrameHandler
     {
         synchronized (this)
         {
-            branches.remove(branch.branchId());
+            final Int2ObjectHashMap<ClientBranch> fewer = new Int2ObjectHashMap<>(branches);
+            fewer.remove(branch.branchId());
+            branches = fewer;
             windowLength = policy.windowLength(branches.size());
             lastUsedNs = clock.nanoTime();
             if (policy.outlivesBranches() || !branches.isEmpty())
@@ -308,12 +310,7 @@ final class ClientTrunk implements FrameHandler
 
     private void onBranchFrame(final int type, final DirectBuffer buffer, final int offset, final int length)
     {
-        final int branchId = TrunkLayout.branchId(buffer, offset);
-        if (null == lastRead || lastRead.branchId() != branchId || lastRead.isClosed())
-        {
-            lastRead = branch(branchId);
-        }
-        final ClientBranch branch = lastRead;
+        final ClientBranch branch = branches.get(TrunkLayout.branchId(buffer, offset));
         if (null == branch || branch.isClosedByPeer())
         {
             return;
@@ -344,11 +341,6 @@ final class ClientTrunk implements FrameHandler
         }
         branches().forEach((branch) -> branch.end(code, why));
         link.close();
-    }
-
-    private synchronized ClientBranch branch(final int branchId)
-    {
-        return branches.get(branchId);
     }
 
     private synchronized List<ClientBranch> branches()

@@ -348,16 +348,6 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
         }
 
         @Override
-        boolean hasNextFrame()
-        {
-            if (backlog.needsSwap())
-            {
-                backlog.swap();
-            }
-            return backlog.hasNext();
-        }
-
-        @Override
         void onClosed()
         {
             isAnyClosed = true;

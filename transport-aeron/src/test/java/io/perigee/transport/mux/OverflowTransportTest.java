@@ -157,7 +157,10 @@ class OverflowTransportTest
             {
                 backlog.add(frame, 0, frame.capacity());
             }
-            backlog.swap();
+            while (backlog.hasNext())
+            {
+                backlog.next();
+            }
         }
     }
 
