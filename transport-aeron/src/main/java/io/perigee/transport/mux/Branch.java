@@ -31,7 +31,7 @@ abstract class Branch implements Link
     private final TrunkWriter writer;
     private final Link trunk;
     private final AtomicBoolean isInLine = new AtomicBoolean();
-    /** Holds the one frame that may wait for the trunk. */
+    /** Holds the one frame that may wait for the trunk, or that the trunk may shorten. */
     private final UnsafeBuffer waiting = new UnsafeBuffer(new byte[0]);
     private volatile int waitingLength;
     private volatile boolean isOpened;
@@ -124,7 +124,7 @@ abstract class Branch implements Link
     @Override
     public final long tryClaim(final int lengthBytes)
     {
-        return tryClaim(lengthBytes, true);
+        return tryClaim(lengthBytes, !writer.mayShorten(lengthBytes));
     }
 
     /**
@@ -189,17 +189,21 @@ abstract class Branch implements Link
     public final void commit()
     {
         sent += TrunkLayout.cost(claimedLength);
-        if (null == claimer)
-        {
-            waitingLength = claimedLength;
-            getInLine();
-        }
-        else
+        if (null != claimer)
         {
             claimer = null;
             trunk.commit();
             writer.release();
             writer.flush();
+        }
+        else if (writer.mayShorten(claimedLength) && writer.tryWriteAtOnce(branchId, waiting, claimedLength))
+        {
+            writer.flush();
+        }
+        else
+        {
+            waitingLength = claimedLength;
+            getInLine();
         }
     }
 
@@ -386,12 +390,10 @@ abstract class Branch implements Link
         final int length = waitingLength;
         if (0 != length)
         {
-            if (!writer.tryClaim(branchId, TrunkLayout.DATA, HEADER_LENGTH + length))
+            if (!writer.tryWriteData(branchId, waiting, length))
             {
                 return false;
             }
-            trunk.claimedBuffer().putBytes(trunk.claimedOffset() + HEADER_LENGTH, waiting, 0, length);
-            trunk.commit();
             waitingLength = 0;
         }
         return true;

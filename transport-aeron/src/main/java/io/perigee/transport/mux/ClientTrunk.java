@@ -44,6 +44,7 @@ final class ClientTrunk implements FrameHandler
     private final NanoClock clock;
     private final TrunkPolicy policy;
     private final Runnable onRefused;
+    private final KeptFrames kept = new KeptFrames();
     private final AtomicInteger pollCount = new AtomicInteger();
     private final AtomicLong polledNs = new AtomicLong();
     private final AtomicBoolean isPolled = new AtomicBoolean();
@@ -72,7 +73,7 @@ final class ClientTrunk implements FrameHandler
         this.address = address;
         this.lane = lane;
         this.link = link;
-        this.writer = new TrunkWriter(link);
+        this.writer = new TrunkWriter(link, TrunkLayout.READS_REPEATS);
         this.clock = clock;
         this.policy = policy;
         this.onRefused = onRefused;
@@ -308,29 +309,52 @@ final class ClientTrunk implements FrameHandler
         }
     }
 
+    /** The slots also take the frames of branches that have ended, because later frames refer to them. */
     private void onBranchFrame(final int type, final DirectBuffer buffer, final int offset, final int length)
     {
+        final int slot = TrunkLayout.slot(buffer, offset);
+        final int bodyOffset = offset + HEADER_LENGTH;
+        final int bodyLength = length - HEADER_LENGTH;
+        if (TrunkLayout.KEEP == type)
+        {
+            kept.keep(slot, buffer, bodyOffset, bodyLength);
+        }
+        else if (TrunkLayout.REPEAT == type && !kept.tryPatch(slot, buffer, bodyOffset, bodyLength))
+        {
+            reject();
+            return;
+        }
+
         final ClientBranch branch = branches.get(TrunkLayout.branchId(buffer, offset));
         if (null == branch || branch.isClosedByPeer())
         {
             return;
         }
-        if (TrunkLayout.CREDIT == type)
+        switch (type)
         {
-            branch.onCredit(TrunkLayout.limit(buffer, offset));
+            case TrunkLayout.DATA, TrunkLayout.KEEP -> onData(branch, buffer, bodyOffset, bodyLength);
+            case TrunkLayout.REPEAT -> onData(branch, kept.frame(slot), 0, kept.length(slot));
+            case TrunkLayout.CREDIT -> branch.onCredit(TrunkLayout.limit(buffer, offset));
+            case TrunkLayout.CLOSE -> branch.end(ErrorCode.BROKER_UNREACHABLE, "the broker ended the connection");
+            default -> reject();
         }
-        else if (TrunkLayout.CLOSE == type)
+    }
+
+    private void onData(final ClientBranch branch, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (branch.tryReceive(length))
         {
-            branch.end(ErrorCode.BROKER_UNREACHABLE, "the broker ended the connection");
-        }
-        else if (TrunkLayout.DATA == type && branch.tryReceive(length - HEADER_LENGTH))
-        {
-            branch.onFrame(buffer, offset + HEADER_LENGTH, length - HEADER_LENGTH);
+            branch.onFrame(buffer, offset, length);
         }
         else
         {
-            end(ErrorCode.FRAME_INVALID, "the broker sent a frame that is not allowed");
+            reject();
         }
+    }
+
+    private void reject()
+    {
+        end(ErrorCode.FRAME_INVALID, "the broker sent a frame that is not allowed");
     }
 
     private void end(final ErrorCode code, final String why)

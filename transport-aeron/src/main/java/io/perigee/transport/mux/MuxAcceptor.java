@@ -114,13 +114,15 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
         trunk.hasReceived = true;
         if (TrunkLayout.HELLO == type)
         {
+            trunk.readsRepeats = 0 != (TrunkLayout.features(buffer, offset, length) & TrunkLayout.READS_REPEATS);
             trunk.writer.open();
             trunk.writer.sayHello();
             return FrameAction.CONTINUE;
         }
         if (trunk.writer.isOpen())
         {
-            return 0 == type ? reject(link) : onBranchFrame(trunk, type, buffer, offset, length);
+            final boolean isAllowed = 0 != type && TrunkLayout.KEEP != type && TrunkLayout.REPEAT != type;
+            return isAllowed ? onBranchFrame(trunk, type, buffer, offset, length) : reject(link);
         }
 
         trunks.remove(trunk);
@@ -186,6 +188,11 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
             final ServerBranch branch = new ServerBranch(trunk, branchId);
             trunk.branches.put(branchId, branch);
             branches.add(branch);
+            // In shared memory, the comparison would cost as much as the copy that it saves.
+            if (trunk.readsRepeats && trunk.branches.size() >= RepeatEncoder.MIN_BRANCHES && !branch.isSharedMemory())
+            {
+                trunk.writer.encodeRepeats();
+            }
             handler.onLinkOpened(branch);
         }
         return FrameAction.CONTINUE;
@@ -284,13 +291,14 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
     {
         private final TrunkWriter writer;
         private final Int2ObjectHashMap<ServerBranch> branches = new Int2ObjectHashMap<>();
+        private boolean readsRepeats;
         private boolean hasReceived;
         private boolean wasUnused;
         private long lastAliveNs;
 
         Trunk(final Link link, final long nowNs)
         {
-            this.writer = new TrunkWriter(link);
+            this.writer = new TrunkWriter(link, 0);
             this.lastAliveNs = nowNs;
         }
 

@@ -2,6 +2,7 @@ package io.perigee.transport.mux;
 
 import io.perigee.transport.Link;
 import io.perigee.transport.TransportResult;
+import org.agrona.DirectBuffer;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,19 +17,24 @@ import java.util.concurrent.atomic.AtomicReference;
 final class TrunkWriter
 {
     private final Link link;
+    private final int features;
     private final AtomicBoolean isTaken = new AtomicBoolean();
     /** The last branch that got in line; it refers to the one before. */
     private final AtomicReference<Branch> arrived = new AtomicReference<>();
     /** Of the thread that has taken the trunk. */
     private final ArrayDeque<Branch> line = new ArrayDeque<>();
     private final AtomicInteger lineLength = new AtomicInteger();
+    /** Null while all frames are written in full. */
+    private volatile RepeatEncoder repeats;
     private volatile boolean hasLine;
     private volatile boolean isHelloDue;
     private volatile boolean isOpen;
 
-    TrunkWriter(final Link link)
+    /** @param features that this end announces in each Hello. */
+    TrunkWriter(final Link link, final int features)
     {
         this.link = link;
+        this.features = features;
     }
 
     Link link()
@@ -50,6 +56,21 @@ final class TrunkWriter
     void sayHello()
     {
         isHelloDue = true;
+    }
+
+    /** Shorten repeated frames from now on. For the thread that polls the trunk. */
+    void encodeRepeats()
+    {
+        if (null == repeats)
+        {
+            repeats = new RepeatEncoder(this);
+        }
+    }
+
+    /** Whether a frame of this length may be shortened, so that it cannot be claimed in the trunk. */
+    boolean mayShorten(final int length)
+    {
+        return null != repeats && length >= RepeatEncoder.MIN_FRAME_LENGTH;
     }
 
     /** Call {@link Branch#writeWaiting()} when it is the branch's turn. The branch is not in line yet. */
@@ -110,6 +131,23 @@ final class TrunkWriter
         }
     }
 
+    /** Write a frame of a branch, unless the trunk is full or in use, or others wait. {@link #flush()} must follow. */
+    boolean tryWriteAtOnce(final int branchId, final DirectBuffer frame, final int length)
+    {
+        if (hasWaiting() || !tryTake())
+        {
+            return false;
+        }
+        try
+        {
+            return tryWriteData(branchId, frame, length);
+        }
+        finally
+        {
+            release();
+        }
+    }
+
     boolean tryTake()
     {
         return !isTaken.get() && isTaken.compareAndSet(false, true);
@@ -150,6 +188,25 @@ final class TrunkWriter
         return isClaimed;
     }
 
+    /** Write a frame with a body. The caller has taken the trunk. */
+    boolean tryWrite(final int branchId, final int type, final DirectBuffer body, final int offset, final int length)
+    {
+        final boolean isClaimed = tryClaim(branchId, type, TrunkLayout.HEADER_LENGTH + length);
+        if (isClaimed)
+        {
+            link.claimedBuffer().putBytes(link.claimedOffset() + TrunkLayout.HEADER_LENGTH, body, offset, length);
+            link.commit();
+        }
+        return isClaimed;
+    }
+
+    /** Write a frame from the buffer of a branch. The caller has taken the trunk. */
+    boolean tryWriteData(final int branchId, final DirectBuffer frame, final int length)
+    {
+        return mayShorten(length) ?
+            repeats.tryWrite(branchId, frame, length) : tryWrite(branchId, TrunkLayout.DATA, frame, 0, length);
+    }
+
     private boolean hasWaiting()
     {
         return hasLine || isHelloDue || null != arrived.get();
@@ -158,8 +215,10 @@ final class TrunkWriter
     /** Returns false if something still waits. */
     private boolean writeWaiting()
     {
-        if (isHelloDue && link.isConnected() && tryWrite(0, TrunkLayout.HELLO))
+        if (isHelloDue && link.isConnected() && tryClaim(0, TrunkLayout.HELLO, TrunkLayout.HELLO_LENGTH))
         {
+            TrunkLayout.putFeatures(link.claimedBuffer(), link.claimedOffset(), features);
+            link.commit();
             isHelloDue = false;
         }
         if (!isOpen)

@@ -95,7 +95,7 @@ final class MuxFixture implements AcceptorHandler
             throw new IllegalStateException("poison");
         }
         // As a broker without trunks answers a frame that is not valid.
-        final int skipped = TrunkLayout.HELLO == TrunkLayout.type(buffer, offset, length) ? 1 : 0;
+        final int skipped = TrunkLayout.HELLO == TrunkLayout.type(buffer, offset, length) ? length - 1 : 0;
         if (link.offer(buffer, offset, length - skipped, buffer, 0, 0) < 0 && !link.isClosed() && link.isConnected())
         {
             return FrameAction.ABORT;
