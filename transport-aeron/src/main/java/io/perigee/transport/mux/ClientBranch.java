@@ -45,7 +45,7 @@ final class ClientBranch extends Branch implements ClientLink
             close();
         }
         final int frames = deliverBacklog(handler, frameLimit);
-        if (hasEnded)
+        if (hasEnded && backlog.isEmpty())
         {
             isEndUnread = false;
         }

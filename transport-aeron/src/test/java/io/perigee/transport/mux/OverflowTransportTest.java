@@ -112,11 +112,16 @@ class OverflowTransportTest
     void shouldNotFailAWriteBeforeTheLastFramesCouldBeRead()
     {
         final List<ClientLink> links = openUnpolledBranches(2);
-        offer(serverEnd(1), 8);
+        for (int i = 0; i < 11; i++)
+        {
+            offer(serverEnd(1), 8);
+        }
         serverEnd(1).close();
         mux.run(TRANSIT_NS);
         poll(links.get(0));
 
+        assertEquals(TransportResult.BACK_PRESSURED, offer(links.get(1), 8));
+        assertEquals(10, poll(links.get(1)));
         assertEquals(TransportResult.BACK_PRESSURED, offer(links.get(1), 8));
         assertEquals(1, poll(links.get(1)));
         assertEquals(TransportResult.CLOSED, offer(links.get(1), 8));
