@@ -7,8 +7,9 @@ public enum LinkSharing
 {
     /**
      * Shared links if there is less than 256 MiB of shared memory, as in a container by default, and the client has no
-     * {@link ClientContext#aeronContext}. Otherwise own links; but over UDP the subscribers and admins of a client
-     * after the first two share one link for each broker and lane.
+     * {@link ClientContext#aeronContext}. Otherwise own links in shared memory. Over UDP, publishers and processors
+     * send on own links. A client has up to two further own links for each broker and lane, and its other sessions
+     * there share one link. Two clients do not share that link.
      */
     AUTO,
     /** Each has its own links, of 6 to 10 MiB. That is the fastest way, except for many subscribers over UDP. */
