@@ -12,6 +12,7 @@ import io.perigee.sim.server.SimulatedNameServer;
 import io.perigee.sim.server.SimulatedServer;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.mux.MuxClientTransport;
+import io.perigee.transport.mux.OverflowTransport;
 import org.agrona.concurrent.IdleStrategy;
 import org.junit.jupiter.api.function.Executable;
 
@@ -52,7 +53,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
     private final List<BooleanSupplier> wishes = new ArrayList<>();
     private final List<Runnable> killActions = new ArrayList<>();
     private final ArrayDeque<Runnable> exitActions = new ArrayDeque<>();
-    private MuxClientTransport trunks;
+    private ClientTransport trunks;
     private boolean isWanted;
     private boolean hasExited;
     private boolean isExiting;
@@ -321,7 +322,11 @@ public final class Application implements SimulatedProcess, IdleStrategy
         {
             return host.clientTransport();
         }
-        trunks = null == trunks ? new MuxClientTransport(host.clientTransport(), this) : trunks;
+        if (null == trunks)
+        {
+            trunks = 0 == world.simulation.seed() % 2 ? new MuxClientTransport(host.clientTransport(), this) :
+                new OverflowTransport(host.clientTransport(), this);
+        }
         return new BorrowedTransport(trunks, () -> {});
     }
 

@@ -70,7 +70,7 @@ public final class World
         return running;
     }
 
-    /** Before the first start: the links of each process become branches of its trunks. */
+    /** Before the first start: each process shares all its links, or with an odd seed those after the first ones. */
     public void shareLinks()
     {
         sharesLinks = true;
