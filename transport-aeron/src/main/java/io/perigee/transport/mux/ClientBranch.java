@@ -15,12 +15,15 @@ import java.nio.ByteOrder;
  */
 final class ClientBranch extends Branch implements ClientLink
 {
+    /** The time of the last poll of this branch, and the number of the trunk's polls after it. */
+    long polledNs;
+    int seenPollCount;
+
     private final ClientTrunk trunk;
     private final Runnable wake;
     private volatile ErrorCode fault = ErrorCode.BROKER_UNREACHABLE;
     private volatile String explanation = "";
     private volatile boolean isEndUnread = true;
-    private int seenPollCount;
 
     ClientBranch(final ClientTrunk trunk, final TrunkWriter writer, final int branchId, final Runnable wake)
     {
@@ -36,8 +39,7 @@ final class ClientBranch extends Branch implements ClientLink
         {
             return 0;
         }
-        final int connectSteps = trunk.pollUnlessFresh(seenPollCount);
-        seenPollCount = trunk.pollCount();
+        final int connectSteps = trunk.pollUnlessFresh(this);
         // Read first: frames that came before the end are delivered before it.
         final boolean hasEnded = isClosedByPeer();
         if (hasEnded && backlog.isEmpty())

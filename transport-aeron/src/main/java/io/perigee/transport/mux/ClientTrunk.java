@@ -33,8 +33,9 @@ final class ClientTrunk implements FrameHandler
 
     /** One poll empties the link, so that the frames of other branches do not hold back a branch that polls rarely. */
     private static final int FRAME_LIMIT = 8192;
-    /** Time for which the poll of one branch also counts for the others. */
-    private static final long FRESH_NS = TimeUnit.MICROSECONDS.toNanos(50);
+    /** Bounds of the time for which the poll of one branch also counts for another one. */
+    private static final long MIN_FRESH_NS = TimeUnit.MICROSECONDS.toNanos(50);
+    private static final long MAX_FRESH_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final BrokerAddress address;
@@ -100,12 +101,6 @@ final class ClientTrunk implements FrameHandler
         return windowLength;
     }
 
-    /** The number of polls so far; wraps around. */
-    int pollCount()
-    {
-        return pollCount.get();
-    }
-
     boolean isProgressing()
     {
         return link.isProgressing();
@@ -165,14 +160,17 @@ final class ClientTrunk implements FrameHandler
     }
 
     /**
-     * Like {@link #poll()}, unless another caller has just polled. A poll may make system calls, and a thread with many
-     * branches needs only one in each round.
-     *
-     * @param seenPollCount the {@link #pollCount()} after the previous call of this branch.
+     * Like {@link #poll()}, unless another caller has polled in the second half of the pause of this branch. A poll may
+     * make system calls, so a thread with many branches must not make more of them when its rounds get longer.
      */
-    int pollUnlessFresh(final int seenPollCount)
+    int pollUnlessFresh(final ClientBranch branch)
     {
-        return seenPollCount != pollCount.get() && clock.nanoTime() - polledNs.get() < FRESH_NS ? 0 : poll();
+        final long nowNs = clock.nanoTime();
+        final long freshNs = Math.max(MIN_FRESH_NS, Math.min(MAX_FRESH_NS, (nowNs - branch.polledNs) / 2));
+        final int steps = branch.seenPollCount != pollCount.get() && nowNs - polledNs.get() < freshNs ? 0 : poll();
+        branch.polledNs = nowNs;
+        branch.seenPollCount = pollCount.get();
+        return steps;
     }
 
     /**

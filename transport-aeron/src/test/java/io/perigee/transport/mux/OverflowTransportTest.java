@@ -96,6 +96,31 @@ class OverflowTransportTest
     }
 
     @Test
+    void shouldReadTheTrunkTwiceInALongRoundAndFirstAfterASleep()
+    {
+        final long[] nowNs = {0};
+        final ClientTrunk trunk = new ClientTrunk(
+            mux.address, Lane.REQUEST, connect(), () -> nowNs[0], TrunkPolicy.OVERFLOW, () -> {});
+        final List<ClientBranch> branches = Stream.generate(() -> trunk.tryOpen(() -> {})).limit(10).toList();
+        final ClientBranch last = branches.get(9);
+        int before = 0;
+        for (int round = 0; round < 3; round++)
+        {
+            before = last.seenPollCount;
+            for (final ClientBranch branch : branches)
+            {
+                nowNs[0] += TimeUnit.MICROSECONDS.toNanos(60);
+                poll(branch);
+            }
+        }
+        assertEquals(before + 2, last.seenPollCount);
+
+        nowNs[0] += TimeUnit.MICROSECONDS.toNanos(600);
+        poll(branches.get(0));
+        assertEquals(before + 3, branches.get(0).seenPollCount);
+    }
+
+    @Test
     void shouldSendAFrameThatFoundTheTrunkInUseWithoutAPoll()
     {
         final List<ClientLink> links = openUnpolledBranches(2);
