@@ -33,7 +33,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
     private final long connectTimeoutNs;
     private volatile ErrorCode fault = ErrorCode.BROKER_UNREACHABLE;
     private volatile String explanation = "";
-    /** Null in shared memory. */
+    /** Null in a link that failed before its first attempt. */
     private ConnectTurns turns;
     private Runnable openAction = () -> {};
     private boolean needsTurn;
@@ -252,10 +252,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
             return 0;
         }
 
-        if (null != turns)
-        {
-            takeTurn(nanoClock.nanoTime());
-        }
+        takeTurn(nanoClock.nanoTime());
 
         final long waitedNs = nanoClock.nanoTime() - startNs;
         if (waitedNs > connectTimeoutNs && !isProgressing())
@@ -421,10 +418,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
         wire(null != offeredWire && offeredWire.tryComplete() ? offeredWire : null);
         image(responses);
         publication(requests);
-        if (null != turns)
-        {
-            turns.onOpened(this, nanoClock.nanoTime());
-        }
+        turns.onOpened(this, nanoClock.nanoTime());
         openAction.run();
         return true;
     }
@@ -451,10 +445,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
             markClosed();
             cancel(requestMemory);
             cancel(responseMemory);
-            if (null != turns)
-            {
-                turns.onClosed(this);
-            }
+            turns.onClosed(this);
             try
             {
                 connection.remove(publicationId, subscriptionId);

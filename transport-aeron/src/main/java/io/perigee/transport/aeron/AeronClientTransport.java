@@ -240,10 +240,7 @@ public final class AeronClientTransport implements ClientTransport
             context.nanoClock(),
             context.get(CONNECT_TIMEOUT));
         hasSharedMemory |= Media.IPC == media;
-        if (Media.UDP == media)
-        {
-            link.takeTurnsWith(links);
-        }
+        link.takeTurnsWith(links);
         if (Media.UDP == media && null != ownDriver)
         {
             link.pacer(ownDriver.newPacer(context.nanoClock()));

@@ -4,8 +4,9 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 
 /**
- * Limits the links of one transport that connect to one broker over UDP at the same time. Each step of a media driver
- * visits all streams, so hundreds of attempts would slow each other until all time out. Thread-safe.
+ * Limits the links of one transport that connect to one broker at the same time. Each step of a media driver visits all
+ * streams, and each link waits for its memory, so hundreds of attempts would slow each other until all time out.
+ * Thread-safe.
  */
 final class ConnectTurns
 {
