@@ -207,6 +207,20 @@ class LateReadersTest
         assertTrue(count > 5 && count < 2 * RUN_LENGTH, count + " messages in one turn");
     }
 
+    @Test
+    void shouldMakeUpForTimeWithoutCore()
+    {
+        sendRuns(20);
+        final Reader late = new Reader(100, 0, 1);
+        fixture.runUntilIdle();
+        late.giveCredit();
+        final int usualCount = countOfTwoCycles(late);
+
+        fixture.cycle(TimeUnit.MILLISECONDS.toNanos(4));
+        final int count = late.take();
+        assertTrue(usualCount > 0 && count > 4 * usualCount, count + " against " + usualCount);
+    }
+
     private int countOfTwoCycles(final Reader reader)
     {
         reader.take();

@@ -34,6 +34,9 @@ public final class PullScheduler
     private static final int GROWTH_FACTOR = 4;
     /** The least budget of late pulls in a cycle while messages flow. A new message waits for that much work. */
     private static final int SHORT_TURN_LENGTH = 8 * 1024;
+    /** The budget of late pulls grows by a byte in each such time, so that long cycles do not starve them. */
+    private static final int NS_PER_LATE_BYTE = 16;
+    private static final int MAX_SAVED_LENGTH = 512 * 1024;
     /** Messages count as flowing for this time after the log has grown. */
     private static final long FLOW_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int MAX_GROWTH_LENGTH = 256 * 1024;
@@ -66,6 +69,8 @@ public final class PullScheduler
     /** The growth of the log since the last cycle. */
     private int growthLength;
     private long grownNs;
+    /** Time of the last cycle in which late pulls could run. */
+    private long lateNs;
     /** Whether the late pulls wait for the next cycle. They never do so twice in a row. */
     private boolean isLateDeferred;
     private long catchUpBytes;
@@ -96,6 +101,7 @@ public final class PullScheduler
         nextTickNs = nowNs + TICK_NS;
         catchUpNs = nowNs - TICK_NS;
         grownNs = nowNs - FLOW_NS;
+        lateNs = nowNs;
     }
 
     public int doWork(final long nowNs)
@@ -111,6 +117,7 @@ public final class PullScheduler
         isLateDeferred = growthLength > 0 && !isLateDeferred;
 
         workCount += serveLive(nowNs) + (late.isEmpty() ? 0 : serveLate(nowNs));
+        lateNs = isLateDeferred ? lateNs : nowNs;
         for (int turns = Math.min(ending.size(), FRAMES_PER_CYCLE); turns > 0; turns--)
         {
             workCount += sendEnd(ending.pollFirst(), nowNs);
@@ -263,8 +270,8 @@ public final class PullScheduler
             return 1;
         }
 
-        // The growth leaves late pulls a share of the long cycles at full load. More of it would slow the publishers.
-        final int length = nowNs - grownNs < FLOW_NS ? SHORT_TURN_LENGTH + growthLength : ReadBudget.TURN_LENGTH;
+        final int savedLength = (int)Math.min((nowNs - lateNs) / NS_PER_LATE_BYTE, MAX_SAVED_LENGTH);
+        final int length = savedLength + (nowNs - grownNs < FLOW_NS ? SHORT_TURN_LENGTH : ReadBudget.TURN_LENGTH);
         final long limit = budget.spent() + length;
         int workCount = 0;
         int blockedCount = 0;
