@@ -32,7 +32,7 @@ public final class PullScheduler
     private static final int TIMEOUTS_PER_CYCLE = 64;
     /** A live turn is longer by a multiple of the growth of the log, so that a reader keeps up at full load. */
     private static final int GROWTH_FACTOR = 4;
-    /** The least budget of late pulls in a cycle while messages flow. A new message waits for that much work. */
+    /** The least budget of late pulls in a cycle while messages flow. A new message waits for such a turn. */
     private static final int SHORT_TURN_LENGTH = 8 * 1024;
     /** The budget of late pulls grows by a byte in each such time, so that long cycles do not starve them. */
     private static final int NS_PER_LATE_BYTE = 16;

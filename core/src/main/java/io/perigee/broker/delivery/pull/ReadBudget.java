@@ -9,7 +9,7 @@ import io.perigee.journal.record.BatchLayout;
  */
 public final class ReadBudget
 {
-    /** The most work of a turn, after its first batch record. The record that crosses this limit is completed. */
+    /** The most work of a turn, beside its free bytes. The record that crosses this limit is completed. */
     static final int TURN_LENGTH = 64 * 1024;
     /** To find and examine a message takes about as long as to verify so many bytes. */
     private static final int MESSAGE_LENGTH = 128;
@@ -32,8 +32,8 @@ public final class ReadBudget
     }
 
     /**
-     * The first batch record of a turn is free. A short turn would otherwise end before it has used that record, and
-     * other readers could replace the copy before the next turn.
+     * A turn may verify the length of one batch record for free. A short turn would otherwise end before it has used
+     * its first record, and other readers could replace the copy before the next turn.
      */
     public boolean isLeft()
     {
