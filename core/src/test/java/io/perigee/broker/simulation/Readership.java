@@ -21,6 +21,7 @@ final class Readership
     private final BitSet readIds = new BitSet();
     private final GroupOffsets offsets;
     private final Map<Integer, Object> owners = new HashMap<>();
+    private final Map<Integer, Integer> leaseEras = new HashMap<>();
 
     private Readership(final String group, final String tag, final SentMessages sqlSubjects, final GroupOffsets offsets)
     {
@@ -82,9 +83,16 @@ final class Readership
     }
 
     /** A member of the group has got a queue. */
-    void onAcquired(final int queue, final Object member)
+    void onAcquired(final int queue, final Object member, final int era)
     {
         owners.put(queue, member);
+        leaseEras.put(queue, era);
+    }
+
+    /** The era in which the owner has got a queue; later than all eras without an owner. */
+    int leaseEra(final int queue)
+    {
+        return leaseEras.getOrDefault(queue, Integer.MAX_VALUE);
     }
 
     /** The member that has got a queue last. */

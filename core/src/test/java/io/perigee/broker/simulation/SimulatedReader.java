@@ -196,7 +196,7 @@ final class SimulatedReader implements ClientProcess.Program, FaultPlan.Client, 
         final int queue = queue(topic, queueId);
         forget(queue);
         resumedNs[queue] = simulation.nowNs();
-        readership.onAcquired(queue, this);
+        readership.onAcquired(queue, this, history.era());
     }
 
     @Override
@@ -308,8 +308,7 @@ final class SimulatedReader implements ClientProcess.Program, FaultPlan.Client, 
         final int queue = queue(subscriber.topic(record.topicId()), record.queueId());
         if (readership.isGroup() && this != readership.owner(queue))
         {
-            throw new AssertionError("queue " + queue + " belongs to " + readership.owner(queue) +
-                ", and is read by " + this);
+            checkLeaseWasLost(queue);
         }
         final long id = history.onRead(queue, record, sessionEra);
         simulation.trace().record(TraceKind.READ, process.actor().id(), id, record.queueOffset());
@@ -327,6 +326,18 @@ final class SimulatedReader implements ClientProcess.Program, FaultPlan.Client, 
                 throw new AssertionError("the member of a group cannot commit");
             }
         }
+    }
+
+    /** With async flush, a power loss can take the newest lease. The member before it then resumes its own. */
+    private void checkLeaseWasLost(final int queue)
+    {
+        final int leaseEra = readership.leaseEra(queue);
+        if (sessionEra <= leaseEra || !history.mayForget(leaseEra))
+        {
+            throw new AssertionError("queue " + queue + " belongs to " + readership.owner(queue) +
+                ", and is read by " + this);
+        }
+        readership.onAcquired(queue, this, history.era());
     }
 
     private void checkOrder(final int queue, final RecordView record)
