@@ -213,7 +213,7 @@ public final class TopicSubscription extends TopicSelection
         final boolean isMaster,
         final SubscriptionListener listener)
     {
-        final ErrorCode status = status(reply);
+        final ErrorCode status = isMaster ? status(reply) : replicaStatus(reply, brokerLogId);
         transition(switch (status)
         {
             case TOPIC_NOT_FOUND -> State.MISSING;
@@ -268,6 +268,14 @@ public final class TopicSubscription extends TopicSelection
     private void transition(final State next)
     {
         state = TRANSITIONS.check(state, next);
+    }
+
+    /** A replica may still have a topic that is known to be deleted. The ids of a log only grow. */
+    private ErrorCode replicaStatus(final TopicReplyDecoder reply, final long brokerLogId)
+    {
+        final boolean isOutdated = brokerLogId == logId && ErrorCode.OK == status(reply) &&
+            (reply.topicId() < topicId || isDeleted && reply.topicId() == topicId);
+        return isOutdated ? ErrorCode.TOPIC_NOT_FOUND : status(reply);
     }
 
     private void onDeleted(final SubscriptionListener listener)
