@@ -511,8 +511,9 @@ final class SendProxy
     {
         if (payload.capacity() < length)
         {
+            final int bodyLength = Math.min(maxMessageLength, session.handshake().maxMessageLengthBytes());
             payload = new UnsafeBuffer(
-                new byte[context.get(MAX_MESSAGE_LENGTH) + session.handshake().maxAttributesLengthBytes()]);
+                new byte[Math.max(length, bodyLength + session.handshake().maxAttributesLengthBytes())]);
         }
 
         return payload;
