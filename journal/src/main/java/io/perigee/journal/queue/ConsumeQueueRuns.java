@@ -1,5 +1,6 @@
 package io.perigee.journal.queue;
 
+import io.perigee.journal.record.Words;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -58,6 +59,8 @@ final class ConsumeQueueRuns
     /** Write the first entries of a block; false if the runs have fewer. Safe for arbitrary bytes. */
     static boolean decode(final DirectBuffer runs, final MutableDirectBuffer block, final int entries)
     {
+        final byte[] base = block.byteArray();
+        final long address = Words.address(block, 0, entries * ENTRY);
         int index = 0;
         for (int run = 0; run + RUN_LENGTH <= LENGTH; run += RUN_LENGTH)
         {
@@ -68,9 +71,11 @@ final class ConsumeQueueRuns
             final int count = Math.min(runs.getChar(run + COUNT_OFFSET, LITTLE_ENDIAN), entries - index);
             for (int i = 0; i < count; i++, index++)
             {
-                block.putLong(index * ENTRY, position + i * step, LITTLE_ENDIAN);
-                block.putLong(index * ENTRY + LENGTH_AND_TAG_OFFSET, lengthAndTag);
-                block.putInt(index * ENTRY + DISTANCE_OFFSET, distance + i * step, LITTLE_ENDIAN);
+                final long entry = address + index * ENTRY;
+                Words.putLong(base, entry, position + i * step);
+                // The last two words overlap in the tag hash.
+                Words.putLong(base, entry + ConsumeQueueEntry.TAG_HASH_OFFSET, Words.pair(0, distance + i * step));
+                Words.putLong(base, entry + LENGTH_AND_TAG_OFFSET, lengthAndTag);
             }
         }
 
