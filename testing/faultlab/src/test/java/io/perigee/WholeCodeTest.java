@@ -26,4 +26,9 @@ class WholeCodeTest
     class Naming extends NamingTest
     {
     }
+
+    @Nested
+    class ProducerStages extends ProducerStagesTest
+    {
+    }
 }

@@ -12,6 +12,7 @@ import io.perigee.client.internal.hook.SendHooks;
 import io.perigee.client.internal.producer.ClientInstance;
 import io.perigee.client.internal.producer.Destination;
 import io.perigee.client.internal.producer.MessageSender;
+import io.perigee.client.internal.producer.RequestSender;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageBatch;
 import io.perigee.common.message.MessageQueue;
@@ -49,6 +50,8 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
     private SendHooks hooks = SendHooks.NONE;
     private boolean isShutDown;
     private volatile MessageSender sender;
+    /** Set once, before {@link #sender}, whose write publishes it. */
+    private RequestSender requests;
 
     /**
      * A producer of the default group.
@@ -104,6 +107,7 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
         onConnected(instance.client());
         newSender.callbackExecutor(callbackExecutor);
         newSender.hooks(hooks);
+        requests = new RequestSender(this, newSender, instance);
         sender = newSender;
     }
 
@@ -344,21 +348,21 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
     public Message request(final Message msg, final long timeout)
         throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException
     {
-        return sender().requests().request(msg, Destination.ANY, timeout);
+        return requests().request(msg, Destination.ANY, timeout);
     }
 
     @Override
     public void request(final Message msg, final RequestCallback requestCallback, final long timeout)
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException
     {
-        sender().requests().request(msg, Destination.ANY, timeout, requestCallback);
+        requests().request(msg, Destination.ANY, timeout, requestCallback);
     }
 
     @Override
     public Message request(final Message msg, final MessageQueue mq, final long timeout)
         throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException
     {
-        return sender().requests().request(msg, Destination.queue(mq), timeout);
+        return requests().request(msg, Destination.queue(mq), timeout);
     }
 
     @Override
@@ -366,14 +370,14 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
         final Message msg, final MessageQueue mq, final RequestCallback requestCallback, final long timeout)
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException
     {
-        sender().requests().request(msg, Destination.queue(mq), timeout, requestCallback);
+        requests().request(msg, Destination.queue(mq), timeout, requestCallback);
     }
 
     @Override
     public Message request(final Message msg, final MessageQueueSelector selector, final Object arg, final long timeout)
         throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException
     {
-        return sender().requests().request(msg, Destination.selected(selector, msg, arg), timeout);
+        return requests().request(msg, Destination.selected(selector, msg, arg), timeout);
     }
 
     @Override
@@ -385,7 +389,7 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
         final long timeout)
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException
     {
-        sender().requests().request(msg, Destination.selected(selector, msg, arg), timeout, requestCallback);
+        requests().request(msg, Destination.selected(selector, msg, arg), timeout, requestCallback);
     }
 
     @Override
@@ -399,6 +403,12 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
     protected PerigeeClient client() throws MQClientException
     {
         return sender().client();
+    }
+
+    private RequestSender requests() throws MQClientException
+    {
+        sender(); // throws unless the producer is running
+        return requests;
     }
 
     final MessageSender sender() throws MQClientException

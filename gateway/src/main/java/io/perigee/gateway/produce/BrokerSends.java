@@ -130,6 +130,12 @@ final class BrokerSends extends SendQueue<Send> implements Duty
     }
 
     @Override
+    protected Waiting<Send> listOf(final Send send)
+    {
+        return send.topicSends.waiting;
+    }
+
+    @Override
     protected long offer(final Send send)
     {
         try

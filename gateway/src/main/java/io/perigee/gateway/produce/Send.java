@@ -13,7 +13,7 @@ import io.perigee.gateway.request.Request;
 /**
  * A message, batch or recall on its way to a broker.
  */
-abstract class Send implements SendQueue.Entry<Send>
+abstract class Send implements SendQueue.Entry
 {
     final Request request;
     final String topic;
@@ -37,12 +37,6 @@ abstract class Send implements SendQueue.Entry<Send>
         this.namedQueueId = queueId;
         this.queueId = queueId;
         this.broker = request.broker();
-    }
-
-    @Override
-    public SendQueue.Waiting<Send> waiting()
-    {
-        return topicSends.waiting;
     }
 
     @Override

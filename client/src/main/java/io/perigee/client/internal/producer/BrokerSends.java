@@ -1,134 +1,58 @@
 package io.perigee.client.internal.producer;
 
 import io.perigee.client.OutgoingMessage;
-import io.perigee.client.Publisher;
+import io.perigee.client.internal.AccessRefusals;
+import io.perigee.client.internal.TopicRoutes;
 import io.perigee.client.producer.SendStatus;
 import io.perigee.protocol.ErrorCode;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.util.concurrent.TimeUnit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.function.Consumer;
 
 /**
- * The sends of all producers to one broker, with their retries and timeouts. Each topic of each producer has a turn of
- * its own. Belongs to the I/O thread.
+ * The attempts of all producers at one broker. Belongs to the agent's cycle.
+ * <ol>
+ * <li>A send waits until the publisher takes it. Each topic of each producer has a turn of its own.</li>
+ * <li>It is in flight until its answer or its deadline.</li>
+ * <li>It is completed, or passed on for a further attempt. A send whose outcome is unknown is never passed on.</li>
+ * </ol>
  */
 final class BrokerSends extends SendQueue<SendOperation>
 {
-    /** Silence of a broker with unanswered sends after which others are better. */
-    static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(300);
-
-    private final String name;
-    private final ProducerAgent agent;
+    final TargetBroker broker;
+    /** The keys are weak, because a producer can end long before the agent, and even before its own sends. */
+    private final Map<SendOrigin, Map<BrokerTopic, Waiting<SendOperation>>> lists = new WeakHashMap<>();
+    private final TopicRoutes topicRoutes;
+    private final NanoClock cycle;
+    private final Consumer<SendOperation> nextAttempt;
     private final OutgoingMessage outgoing = new OutgoingMessage();
     private final UnsafeBuffer attributes = new UnsafeBuffer();
     private final UnsafeBuffer body = new UnsafeBuffer();
-    private final long openedNs;
-    private long avoidedUntilNs;
-    private boolean isAnswerDue;
-    /** When the last answer came; the first send after it if none was due. */
-    private long lastAnswerNs;
     /** The producer of the sends that this poll has last reported as stored; null for none. */
-    private ProducerSends storing;
+    private SendOrigin storing;
 
-    BrokerSends(final String name, final Publisher publisher, final ProducerAgent agent)
+    BrokerSends(
+        final TargetBroker broker,
+        final TopicRoutes topicRoutes,
+        final NanoClock cycle,
+        final Consumer<SendOperation> nextAttempt)
     {
-        super(publisher);
-        this.name = name;
-        this.agent = agent;
-        this.openedNs = agent.nowNs();
-        this.avoidedUntilNs = agent.nowNs();
+        super(broker.publisher);
+        this.broker = broker;
+        this.topicRoutes = topicRoutes;
+        this.cycle = cycle;
+        this.nextAttempt = nextAttempt;
     }
 
     @Override
-    protected void onAnswer(
-        final SendOperation send, final int status, final int queueId, final long queueOffset, final long position)
+    protected Waiting<SendOperation> listOf(final SendOperation send)
     {
-        lastAnswerNs = agent.nowNs();
-        avoid(ErrorCode.OUTCOME_UNKNOWN.status() == status ? agent.faults().afterUnknownNs() :
-            agent.faults().afterNs(agent.nowNs() - send.offeredNs()));
-        final boolean lacksSlaves = ErrorCode.SLAVE_NOT_AVAILABLE.status() == status;
-        if (ErrorCode.OK.status() == status || lacksSlaves)
-        {
-            storing(send.producer());
-            if (!send.onStored(lacksSlaves ? SendStatus.SLAVE_NOT_AVAILABLE : SendStatus.SEND_OK,
-                name, queueId, queueOffset, position, agent.nowNs()))
-            {
-                agent.dispatch(send);
-            }
-        }
-        else
-        {
-            storing(null);
-            agent.onRefused(send, ErrorCode.of(status));
-        }
-    }
-
-    @Override
-    void afterAnswers(final boolean areMoreDue)
-    {
-        lastAnswerNs = agent.nowNs();
-        isAnswerDue = areMoreDue;
-    }
-
-    /** End the run of stored sends, unless it is of this producer. */
-    private void storing(final ProducerSends producer)
-    {
-        final ProducerSends last = storing;
-        if (last != producer)
-        {
-            storing = producer;
-            if (null != last)
-            {
-                last.onRunStored();
-            }
-        }
-    }
-
-    /** Whether the broker was slow not long ago, or is silent, so that others are better. */
-    boolean isAvoided()
-    {
-        return avoidedUntilNs - agent.nowNs() > 0 || isSilent();
-    }
-
-    /**
-     * A broker that was killed or suspended stays connected until its session expires. What waits for it stays, because
-     * it may only be slow, and another broker would change the order.
-     */
-    private boolean isSilent()
-    {
-        return isAnswerDue && agent.nowNs() - lastAnswerNs >= SILENCE_NS;
-    }
-
-    private void avoid(final long durationNs)
-    {
-        avoidedUntilNs = 0 == durationNs ? avoidedUntilNs : agent.nowNs() + durationNs;
-    }
-
-    String name()
-    {
-        return name;
-    }
-
-    boolean isConnected()
-    {
-        return publisher.isConnected();
-    }
-
-    /** Whether the first attempt to connect has just begun. */
-    boolean isNew()
-    {
-        return agent.nowNs() - openedNs < WarmUp.LIMIT_NS;
-    }
-
-    /** Why there is no connection; OK if there is one, or no error is known. */
-    ErrorCode fault()
-    {
-        return publisher.isConnected() ? ErrorCode.OK : publisher.fault();
-    }
-
-    BrokerTopic addTopic(final String topic)
-    {
-        return new BrokerTopic(this, publisher.addTopic(topic));
+        return lists.computeIfAbsent(send.producer(), (producer) -> new HashMap<>())
+            .computeIfAbsent(send.target(), (target) -> new Waiting<>(target.topic()));
     }
 
     @Override
@@ -136,6 +60,26 @@ final class BrokerSends extends SendQueue<SendOperation>
     {
         outgoing.topic(send.target().topic()).queueId(send.queueId());
         return send.message().offerTo(publisher, outgoing, attributes, body);
+    }
+
+    @Override
+    protected void onSent(final SendOperation send, final long sequence)
+    {
+        broker.onSent();
+        send.onOffered(sequence, cycle.nanoTime(), publisher.lastBornTimestampMs());
+    }
+
+    @Override
+    protected void onRefused(final SendOperation send, final ErrorCode code)
+    {
+        if (ErrorCode.MESSAGE_TOO_LARGE == code)
+        {
+            send.completeExceptionally(SendFailure.tooLarge(send, publisher));
+        }
+        else
+        {
+            retryOrFail(send, code);
+        }
     }
 
     int poll()
@@ -153,30 +97,73 @@ final class BrokerSends extends SendQueue<SendOperation>
     }
 
     @Override
-    protected void onSent(final SendOperation send, final long sequence)
+    protected void onAnswer(
+        final SendOperation send, final int status, final int queueId, final long queueOffset, final long position)
     {
-        lastAnswerNs = isAnswerDue ? lastAnswerNs : agent.nowNs();
-        isAnswerDue = true;
-        send.onOffered(sequence, agent.nowNs(), publisher.lastBornTimestampMs());
-    }
-
-    @Override
-    protected void onRefused(final SendOperation send, final ErrorCode code)
-    {
-        if (ErrorCode.MESSAGE_TOO_LARGE == code)
+        broker.onAnswer(status, send.offeredNs());
+        final boolean lacksSlaves = ErrorCode.SLAVE_NOT_AVAILABLE.status() == status;
+        if (ErrorCode.OK.status() == status || lacksSlaves)
         {
-            send.completeExceptionally(SendFailure.tooLarge(send, publisher));
+            storing(send.producer());
+            if (!send.onStored(lacksSlaves ? SendStatus.SLAVE_NOT_AVAILABLE : SendStatus.SEND_OK,
+                queueId, queueOffset, position, cycle.nanoTime()))
+            {
+                nextAttempt.accept(send);
+            }
         }
         else
         {
-            agent.onRefused(send, code);
+            storing(null);
+            retryOrFail(send, ErrorCode.of(status));
+        }
+    }
+
+    @Override
+    void afterAnswers(final boolean areMoreDue)
+    {
+        broker.afterAnswers(areMoreDue);
+    }
+
+    /** End an attempt whose message is not stored, or not known to be. */
+    private void retryOrFail(final SendOperation send, final ErrorCode code)
+    {
+        if (ErrorCode.TOPIC_NOT_FOUND == code)
+        {
+            topicRoutes.forget(send.route().topic(), broker.name());
+        }
+        if (SendFailure.changesRoute(code))
+        {
+            topicRoutes.refresh(send.route().topic());
+        }
+        if (send.onRefused(code, cycle.nanoTime()))
+        {
+            nextAttempt.accept(send);
+        }
+        else
+        {
+            send.completeExceptionally(AccessRefusals.contains(code) ? SendFailure.denied(send, code) :
+                SendFailure.refused(code, send.route().topic(), broker.name()));
+        }
+    }
+
+    /** End the run of stored sends, unless it is of this producer. */
+    private void storing(final SendOrigin producer)
+    {
+        final SendOrigin last = storing;
+        if (last != producer)
+        {
+            storing = producer;
+            if (null != last)
+            {
+                last.whenRunStored.run();
+            }
         }
     }
 
     /** End the sends whose time is over, and move those that another broker should get. */
-    void onTick(final long nowNs)
+    void onTick()
     {
-        review(nowNs);
+        review(cycle.nanoTime());
         body.wrap(0, 0); // the last message must not stay in the heap
         attributes.wrap(0, 0);
     }
@@ -186,13 +173,13 @@ final class BrokerSends extends SendQueue<SendOperation>
     {
         if (send.isExpired(nowNs))
         {
-            send.completeExceptionally(SendFailure.notSent(send, fault(), nowNs));
+            send.completeExceptionally(SendFailure.notSent(send, broker.fault(), nowNs));
             return true;
         }
         final boolean moves = send.moves(nowNs);
         if (moves)
         {
-            agent.dispatch(send);
+            nextAttempt.accept(send);
         }
         return moves;
     }
@@ -206,19 +193,18 @@ final class BrokerSends extends SendQueue<SendOperation>
     @Override
     protected void onGivenUp(final SendOperation send, final long nowNs)
     {
-        avoid(agent.faults().afterUnknownNs());
-        send.completeExceptionally(
-            isShutOut(send) ? SendFailure.shutOut(send) : SendFailure.notAnswered(send, name, nowNs));
+        broker.onGivenUp();
+        send.completeExceptionally(isShutOut(send) ? SendFailure.shutOut(send) : SendFailure.notAnswered(send, nowNs));
     }
 
     private boolean isShutOut(final SendOperation send)
     {
-        return !isConnected() && send.target().isRefused();
+        return !broker.isConnected() && send.target().isRefused();
     }
 
     void close(final long nowNs)
     {
-        close((send) -> send.abandon(nowNs),
-            (send) -> send.completeExceptionally(SendFailure.notAnswered(send, name, nowNs)));
+        close((send) -> send.completeExceptionally(SendFailure.abandoned(send, nowNs)),
+            (send) -> send.completeExceptionally(SendFailure.notAnswered(send, nowNs)));
     }
 }

@@ -11,23 +11,27 @@ import io.perigee.protocol.Permission;
  */
 final class BrokerTopic
 {
-    /** A connected broker that was neither slow nor refused the message. */
+    /** The highest rank: the broker is connected, was not slow, and has not refused the message. */
     static final int BEST = 4;
 
+    private static final int AVOIDED = 3;
+    private static final int CONNECTING = 2;
+    private static final int REFUSED_LAST_ATTEMPT = 1;
+    private static final int NOT_READY = 0;
     private static final int REFUSING = -1;
 
-    private final BrokerSends broker;
+    private final TargetBroker broker;
     private final PublishedTopic topic;
     private int queueCount;
     private boolean isWritable;
 
-    BrokerTopic(final BrokerSends broker, final PublishedTopic topic)
+    BrokerTopic(final TargetBroker broker, final String topic)
     {
         this.broker = broker;
-        this.topic = topic;
+        this.topic = broker.publisher.addTopic(topic);
     }
 
-    BrokerSends broker()
+    TargetBroker broker()
     {
         return broker;
     }
@@ -86,7 +90,7 @@ final class BrokerTopic
     /** Whether a message that is added now can be sent soon, and stored. */
     boolean isAccepting()
     {
-        return queueCount(true) > 0 && rank(0, null) > 0;
+        return queueCount(true) > 0 && rank(0, null) > NOT_READY;
     }
 
     /**
@@ -95,15 +99,22 @@ final class BrokerTopic
      * @param refuser broker that has refused the message; null for none.
      * @return {@link #BEST}, or less.
      */
-    int rank(final int queueId, final BrokerSends refuser)
+    int rank(final int queueId, final TargetBroker refuser)
     {
-        if (!isReady())
+        final boolean isReady = isReady();
+        if (isReady ? !topic.isWritable() || queueId >= topic.queueCount() : isMissing() || isRefused())
+        {
+            return REFUSING;
+        }
+        if (!isReady)
         {
             // Otherwise the first sends of a producer would use up their attempts at the broker that connects first.
-            return isMissing() || isRefused() ? REFUSING :
-                null != refuser && broker != refuser && isConnecting() ? 2 : 0;
+            return null != refuser && broker != refuser && isConnecting() ? CONNECTING : NOT_READY;
         }
-        return !topic.isWritable() || queueId >= topic.queueCount() ? REFUSING :
-            broker == refuser ? 1 : broker.isAvoided() ? 3 : BEST;
+        if (broker == refuser)
+        {
+            return REFUSED_LAST_ATTEMPT;
+        }
+        return broker.isAvoided() ? AVOIDED : BEST;
     }
 }

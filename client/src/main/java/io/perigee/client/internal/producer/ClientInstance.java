@@ -30,8 +30,8 @@ public final class ClientInstance
     /** Whether a thread polls for the answer to its send; one at a time, so that many do not take all cores. */
     private final AtomicBoolean isPolled = new AtomicBoolean();
     private final Waiter poller = new Waiter(WaitPlan.YIELD);
-    /** Null before the first request. Guarded by this. */
-    private ReplyAgent replies;
+    /** Null before the first request. Written under the lock of this. */
+    private volatile ReplyAgent replies;
     private volatile boolean isClosed;
 
     /**
@@ -101,6 +101,15 @@ public final class ClientInstance
         }
         replies = null == replies ? new ReplyAgent(client) : replies;
         return replies;
+    }
+
+    /** Fail the requests of a producer that have no outcome yet. */
+    void abandonRequests(final SendOrigin producer)
+    {
+        if (null != replies)
+        {
+            replies.abandon(producer);
+        }
     }
 
     /**

@@ -6,6 +6,7 @@ import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.remoting.protocol.ResponseCode;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -83,7 +84,7 @@ public interface Destination
                 final MessageQueue queue;
                 try
                 {
-                    queue = selector.select(KnownQueues.copy(queues), message, arg);
+                    queue = selector.select(copyOf(queues), message, arg);
                 }
                 catch (final RuntimeException ex)
                 {
@@ -99,6 +100,18 @@ public interface Destination
                 return selected(selector, copy, arg == message ? copy : arg);
             }
         };
+    }
+
+    /** A list that the application may change, with its elements. */
+    static List<MessageQueue> copyOf(final List<MessageQueue> queues)
+    {
+        final List<MessageQueue> copy = new ArrayList<>(queues.size());
+        for (int i = 0; i < queues.size(); i++)
+        {
+            final MessageQueue queue = queues.get(i);
+            copy.add(new MessageQueue(queue.getTopic(), queue.getBrokerName(), queue.getQueueId()));
+        }
+        return copy;
     }
 
     /** An instance of a subclass is not copied, because a selector may cast it. */

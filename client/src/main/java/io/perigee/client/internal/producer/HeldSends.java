@@ -1,117 +1,187 @@
 package io.perigee.client.internal.producer;
 
 import io.perigee.protocol.ErrorCode;
+import org.agrona.concurrent.NanoClock;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
 
 /**
- * Sends of one producer that wait for the route or the description of their topic, and the later sends that must not
- * overtake them. Selectors are code of the application, so they run in a thread of the producer, which then submits
- * this as a command. All else belongs to the I/O thread.
+ * Holds the sends whose queue cannot be chosen yet, and the later ones of the same producer and topic, which must not
+ * overtake them. Belongs to the agent's cycle. Unless it fails first, a held send takes these steps:
+ * <ol>
+ * <li>It waits for the route; with a key, also until a broker has described the topic.</li>
+ * <li>Its selector, which is code of the application, runs in a thread of the producer.</li>
+ * <li>It goes to the {@link SendRouter}, after the earlier sends of its line.</li>
+ * </ol>
  */
-final class HeldSends implements ProducerCommand
+final class HeldSends
 {
-    private final ArrayDeque<SendOperation> sends = new ArrayDeque<>();
-    /** The sends whose queues the other thread is choosing. */
-    private final List<SendOperation> selecting = new ArrayList<>();
-    private final ProducerSends producer;
-    private final TopicRoute route;
-    private long reviewNs;
-    private boolean awaitsTopic;
-
-    HeldSends(final ProducerSends producer, final TopicRoute route)
+    /** The held sends of one producer to one topic. A line is submitted as a command when its selectors have run. */
+    static final class Line implements ProducerCommand
     {
-        this.producer = producer;
-        this.route = route;
+        private final ArrayDeque<SendOperation> sends = new ArrayDeque<>();
+        /** The sends whose queues the producer's thread is choosing. */
+        private final List<SendOperation> selecting = new ArrayList<>();
+        private final SendOrigin producer;
+        private final TopicRoute route;
+        private long reviewNs;
+        private boolean awaitsTopic;
+
+        private Line(final SendOrigin producer, final TopicRoute route)
+        {
+            this.producer = producer;
+            this.route = route;
+        }
+
+        private void hold(final SendOperation send, final boolean isFirst)
+        {
+            reviewNs = isFirst || send.deadlineNs() - reviewNs < 0 ? send.deadlineNs() : reviewNs;
+            awaitsTopic |= send.awaitsTopic();
+            sends.add(send);
+        }
     }
 
-    @Override
-    public void execute(final ProducerAgent agent)
+    private final Set<Line> lines = new LinkedHashSet<>();
+    private final Map<TopicRoute, Map<SendOrigin, Line>> linesByRoute = new HashMap<>();
+    private final SendRouter router;
+    private final Queue<ProducerCommand> commands;
+    private final NanoClock cycle;
+
+    HeldSends(final SendRouter router, final Queue<ProducerCommand> commands, final NanoClock cycle)
     {
-        selecting.forEach(SendOperation::onDecided);
-        selecting.clear();
-        release(agent);
+        this.router = router;
+        this.commands = commands;
+        this.cycle = cycle;
     }
 
-    @Override
-    public void abandon(final long nowNs)
+    boolean isEmpty()
     {
-        // The agent has failed the sends at its end.
+        return lines.isEmpty();
     }
 
-    void add(final SendOperation send, final ProducerAgent agent)
+    void passOrHold(final SendOperation send)
     {
-        final KnownQueues known = route.known();
+        Line line = lines.isEmpty() ? null : linesOf(send.route()).get(send.producer());
+        if (null == line && null == send.undecided() && !send.awaitsTopic())
+        {
+            router.offer(send);
+            return;
+        }
+        if (null == line)
+        {
+            line = new Line(send.producer(), send.route());
+            linesOf(line.route).put(line.producer, line);
+            lines.add(line);
+        }
+
+        final KnownQueues known = line.route.known();
         if (mayOvertake(send, known))
         {
-            agent.dispatch(send);
+            router.enqueue(send);
         }
         else
         {
-            hold(send, sends.isEmpty());
+            line.hold(send, line.sends.isEmpty());
         }
         // Else nothing has changed for the earlier sends, and there can be too many to check each time.
-        if (sends.size() <= 1 || !known.isComplete() && known.isHopeless())
+        if (line.sends.size() <= 1 || !known.isComplete() && known.isHopeless())
         {
-            release(agent);
+            release(line);
         }
     }
 
-    void onTick(final ProducerAgent agent)
+    void onRoute(final TopicRoute route)
     {
-        if (agent.nowNs() - reviewNs >= 0 || awaitsTopic && route.canPlaceKeys())
+        List.copyOf(linesOf(route).values()).forEach(this::release);
+    }
+
+    void onSelected(final Line line)
+    {
+        line.selecting.forEach(SendOperation::onDecided);
+        line.selecting.clear();
+        release(line);
+    }
+
+    void onTick()
+    {
+        if (lines.isEmpty())
         {
-            release(agent);
+            return;
+        }
+        for (final Line line : List.copyOf(lines))
+        {
+            if (cycle.nanoTime() - line.reviewNs >= 0 || line.awaitsTopic && line.route.canPlaceKeys())
+            {
+                release(line);
+            }
         }
     }
 
-    /** Send what the route suffices for, start the selectors that it suffices for, and fail what cannot wait. */
-    void release(final ProducerAgent agent)
+    void close()
     {
-        final KnownQueues known = route.known();
-        final boolean isSelecting = !selecting.isEmpty();
+        for (final Line line : lines)
+        {
+            line.sends.forEach((send) -> send.completeExceptionally(SendFailure.abandoned(send, cycle.nanoTime())));
+            line.sends.clear();
+        }
+    }
+
+    /** Pass on the sends and start the selectors that the route suffices for, and fail the sends that cannot wait. */
+    private void release(final Line line)
+    {
+        final KnownQueues known = line.route.known();
+        final boolean isSelecting = !line.selecting.isEmpty();
         boolean isBlocked = false;
-        awaitsTopic = false;
-        for (int i = sends.size(); i > 0; i--)
+        line.awaitsTopic = false;
+        for (int i = line.sends.size(); i > 0; i--)
         {
-            final SendOperation send = sends.remove();
-            if (fails(send, known, agent.nowNs()))
+            final SendOperation send = line.sends.remove();
+            if (fails(send, known, cycle.nanoTime()))
             {
                 continue;
             }
             final boolean suffices = suffices(known, send);
             if (!isBlocked && suffices && isChosen(send) && !send.awaitsTopic() || mayOvertake(send, known))
             {
-                agent.dispatch(send);
+                router.enqueue(send);
             }
             else
             {
                 if (!isSelecting && suffices && !isChosen(send))
                 {
-                    selecting.add(send);
+                    line.selecting.add(send);
                 }
-                hold(send, !isBlocked);
+                line.hold(send, !isBlocked);
                 isBlocked = true;
             }
         }
 
-        if (!isSelecting && !selecting.isEmpty())
+        if (!isSelecting && !line.selecting.isEmpty())
         {
-            select(List.copyOf(selecting), known, agent);
+            final List<SendOperation> batch = List.copyOf(line.selecting);
+            line.producer.selectors.execute(() ->
+            {
+                batch.forEach((send) -> send.decide(known.list()));
+                commands.add(line);
+            });
         }
-        else if (sends.isEmpty() && producer.held().remove(route, this))
+        else if (line.sends.isEmpty() && lines.remove(line))
         {
-            route.held().remove(this);
-            agent.onReleased(this);
+            linesOf(line.route).remove(line.producer);
         }
     }
 
-    void close(final long nowNs)
+    private Map<SendOrigin, Line> linesOf(final TopicRoute route)
     {
-        sends.forEach((send) -> send.abandon(nowNs));
-        sends.clear();
+        return linesByRoute.computeIfAbsent(route, (key) -> new LinkedHashMap<>());
     }
 
     private static boolean isChosen(final SendOperation send)
@@ -125,8 +195,9 @@ final class HeldSends implements ProducerCommand
     }
 
     /** End a send that cannot wait any longer. One whose selector has thrown is done already. */
-    private boolean fails(final SendOperation send, final KnownQueues known, final long nowNs)
+    private static boolean fails(final SendOperation send, final KnownQueues known, final long nowNs)
     {
+        final TopicRoute route = send.route();
         if (!suffices(known, send) && (known.isHopeless() || send.isExpired(nowNs)))
         {
             send.completeExceptionally(SendFailure.noRoute(route, known.fault()));
@@ -149,21 +220,5 @@ final class HeldSends implements ProducerCommand
     private static boolean mayOvertake(final SendOperation send, final KnownQueues known)
     {
         return !known.isComplete() && !known.list().isEmpty() && send.isForAnyQueue() && !send.awaitsTopic();
-    }
-
-    private void hold(final SendOperation send, final boolean isFirst)
-    {
-        reviewNs = isFirst || send.deadlineNs() - reviewNs < 0 ? send.deadlineNs() : reviewNs;
-        awaitsTopic |= send.awaitsTopic();
-        sends.add(send);
-    }
-
-    private void select(final List<SendOperation> batch, final KnownQueues known, final ProducerAgent agent)
-    {
-        producer.selectors().execute(() ->
-        {
-            batch.forEach((send) -> send.decide(known.list()));
-            agent.submit(this);
-        });
     }
 }

@@ -3,7 +3,6 @@ package io.perigee.client.internal.producer;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -34,17 +33,5 @@ record KnownQueues(List<MessageQueue> list, boolean isComplete, ErrorCode fault,
     boolean isHopeless()
     {
         return ErrorCode.OK != fault && ErrorCode.ROUTE_INCOMPLETE != fault && !isOutdated;
-    }
-
-    /** A list that the application may change, with its elements. */
-    static List<MessageQueue> copy(final List<MessageQueue> queues)
-    {
-        final List<MessageQueue> copy = new ArrayList<>(queues.size());
-        for (int i = 0; i < queues.size(); i++)
-        {
-            final MessageQueue queue = queues.get(i);
-            copy.add(new MessageQueue(queue.getTopic(), queue.getBrokerName(), queue.getQueueId()));
-        }
-        return copy;
     }
 }

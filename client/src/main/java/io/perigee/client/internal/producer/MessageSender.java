@@ -40,8 +40,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 /**
- * A running producer, as the threads of the application use it: encodes messages, finds their queues, bounds the sends
- * in flight, hands them to the I/O thread that it shares with other producers, and waits for the outcome or calls back.
+ * A running producer, as the threads of the application use it. A send takes these steps:
+ * <ol>
+ * <li>Run the hooks, and encode the message.</li>
+ * <li>Find the route, and the queue if the caller chooses it. An asynchronous send does not wait for the route.</li>
+ * <li>Wait for room among the sends in flight, and pass the send to the {@link ClientInstance}.</li>
+ * <li>Wait for the outcome, or let it start the callback.</li>
+ * </ol>
  */
 public final class MessageSender implements AutoCloseable
 {
@@ -56,18 +61,18 @@ public final class MessageSender implements AutoCloseable
     private final ClientInstance instance;
     private final NanoClock clock;
     private final InFlightLimit limit;
-    private final ProducerSends sends;
+    private final SendOrigin origin;
     private final TaskThreads callbackThreads;
     /** Callbacks of a run of stored sends, until they are handed over together. Guarded by the agent's cycle. */
     private final List<Runnable> stored = new ArrayList<>();
     /** Each thread takes the queues in turn. Many threads share counters, so that a thread holds no state. */
     private final AtomicIntegerArray turns;
-    private final RequestSender requests;
     /** Null without a trace. */
     private final MessageTrace trace;
     private volatile Executor callbackExecutor;
     /** Null without hooks and trace. */
     private volatile SendHooks hooks;
+    private volatile boolean isClosed;
 
     /**
      * @param instance that this producer has joined, and leaves at its end.
@@ -85,13 +90,12 @@ public final class MessageSender implements AutoCloseable
             settings.getBackPressureForAsyncSendNum(), settings.getBackPressureForAsyncSendSize());
         // Not a thread of the callbacks, which may wait for a send that is held until the selector has run.
         final Executor selectorThread = runtime.newExecutor(clock, "PerigeeCallback");
-        this.sends = new ProducerSends(
+        this.origin = new SendOrigin(
             attemptTimeoutMs < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(attemptTimeoutMs),
             settings.getRetryResponseCodes(), selectorThread, this::callBackStored);
         this.callbackThreads =
             new TaskThreads(settings.getClientCallbackExecutorThreads(), MessageSender::newCallbackThread, clock);
         this.callbackExecutor = callbackThreads;
-        this.requests = new RequestSender(settings, this, instance, clock);
         this.trace = MessageTrace.start(settings, instance.client());
         if (settings.isCallbackOnPollingThread())
         {
@@ -105,7 +109,8 @@ public final class MessageSender implements AutoCloseable
     {
         instance.pollingTurn().leave();
         limit.awaitEmpty(settings.getSendMsgTimeout());
-        requests.close();
+        isClosed = true;
+        instance.abandonRequests(origin);
         if (null != trace)
         {
             trace.close();
@@ -120,9 +125,14 @@ public final class MessageSender implements AutoCloseable
         return instance.client();
     }
 
-    public RequestSender requests()
+    SendOrigin origin()
     {
-        return requests;
+        return origin;
+    }
+
+    boolean isClosed()
+    {
+        return isClosed;
     }
 
     public void callbackExecutor(final ExecutorService executor)
@@ -171,7 +181,7 @@ public final class MessageSender implements AutoCloseable
                 instance.submit(new WarmUp(route));
                 route.awaitWarmUp(deadlineNs - clock.nanoTime());
             }
-            return KnownQueues.copy(known.list());
+            return Destination.copyOf(known.list());
         }
         catch (final InterruptedException ex)
         {
@@ -231,7 +241,7 @@ public final class MessageSender implements AutoCloseable
         acquire(recall, deadlineNs, timeoutMs);
 
         final SendResult result =
-            awaitResult(new SendOperation(sends, route, recall, queue, 0, 1, startNs, deadlineNs), timeoutMs);
+            awaitResult(new SendOperation(origin, route, recall, queue, 0, 1, startNs, deadlineNs), timeoutMs);
         if (SendStatus.SEND_OK != result.getSendStatus())
         {
             throw rethrown(SendFailure.refused(ErrorCode.SLAVE_NOT_AVAILABLE, topic, handle.brokerName()));
@@ -364,7 +374,7 @@ public final class MessageSender implements AutoCloseable
 
         final int number = null == queue ? turns.getAndIncrement(turnIndex()) : 0;
         final SendOperation send =
-            new SendOperation(sends, route, message, queue, number, maxAttempts, startNs, deadlineNs);
+            new SendOperation(origin, route, message, queue, number, maxAttempts, startNs, deadlineNs);
         return isDecided ? send : send.decideLater(destination.snapshot());
     }
 

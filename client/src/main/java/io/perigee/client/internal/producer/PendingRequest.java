@@ -19,17 +19,16 @@ final class PendingRequest extends CompletableFuture<Message> implements SendCal
 {
     final long id;
     final long deadlineNs;
-    /** Whose request it is. */
-    final RequestSender sender;
+    final SendOrigin producer;
     private final String topic;
     private final long timeoutMs;
     private volatile boolean isStored;
 
     PendingRequest(
-        final long id, final RequestSender sender, final String topic, final long timeoutMs, final long deadlineNs)
+        final long id, final SendOrigin producer, final String topic, final long timeoutMs, final long deadlineNs)
     {
         this.id = id;
-        this.sender = sender;
+        this.producer = producer;
         this.topic = topic;
         this.timeoutMs = timeoutMs;
         this.deadlineNs = deadlineNs;

@@ -2,17 +2,16 @@ package io.perigee.client.internal.producer;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.Publisher;
-import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.TopicRoutes;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,8 +20,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The I/O of producers: follows the routes of their topics, connects to the brokers, and gives each send to one of
- * them. It never waits. A cycle belongs to one thread: the I/O thread, or one that sends.
+ * The duty cycle that the producers of a client share. It never waits. A cycle belongs to one thread: the I/O thread,
+ * or a sender, which runs only the parts of steps 1 and 3 that move messages.
+ * <ol>
+ * <li>Execute the submitted commands in their order. Sends go to {@link HeldSends}.</li>
+ * <li>Apply the answers to route queries, and release the sends that were held for them.</li>
+ * <li>Poll each {@link BrokerSends}, which reads answers and offers waiting sends.</li>
+ * <li>End warm-ups, and at each tick the sends and attempts whose time is over.</li>
+ * </ol>
  */
 final class ProducerAgent implements Agent, TopicRoutes.Listener
 {
@@ -34,20 +39,18 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     /** Times the length of a tick, which is long while many sends time out. */
     private static final int MIN_TICK_PAUSE = 10;
 
+    final SendRouter router;
     /** As long as the sends of all producers in flight, which each of them bounds. */
     private final ConcurrentLinkedQueue<ProducerCommand> commands = new ConcurrentLinkedQueue<>();
-    private final Function<String, Publisher> publishers;
     private final TopicRoutes topicRoutes;
-    private final LatencyFaults faults;
     private final NanoClock clock;
+    /** The time of the current cycle, which all stages read. */
+    private final CachedNanoClock cycle = new CachedNanoClock();
+    private final HeldSends held;
     private final Map<String, TopicRoute> routes = new HashMap<>();
-    private final Map<String, BrokerSends> brokersByName = new HashMap<>();
-    private final List<BrokerSends> brokers = new ArrayList<>();
-    private final Set<HeldSends> held = new LinkedHashSet<>();
     private final List<WarmUp> warmUps = new ArrayList<>();
     /** Topics whose first query is not answered yet. */
     private final Set<String> unanswered = new HashSet<>();
-    private long nowNs;
     private long nextTickNs;
     private long polledNs;
     private volatile boolean isExpecting;
@@ -63,19 +66,20 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         final LatencyFaults faults,
         final NanoClock clock)
     {
-        this.publishers = publishers;
         this.topicRoutes = topicRoutes.apply(this);
-        this.faults = faults;
         this.clock = clock;
-        this.nowNs = clock.nanoTime();
-        this.nextTickNs = nowNs;
-        this.polledNs = nowNs;
+        this.router = new SendRouter(publishers, this.topicRoutes, faults, cycle);
+        this.held = new HeldSends(router, commands, cycle);
+        cycle.update(clock.nanoTime());
+        this.nextTickNs = cycle.nanoTime();
+        this.polledNs = cycle.nanoTime();
     }
 
     @Override
     public int doWork()
     {
-        nowNs = clock.nanoTime();
+        final long nowNs = clock.nanoTime();
+        cycle.update(nowNs);
         final int workCount = executeCommands(COMMAND_LIMIT) + topicRoutes.poll() + pollBrokers(false);
         if (!warmUps.isEmpty())
         {
@@ -83,7 +87,8 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         }
         if (nowNs - nextTickNs >= 0)
         {
-            onTick();
+            held.onTick();
+            router.brokers.forEach(BrokerSends::onTick);
             nextTickNs = nowNs + Math.max(TICK_INTERVAL_NS, MIN_TICK_PAUSE * (clock.nanoTime() - nowNs));
         }
         return workCount;
@@ -95,7 +100,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
      */
     int exchange()
     {
-        nowNs = clock.nanoTime();
+        cycle.update(clock.nanoTime());
         return executeSends() + pollBrokers(true);
     }
 
@@ -107,17 +112,17 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
      */
     int offer(final SendOperation send)
     {
-        nowNs = send.startNs() - nowNs > 0 ? send.startNs() : nowNs;
+        cycle.advance(Math.max(0, send.startNs() - cycle.nanoTime()));
         if (commands.isEmpty())
         {
-            onSend(send);
+            held.passOrHold(send);
         }
         else
         {
             submit(send);
             CompileBoundary.call(ProducerAgent::executeSends, this);
         }
-        if (nowNs - polledNs >= SENDER_POLL_INTERVAL_NS)
+        if (cycle.nanoTime() - polledNs >= SENDER_POLL_INTERVAL_NS)
         {
             return pollBrokers(true);
         }
@@ -125,7 +130,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         {
             isExpecting = true;
         }
-        return null == send.target() ? 0 : send.target().broker().offerWaiting();
+        return null == send.target() ? 0 : router.brokerOf(send).offerWaiting();
     }
 
     private int executeSends()
@@ -133,7 +138,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         int count = 0;
         for (; count < COMMAND_LIMIT && commands.peek() instanceof SendOperation; count++)
         {
-            commands.remove().execute(this);
+            execute(commands.remove());
         }
         return count;
     }
@@ -142,13 +147,13 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     {
         int workCount = 0;
         boolean isAnyExpecting = !held.isEmpty() || !unanswered.isEmpty() || !warmUps.isEmpty();
-        for (int i = 0; i < brokers.size(); i++)
+        for (int i = 0; i < router.brokers.size(); i++)
         {
-            final BrokerSends broker = brokers.get(i);
-            workCount += areConnectedOnly && !broker.isConnected() ? 0 : broker.poll();
-            isAnyExpecting |= broker.isExpecting();
+            final BrokerSends sends = router.brokers.get(i);
+            workCount += areConnectedOnly && !sends.broker.isConnected() ? 0 : sends.poll();
+            isAnyExpecting |= sends.isExpecting();
         }
-        polledNs = nowNs;
+        polledNs = cycle.nanoTime();
         if (isExpecting != isAnyExpecting)
         {
             isExpecting = isAnyExpecting;
@@ -160,10 +165,10 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     public void onClose()
     {
         executeCommands(Integer.MAX_VALUE);
-        warmUps.forEach((warmUp) -> warmUp.abandon(nowNs));
-        held.forEach((sends) -> sends.close(nowNs));
-        routes.values().forEach((route) -> route.abandon(nowNs));
-        brokers.forEach((broker) -> broker.close(nowNs));
+        warmUps.forEach(WarmUp::abandon);
+        held.close();
+        routes.values().forEach(TopicRoute::abandon);
+        router.brokers.forEach((sends) -> sends.close(cycle.nanoTime()));
         topicRoutes.close();
     }
 
@@ -179,7 +184,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         final TopicRoute route = routes.get(topic);
         if (ErrorCode.OK == code)
         {
-            route.onRoute(found, true, this::broker);
+            route.onRoute(found, true, router::broker);
         }
         else
         {
@@ -194,7 +199,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     public void onPartialRoute(final String topic, final List<BrokerInfo> found)
     {
         final TopicRoute route = routes.get(topic);
-        route.onRoute(found, false, this::broker);
+        route.onRoute(found, false, router::broker);
         onAnswered(route);
     }
 
@@ -204,25 +209,25 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         commands.add(command);
     }
 
-    /** Abandon what is submitted after the end. Called by any thread. */
+    /** Abandon the commands that come after the end, at which held sends have failed. Called by any thread. */
     void abandonCommands()
     {
         ProducerCommand command;
         while (null != (command = commands.poll()))
         {
-            command.abandon(clock.nanoTime());
+            if (command instanceof final SendOperation send)
+            {
+                send.completeExceptionally(SendFailure.abandoned(send, clock.nanoTime()));
+            }
+            else if (command instanceof final TopicRoute route)
+            {
+                route.abandon();
+            }
+            else if (command instanceof final WarmUp warmUp)
+            {
+                warmUp.abandon();
+            }
         }
-    }
-
-    /** Time of the current cycle. */
-    long nowNs()
-    {
-        return nowNs;
-    }
-
-    LatencyFaults faults()
-    {
-        return faults;
     }
 
     /**
@@ -235,94 +240,17 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     }
 
     /** Follow a route, or ask for it again. */
-    void onRoute(final TopicRoute route)
+    void follow(final TopicRoute route)
     {
         routes.put(route.topic(), route);
         unanswered.add(route.topic());
         topicRoutes.add(route.topic());
     }
 
-    /** A new send, which waits if its queue is not chosen yet, or that of an earlier send. */
-    void onSend(final SendOperation send)
-    {
-        final Map<TopicRoute, HeldSends> heldByRoute = send.producer().held();
-        HeldSends sends = heldByRoute.isEmpty() ? null : heldByRoute.get(send.route());
-        if (null == sends && null == send.undecided() && !send.awaitsTopic())
-        {
-            if (choose(send))
-            {
-                send.target().broker().offerOrAdd(send);
-            }
-            return;
-        }
-        if (null == sends)
-        {
-            sends = new HeldSends(send.producer(), send.route());
-            heldByRoute.put(send.route(), sends);
-            send.route().held().add(sends);
-            held.add(sends);
-        }
-        sends.add(send, this);
-    }
-
-    void onWarmUp(final WarmUp warmUp)
-    {
-        warmUps.add(warmUp);
-    }
-
-    void onReleased(final HeldSends sends)
-    {
-        held.remove(sends);
-    }
-
-    /** Give a send to a broker, for its first or a further attempt. */
-    void dispatch(final SendOperation send)
-    {
-        if (choose(send))
-        {
-            send.target().broker().enqueue(send);
-        }
-    }
-
-    /** Returns false if there is no broker for the send, which has failed then. */
-    private boolean choose(final SendOperation send)
-    {
-        final boolean isChosen = null != send.choose(nowNs);
-        if (!isChosen)
-        {
-            send.completeExceptionally(SendFailure.refused(
-                send.route().isEmpty() ? ErrorCode.TOPIC_NOT_FOUND : ErrorCode.QUEUE_NOT_FOUND,
-                send.route().topic(), ""));
-        }
-        return isChosen;
-    }
-
-    /** The message is not stored, or that is not known. */
-    void onRefused(final SendOperation send, final ErrorCode code)
-    {
-        if (ErrorCode.TOPIC_NOT_FOUND == code)
-        {
-            topicRoutes.forget(send.route().topic(), send.target().broker().name());
-        }
-        if (SendFailure.changesRoute(code))
-        {
-            topicRoutes.refresh(send.route().topic());
-        }
-        if (send.onRefused(code, nowNs))
-        {
-            dispatch(send);
-        }
-        else
-        {
-            send.completeExceptionally(AccessRefusals.contains(code) ? SendFailure.denied(send, code) :
-                SendFailure.refused(code, send.route().topic(), send.target().broker().name()));
-        }
-    }
-
     private void onAnswered(final TopicRoute route)
     {
         unanswered.remove(route.topic());
-        List.copyOf(route.held()).forEach((sends) -> sends.release(this));
+        held.onRoute(route);
     }
 
     private int executeCommands(final int limit)
@@ -331,31 +259,30 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         ProducerCommand command;
         while (count < limit && null != (command = commands.poll()))
         {
-            command.execute(this);
+            execute(command);
             count++;
         }
         return count;
     }
 
-    private BrokerSends broker(final String name)
+    private void execute(final ProducerCommand command)
     {
-        return brokersByName.computeIfAbsent(name, (key) ->
+        if (command instanceof final SendOperation send)
         {
-            final BrokerSends broker = new BrokerSends(name, publishers.apply(name), this);
-            brokers.add(broker);
-            return broker;
-        });
-    }
-
-    private void onTick()
-    {
-        if (!held.isEmpty())
-        {
-            List.copyOf(held).forEach((sends) -> sends.onTick(this));
+            held.passOrHold(send);
         }
-        for (int i = 0; i < brokers.size(); i++)
+        else if (command instanceof final TopicRoute route)
         {
-            brokers.get(i).onTick(nowNs);
+            follow(route);
+        }
+        else if (command instanceof final WarmUp warmUp)
+        {
+            warmUp.start(cycle.nanoTime());
+            warmUps.add(warmUp);
+        }
+        else
+        {
+            held.onSelected((HeldSends.Line)command);
         }
     }
 }

@@ -1,13 +1,8 @@
 package io.perigee.client.internal.producer;
 
 /**
- * An order of an application thread to the producer's I/O thread.
+ * Work that any thread can submit to the agent: a send, a route to query, a warm-up, or the results of selectors.
  */
 interface ProducerCommand
 {
-    /** Called by the I/O thread. */
-    void execute(ProducerAgent agent);
-
-    /** The I/O thread has ended and will not execute this. Called by any thread. */
-    void abandon(long nowNs);
 }

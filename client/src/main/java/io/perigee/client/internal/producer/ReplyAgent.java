@@ -67,10 +67,10 @@ final class ReplyAgent implements Agent
     }
 
     /** Mark a message as a request, and wait for its reply from now on. */
-    PendingRequest add(final RequestSender sender, final Message message, final long timeoutMs, final long deadlineNs)
+    PendingRequest add(final SendOrigin producer, final Message message, final long timeoutMs, final long deadlineNs)
     {
         final PendingRequest request =
-            new PendingRequest(lastId.incrementAndGet(), sender, message.getTopic(), timeoutMs, deadlineNs);
+            new PendingRequest(lastId.incrementAndGet(), producer, message.getTopic(), timeoutMs, deadlineNs);
         MessageAccessor.putProperty(message, MessageConst.PROPERTY_MESSAGE_REPLY_TO_CLIENT, tag);
         MessageAccessor.putProperty(message, MessageConst.PROPERTY_CORRELATION_ID, Long.toString(request.id));
         MessageAccessor.putProperty(message, MessageConst.PROPERTY_MESSAGE_TTL, Long.toString(timeoutMs));
@@ -86,9 +86,9 @@ final class ReplyAgent implements Agent
     }
 
     /** End the requests of a producer. */
-    void abandon(final RequestSender sender)
+    void abandon(final SendOrigin producer)
     {
-        byDeadline.stream().filter((request) -> sender == request.sender).forEach((request) ->
+        byDeadline.stream().filter((request) -> producer == request.producer).forEach((request) ->
             request.onException(new MQClientException("the producer was shut down before the reply came", null)));
     }
 

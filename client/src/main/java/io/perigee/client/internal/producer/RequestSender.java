@@ -33,18 +33,13 @@ public final class RequestSender
     private final InFlightLimit limit;
     /** Null before the first request. */
     private volatile ReplyAgent replies;
-    private volatile boolean isClosed;
 
-    RequestSender(
-        final DefaultMQProducer settings,
-        final MessageSender sender,
-        final ClientInstance instance,
-        final NanoClock clock)
+    public RequestSender(final DefaultMQProducer settings, final MessageSender sender, final ClientInstance instance)
     {
         this.settings = settings;
         this.sender = sender;
         this.instance = instance;
-        this.clock = clock;
+        this.clock = instance.client().context().nanoClock();
         this.limit = new InFlightLimit(settings.getBackPressureForAsyncSendNum(), Long.MAX_VALUE);
     }
 
@@ -88,16 +83,6 @@ public final class RequestSender
         }
     }
 
-    /** Requests without an outcome fail. */
-    void close()
-    {
-        isClosed = true;
-        if (null != replies)
-        {
-            replies.abandon(this);
-        }
-    }
-
     /**
      * @param callback null for a request that waits.
      */
@@ -123,12 +108,12 @@ public final class RequestSender
                 limit.sends() + " requests wait for replies (backPressureForAsyncSendNum)");
         }
 
-        final PendingRequest request = replies.add(this, msg, timeoutMs, deadlineNs);
+        final PendingRequest request = replies.add(sender.origin(), msg, timeoutMs, deadlineNs);
         request.whenComplete((reply, failure) -> onEnded(callback, reply, failure));
         sender.sendAsync(msg, ready, TimeUnit.NANOSECONDS.toMillis(deadlineNs - clock.nanoTime()) + 1, request);
-        if (isClosed)
+        if (sender.isClosed())
         {
-            replies.abandon(this);
+            replies.abandon(sender.origin());
         }
         return request;
     }

@@ -7,7 +7,6 @@ import io.perigee.client.common.ClientErrorCode;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
-import io.perigee.client.internal.AccessRefusals;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 import io.perigee.remoting.exception.RemotingConnectException;
@@ -15,41 +14,13 @@ import io.perigee.remoting.exception.RemotingTimeoutException;
 import io.perigee.remoting.exception.RemotingTooMuchRequestException;
 import io.perigee.remoting.protocol.ResponseCode;
 
-import java.util.Set;
-
 /**
  * Turns the outcomes of attempts into RocketMQ's exceptions.
  */
 final class SendFailure
 {
-    /** The message is not stored, and that may go better the next time. */
-    private static final Set<ErrorCode> RETRYABLE = Set.of(
-        ErrorCode.TOPIC_NOT_FOUND,
-        ErrorCode.QUEUE_NOT_FOUND,
-        ErrorCode.TOPIC_NOT_WRITABLE,
-        ErrorCode.BROKER_DRAINED,
-        ErrorCode.STORAGE_FULL,
-        ErrorCode.MESSAGE_UNFINISHED,
-        ErrorCode.SHUTTING_DOWN,
-        ErrorCode.TERM_ENDED,
-        ErrorCode.SESSION_UNKNOWN,
-        ErrorCode.SESSION_EXPIRED,
-        ErrorCode.SEQUENCE_GAP,
-        ErrorCode.SESSION_TOO_SLOW,
-        ErrorCode.NOT_MASTER,
-        ErrorCode.SLAVES_BEHIND,
-        ErrorCode.TOO_MANY_TRANSACTIONS,
-        ErrorCode.TOO_MUCH_WAITING,
-        ErrorCode.TRANSACTIONS_UNSUPPORTED,
-        ErrorCode.DELAY_UNSUPPORTED);
-
     private SendFailure()
     {
-    }
-
-    static boolean isRetryable(final ErrorCode code)
-    {
-        return RETRYABLE.contains(code) || AccessRefusals.contains(code);
     }
 
     /** Whether a refusal shows that the route is out of date. */
@@ -125,6 +96,12 @@ final class SendFailure
             new RemotingConnectException(broker)).setResponseCode(ClientErrorCode.CONNECT_BROKER_EXCEPTION);
     }
 
+    /** The agent has ended before the transport took the message. */
+    static Exception abandoned(final SendOperation send, final long nowNs)
+    {
+        return notSent(send, ErrorCode.OK, nowNs);
+    }
+
     /** The last attempt of a synchronous send was refused, too. */
     static MQClientException outOfRetries(final SendOperation send, final MQBrokerException last, final long nowNs)
     {
@@ -140,9 +117,9 @@ final class SendFailure
     }
 
     /** The broker did not answer in time. It is not known whether the message is stored. */
-    static Exception notAnswered(final SendOperation send, final String brokerName, final long nowNs)
+    static Exception notAnswered(final SendOperation send, final long nowNs)
     {
-        return new RemotingTimeoutException("wait response from <" + brokerName + "> timeout, " +
+        return new RemotingTimeoutException("wait response from <" + send.target().broker().name() + "> timeout, " +
             send.elapsedMs(nowNs) + "(ms): " + describe(ErrorCode.OUTCOME_UNKNOWN));
     }
 

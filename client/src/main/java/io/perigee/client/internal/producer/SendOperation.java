@@ -11,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One call of a send method: one or more attempts, one after the other, within one time budget. Made by the sending
- * thread; then it belongs to the I/O thread, which completes it.
+ * The state of one call of a send method: one or more attempts, one after the other, within one time budget. The
+ * sending thread creates it; then it belongs to the agent's cycle. An attempt starts with {@link #choose}, is in flight
+ * from {@link #onOffered}, and ends with {@link #onStored}, {@link #onRefused}, {@link #moves} or the deadline.
  */
-final class SendOperation extends CompletableFuture<SendResult>
-    implements ProducerCommand, SendQueue.Entry<SendOperation>
+final class SendOperation extends CompletableFuture<SendResult> implements ProducerCommand, SendQueue.Entry
 {
     /** Called once, by the thread that completes a send. */
     interface Outcome
@@ -26,7 +26,7 @@ final class SendOperation extends CompletableFuture<SendResult>
         void onEnded(SendResult result, Throwable failure);
     }
 
-    private final ProducerSends producer;
+    private final SendOrigin producer;
     private final TopicRoute route;
     private final EncodedMessage message;
     private final long startNs;
@@ -43,7 +43,7 @@ final class SendOperation extends CompletableFuture<SendResult>
     private int number;
     private int attempts = 1;
     private BrokerTopic target;
-    private BrokerSends refuser;
+    private TargetBroker refuser;
     private int queueId;
     private long attemptStartNs;
     private long offeredNs;
@@ -56,7 +56,7 @@ final class SendOperation extends CompletableFuture<SendResult>
      * @param maxAttempts 1 for no retry.
      */
     SendOperation(
-        final ProducerSends producer,
+        final SendOrigin producer,
         final TopicRoute route,
         final EncodedMessage message,
         final MessageQueue queue,
@@ -73,18 +73,6 @@ final class SendOperation extends CompletableFuture<SendResult>
         this.maxAttempts = null == queue ? maxAttempts : 1;
         this.startNs = startNs;
         this.deadlineNs = deadlineNs;
-    }
-
-    @Override
-    public void execute(final ProducerAgent agent)
-    {
-        agent.onSend(this);
-    }
-
-    @Override
-    public void abandon(final long nowNs)
-    {
-        completeExceptionally(SendFailure.notSent(this, ErrorCode.OK, nowNs));
     }
 
     @Override
@@ -165,7 +153,7 @@ final class SendOperation extends CompletableFuture<SendResult>
         undecided = null;
     }
 
-    ProducerSends producer()
+    SendOrigin producer()
     {
         return producer;
     }
@@ -231,13 +219,6 @@ final class SendOperation extends CompletableFuture<SendResult>
         return target;
     }
 
-    /** The sends that it waits with: those of the same producer and the last choice. */
-    @Override
-    public SendQueue.Waiting<SendOperation> waiting()
-    {
-        return producer.waiting(target);
-    }
-
     int queueId()
     {
         return queueId;
@@ -282,7 +263,7 @@ final class SendOperation extends CompletableFuture<SendResult>
     public long reviewNs()
     {
         return attempts < maxAttempts ?
-            attemptStartNs + Math.min(producer.attemptTimeoutNs(), deadlineNs - attemptStartNs) : deadlineNs;
+            attemptStartNs + Math.min(producer.attemptTimeoutNs, deadlineNs - attemptStartNs) : deadlineNs;
     }
 
     /**
@@ -292,7 +273,7 @@ final class SendOperation extends CompletableFuture<SendResult>
     boolean moves(final long nowNs)
     {
         final boolean isLost = !target.isReady();
-        final boolean isLate = nowNs - attemptStartNs >= producer.attemptTimeoutNs();
+        final boolean isLate = nowNs - attemptStartNs >= producer.attemptTimeoutNs;
         return null == queue && (isLost || isLate) && route.isAnyReadyBut(target) && (isLost || retry(nowNs));
     }
 
@@ -321,13 +302,9 @@ final class SendOperation extends CompletableFuture<SendResult>
 
     /** Complete the send, or prepare its next attempt and return false. */
     boolean onStored(
-        final SendStatus status,
-        final String brokerName,
-        final int storedQueueId,
-        final long queueOffset,
-        final long position,
-        final long nowNs)
+        final SendStatus status, final int storedQueueId, final long queueOffset, final long position, final long nowNs)
     {
+        final String brokerName = target.broker().name();
         final SendResult result = new SendResult(
             status,
             message.msgId(),

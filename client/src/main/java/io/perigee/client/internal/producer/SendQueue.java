@@ -19,7 +19,7 @@ import java.util.function.ToIntFunction;
  *
  * @param <S> of the sends.
  */
-public abstract class SendQueue<S extends SendQueue.Entry<S>> implements AckHandler
+public abstract class SendQueue<S extends SendQueue.Entry> implements AckHandler
 {
     /** The result of an offer whose send the subclass has ended or passed on. */
     protected static final long REMOVED = 0;
@@ -43,6 +43,9 @@ public abstract class SendQueue<S extends SendQueue.Entry<S>> implements AckHand
         this.publisher = publisher.ackHandler(this);
     }
 
+    /** The list in which a send waits for the transport. */
+    protected abstract Waiting<S> listOf(S send);
+
     /** Returns the result of the publisher, or {@link #REMOVED}. After NOT_CONNECTED only the send's list waits. */
     protected abstract long offer(S send);
 
@@ -64,7 +67,7 @@ public abstract class SendQueue<S extends SendQueue.Entry<S>> implements AckHand
     /** Offer a send to the transport when its turn comes. */
     protected final void enqueue(final S send)
     {
-        final Waiting<S> list = send.waiting();
+        final Waiting<S> list = listOf(send);
         if (list.sends.isEmpty() || send.reviewNs() - list.reviewNs < 0)
         {
             list.reviewNs = send.reviewNs();
@@ -124,7 +127,7 @@ public abstract class SendQueue<S extends SendQueue.Entry<S>> implements AckHand
         for (int i = 0; i < count; i++)
         {
             final S send = answered(sequence + i);
-            if (null != send && ErrorCode.TOPIC_NOT_FOUND.status() == status && send.waiting().topic.forgetId())
+            if (null != send && ErrorCode.TOPIC_NOT_FOUND.status() == status && listOf(send).topic.forgetId())
             {
                 outdated.addFirst(send);
             }
@@ -174,7 +177,7 @@ public abstract class SendQueue<S extends SendQueue.Entry<S>> implements AckHand
     /** Put an outdated send before the later ones, unless its topic is still being looked up. */
     private boolean tryPutBack(final S send)
     {
-        final Waiting<S> list = send.waiting();
+        final Waiting<S> list = listOf(send);
         if (!list.topic.isResolved() && ErrorCode.OK == list.topic.fault())
         {
             return false;
@@ -251,7 +254,7 @@ public abstract class SendQueue<S extends SendQueue.Entry<S>> implements AckHand
             case (int)Publisher.MESSAGE_TOO_LARGE -> ErrorCode.MESSAGE_TOO_LARGE;
             case (int)Publisher.DELAY_UNSUPPORTED -> ErrorCode.DELAY_UNSUPPORTED;
             case (int)Publisher.TRANSACTIONS_UNSUPPORTED -> ErrorCode.TRANSACTIONS_UNSUPPORTED;
-            case (int)Publisher.REFUSED -> send.waiting().topic.refusal();
+            case (int)Publisher.REFUSED -> listOf(send).topic.refusal();
             default -> ErrorCode.SHUTTING_DOWN;
         };
     }
@@ -316,15 +319,9 @@ public abstract class SendQueue<S extends SendQueue.Entry<S>> implements AckHand
         publisher.close();
     }
 
-    /**
-     * A send.
-     *
-     * @param <S> its own type.
-     */
-    public interface Entry<S extends Entry<S>>
+    /** A send. */
+    public interface Entry
     {
-        Waiting<S> waiting();
-
         /** As passed to {@link SendQueue#onSent}. */
         long sequence();
 
@@ -337,7 +334,7 @@ public abstract class SendQueue<S extends SendQueue.Entry<S>> implements AckHand
      *
      * @param <S> of the sends.
      */
-    public static final class Waiting<S extends Entry<S>>
+    public static final class Waiting<S>
     {
         private final ArrayDeque<S> sends = new ArrayDeque<>();
         private final PublishedTopic topic;

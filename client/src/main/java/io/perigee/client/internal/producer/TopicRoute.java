@@ -34,7 +34,6 @@ final class TopicRoute implements ProducerCommand
     private final List<BrokerTopic> queueTargets = new ArrayList<>();
     /** Also of brokers that have left: if one returns, later sends must wait behind those that it still has. */
     private final Map<String, BrokerTopic> everTargeted = new HashMap<>();
-    private final List<HeldSends> held = new ArrayList<>();
     private List<BrokerTopic> targets = List.of();
     private boolean isMixedBatchReported;
     /** Guarded by the lock. */
@@ -55,14 +54,8 @@ final class TopicRoute implements ProducerCommand
         this.namespace = namespace;
     }
 
-    @Override
-    public void execute(final ProducerAgent agent)
-    {
-        agent.onRoute(this);
-    }
-
-    @Override
-    public void abandon(final long nowNs)
+    /** End the waits for this route, because the agent has ended. Called by any thread. */
+    void abandon()
     {
         onFault(ErrorCode.BROKER_UNREACHABLE);
     }
@@ -128,12 +121,6 @@ final class TopicRoute implements ProducerCommand
             .collect(Collectors.joining());
     }
 
-    /** The sends that wait for these queues, of each producer that has some. */
-    List<HeldSends> held()
-    {
-        return held;
-    }
-
     /** The topic at a broker; null if it is not known there. */
     BrokerTopic target(final String brokerName)
     {
@@ -154,7 +141,7 @@ final class TopicRoute implements ProducerCommand
      * @param refuser broker that has refused the message; null for none.
      * @return index of the queue: the first choice if all brokers are as good.
      */
-    int choose(final int number, final BrokerSends refuser)
+    int choose(final int number, final TargetBroker refuser)
     {
         final int count = queueTargets.size();
         final int first = (number & Integer.MAX_VALUE) % count;
@@ -303,9 +290,9 @@ final class TopicRoute implements ProducerCommand
      * Take over a route. A partial one never replaces a complete one.
      *
      * @param found   sorted by name.
-     * @param brokers finds or opens the sends to the broker of a name.
+     * @param brokers finds or connects to the broker of a name.
      */
-    void onRoute(final List<BrokerInfo> found, final boolean isComplete, final Function<String, BrokerSends> brokers)
+    void onRoute(final List<BrokerInfo> found, final boolean isComplete, final Function<String, TargetBroker> brokers)
     {
         if (!isComplete && known.isComplete())
         {
@@ -318,7 +305,7 @@ final class TopicRoute implements ProducerCommand
         for (final BrokerInfo info : found)
         {
             final BrokerTopic target =
-                everTargeted.computeIfAbsent(info.name(), (name) -> brokers.apply(name).addTopic(topic));
+                everTargeted.computeIfAbsent(info.name(), (name) -> new BrokerTopic(brokers.apply(name), topic));
             target.onRoute(info);
             newTargets.add(target);
         }
@@ -393,7 +380,7 @@ final class TopicRoute implements ProducerCommand
         }
     }
 
-    private int rank(final int queueIndex, final BrokerSends refuser)
+    private int rank(final int queueIndex, final TargetBroker refuser)
     {
         return queueTargets.get(queueIndex).rank(queueIdOf(queueIndex), refuser);
     }

@@ -35,7 +35,8 @@ final class TransactionAgent implements Agent, TopicRoutes.Listener
     private final InFlightLimit pending = new InFlightLimit(MAX_PENDING_ENDS, Long.MAX_VALUE);
     private final PerigeeClient client;
     private final String group;
-    private final TransactionSender sender;
+    private final CheckCalls checks;
+    private final LocalTransactions local;
     private final TopicRoutes routes;
     private final SharedRunner runner;
     private volatile boolean isExpecting;
@@ -48,11 +49,13 @@ final class TransactionAgent implements Agent, TopicRoutes.Listener
     /**
      * @param client which must be open until {@link #close} has returned.
      */
-    TransactionAgent(final PerigeeClient client, final String group, final TransactionSender sender)
+    TransactionAgent(
+        final PerigeeClient client, final String group, final CheckCalls checks, final LocalTransactions local)
     {
         this.client = client;
         this.group = group;
-        this.sender = sender;
+        this.checks = checks;
+        this.local = local;
         routes = client.followRoutes(this);
         routes.add(ALL_BROKERS);
         runner = new SharedRunner(this, client.context(), () -> isExpecting);
@@ -93,7 +96,7 @@ final class TransactionAgent implements Agent, TopicRoutes.Listener
         {
             brokers.computeIfAbsent(end.brokerName, Broker::new).send(end);
         }
-        sender.checks().watch();
+        checks.watch();
         int workCount = routes.poll();
         boolean isAnyExpecting = false;
         for (final Broker broker : brokers.values())
@@ -173,13 +176,15 @@ final class TransactionAgent implements Agent, TopicRoutes.Listener
         @Override
         public int roomForChecks()
         {
-            return isClosing ? 0 : sender.roomForChecks();
+            return isClosing || !local.canCheck() ? 0 : checks.room();
         }
 
         @Override
         public void onCheck(final TransactionInfo transaction, final RecordView message)
         {
-            sender.check(transaction, message, session.broker());
+            final BrokerInfo broker = session.broker();
+            checks.add(broker.name(), transaction.id(), message.length(),
+                () -> end(broker.name(), transaction.id(), local.check(transaction, message, broker)));
         }
 
         @Override

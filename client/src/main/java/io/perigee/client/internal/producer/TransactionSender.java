@@ -1,14 +1,10 @@
 package io.perigee.client.internal.producer;
 
-import io.perigee.client.BrokerInfo;
-import io.perigee.client.TransactionInfo;
 import io.perigee.client.Validators;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
-import io.perigee.client.hook.EndTransactionContext;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.hook.SendHooks;
-import io.perigee.client.internal.message.MessageReader;
 import io.perigee.client.producer.LocalTransactionState;
 import io.perigee.client.producer.SendResult;
 import io.perigee.client.producer.SendStatus;
@@ -19,16 +15,15 @@ import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageAccessor;
 import io.perigee.common.message.MessageClientIDSetter;
 import io.perigee.common.message.MessageConst;
-import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
-import io.perigee.journal.record.RecordView;
 import io.perigee.remoting.exception.RemotingException;
-import io.perigee.transport.HostPort;
 
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 
-/** The transactions of a running producer, as the threads of the application see them: sends, and checks. */
+/**
+ * The transactions of a running producer, in the caller's thread: sends the half message, runs the local transaction,
+ * and passes its end to the {@link TransactionAgent}.
+ */
 public final class TransactionSender
 {
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
@@ -38,6 +33,7 @@ public final class TransactionSender
     private final MessageSender sender;
     private final String group;
     private final CheckCalls checks;
+    private final LocalTransactions local;
     private final TransactionAgent agent;
 
     public TransactionSender(final TransactionMQProducer settings, final MessageSender sender)
@@ -47,7 +43,8 @@ public final class TransactionSender
         group = Namespace.of(sender.client().context()).qualify(settings.getProducerGroup());
         checks = new CheckCalls(settings, sender.client().context().nanoClock(),
             (warning) -> LOGGER.log(System.Logger.Level.WARNING, warning));
-        agent = new TransactionAgent(sender.client(), group, this);
+        local = new LocalTransactions(settings, sender);
+        agent = new TransactionAgent(sender.client(), group, checks, local);
         agent.start();
     }
 
@@ -72,11 +69,12 @@ public final class TransactionSender
             copy.copyPropertiesTo(msg);
         }
         final LocalTransactionState state = SendStatus.SEND_OK == half.getSendStatus() ?
-            ask(() -> listener.executeLocalTransaction(msg, arg), msg) : LocalTransactionState.ROLLBACK_MESSAGE;
+            LocalTransactions.ask(() -> listener.executeLocalTransaction(msg, arg), msg) :
+            LocalTransactionState.ROLLBACK_MESSAGE;
         final MessageQueue queue = half.getMessageQueue();
         if (null != hooks)
         {
-            runHooks(hooks, msg, sender.address(queue), state, false);
+            local.runHooks(hooks, msg, sender.address(queue), state, false);
         }
         if (LocalTransactionState.UNKNOW != state)
         {
@@ -98,67 +96,6 @@ public final class TransactionSender
     {
         agent.close(settings.getSendMsgTimeout());
         checks.close();
-    }
-
-    CheckCalls checks()
-    {
-        return checks;
-    }
-
-    int roomForChecks()
-    {
-        return null == settings.getTransactionListener() && !hasCheckListener() ? 0 : checks.room();
-    }
-
-    void check(final TransactionInfo transaction, final RecordView record, final BrokerInfo broker)
-    {
-        checks.add(broker.name(), transaction.id(), record.length(), () ->
-        {
-            final MessageExt msg = new MessageReader().read(record, transaction.topic(), broker);
-            msg.setQueueOffset(-1);
-            msg.setTransactionId(MessageClientIDSetter.getUniqID(msg));
-            MessageAccessor.putProperty(
-                msg, MessageConst.PROPERTY_TRANSACTION_CHECK_TIMES, Integer.toString(transaction.checkCount()));
-            final LocalTransactionState state = ask(() -> checkLocalTransaction(msg), msg);
-            final SendHooks hooks = sender.hooks();
-            if (null != hooks)
-            {
-                final String address = HostPort.text(broker.address().host(), broker.address().requestPort());
-                runHooks(hooks, msg, address, state, true);
-            }
-            agent.end(broker.name(), transaction.id(), state);
-        });
-    }
-
-    @SuppressWarnings("deprecation")
-    private boolean hasCheckListener()
-    {
-        return null != settings.getTransactionCheckListener();
-    }
-
-    @SuppressWarnings("deprecation")
-    private LocalTransactionState checkLocalTransaction(final MessageExt msg)
-    {
-        return hasCheckListener() ? settings.getTransactionCheckListener().checkLocalTransactionState(msg) :
-            settings.getTransactionListener().checkLocalTransaction(msg);
-    }
-
-    private void runHooks(
-        final SendHooks hooks,
-        final Message msg,
-        final String brokerAddress,
-        final LocalTransactionState state,
-        final boolean isCheck)
-    {
-        final EndTransactionContext context = new EndTransactionContext();
-        context.setProducerGroup(settings.getProducerGroup());
-        context.setMessage(msg);
-        context.setBrokerAddr(brokerAddress);
-        context.setMsgId(MessageClientIDSetter.getUniqID(msg));
-        context.setTransactionId(msg.getTransactionId());
-        context.setTransactionState(state);
-        context.setFromTransactionCheck(isCheck);
-        hooks.onTransactionEnd(context, sender.client().context().epochClock());
     }
 
     private SendResult sendHalf(final HalfMessage half) throws MQClientException
@@ -186,20 +123,5 @@ public final class TransactionSender
     {
         return new MQClientException(
             "the half message has failed, and the local transaction was not made: " + cause.getMessage(), cause);
-    }
-
-    private static LocalTransactionState ask(final Supplier<LocalTransactionState> listener, final Message msg)
-    {
-        try
-        {
-            final LocalTransactionState state = listener.get();
-            return null == state ? LocalTransactionState.UNKNOW : state;
-        }
-        catch (final Throwable failure)
-        {
-            LOGGER.log(System.Logger.Level.WARNING,
-                "the TransactionListener threw, so transaction " + msg.getTransactionId() + " stays open", failure);
-            return LocalTransactionState.UNKNOW;
-        }
     }
 }

@@ -36,7 +36,7 @@ class CompleteRouteTest
     private final ArrayDeque<Runnable> selectors = new ArrayDeque<>();
     private final ScriptedNameServers servers = new ScriptedNameServers();
     private final DefaultMQProducer settings = new DefaultMQProducer("group");
-    private final ProducerSends producer = new ProducerSends(Long.MAX_VALUE, Set.of(), selectors::add, () -> {});
+    private final SendOrigin producer = new SendOrigin(Long.MAX_VALUE, Set.of(), selectors::add, () -> {});
     private final TopicRoute route = new TopicRoute(TOPIC);
     private int sends;
     private ProducerAgent agent;

@@ -33,7 +33,7 @@ class ManyBrokersTest
     private final Map<String, FakePublisher> publishers = new TreeMap<>();
     private final ScriptedNameServers servers = new ScriptedNameServers();
     private final DefaultMQProducer settings = new DefaultMQProducer("group");
-    private final ProducerSends producer = new ProducerSends(ATTEMPT_TIMEOUT_NS);
+    private final SendOrigin producer = new SendOrigin(ATTEMPT_TIMEOUT_NS);
     private final TopicRoute route = new TopicRoute(TOPIC);
     private long nowNs;
     private int sends;
@@ -47,7 +47,7 @@ class ManyBrokersTest
         settings.setSendLatencyFaultEnable(true);
         agent = new ProducerAgent(this::open, (listener) -> new RouteQueries(servers.context, listener),
             new LatencyFaults(settings), () -> nowNs);
-        agent.onRoute(route);
+        agent.follow(route);
         step();
     }
 
@@ -121,7 +121,7 @@ class ManyBrokersTest
         publishers.get("b0").isAnsweringAtOnce = true;
         publishers.get("b2").isAnsweringAtOnce = true;
         assertEquals(QUEUES, sendToAll());
-        nowNs += BrokerSends.SILENCE_NS - 1;
+        nowNs += TargetBroker.SILENCE_NS - 1;
         assertEquals(QUEUES, sendToAll());
         nowNs += 1;
         assertEquals(0, sendToAll());
@@ -137,7 +137,7 @@ class ManyBrokersTest
         assertEquals(QUEUES, sendToAll());
         publishers.get("b1").isTakingNothing = true;
         assertEquals(0, sendToAll());
-        nowNs += BrokerSends.SILENCE_NS;
+        nowNs += TargetBroker.SILENCE_NS;
         step();
         publishers.get("b1").isTakingNothing = false;
         step();
@@ -176,13 +176,13 @@ class ManyBrokersTest
         final SendOperation once = send(null, 1);
         final SendOperation twice = send(null, 2);
         agent.doWork();
-        final List<BrokerSends> first = List.of(once.target().broker(), twice.target().broker());
+        final List<TargetBroker> first = List.of(once.target().broker(), twice.target().broker());
         nowNs += ATTEMPT_TIMEOUT_NS - 1;
         agent.doWork();
         assertEquals(first, List.of(once.target().broker(), twice.target().broker()));
         nowNs += TimeUnit.MILLISECONDS.toNanos(5);
         agent.doWork();
-        final BrokerSends second = twice.target().broker();
+        final TargetBroker second = twice.target().broker();
 
         assertSame(first.get(0), once.target().broker());
         assertNotSame(first.get(1), second);
@@ -199,7 +199,7 @@ class ManyBrokersTest
     {
         final SendOperation send = send(null, 2);
         agent.doWork();
-        final BrokerSends broker = send.target().broker();
+        final TargetBroker broker = send.target().broker();
         nowNs += 2 * ATTEMPT_TIMEOUT_NS;
         step();
 
@@ -252,7 +252,7 @@ class ManyBrokersTest
         step();
         publishers.get("b0").answer(0, 1, ErrorCode.STORAGE_FULL, -1, -1);
         step();
-        nowNs += WarmUp.LIMIT_NS;
+        nowNs += TargetBroker.CONNECT_NS;
         step();
 
         assertEquals(2, publishers.get("b0").taken.size());

@@ -322,7 +322,7 @@ class MessageSenderTest
         final TopicRoute route = new TopicRoute("TopicTest");
         sender.close();
         final SendOperation send =
-            new SendOperation(new ProducerSends(Long.MAX_VALUE), route, message, null, 0, 1, 0, Long.MAX_VALUE);
+            new SendOperation(new SendOrigin(Long.MAX_VALUE), route, message, null, 0, 1, 0, Long.MAX_VALUE);
         instance.submit(send);
 
         assertInstanceOf(MQClientException.class, assertThrows(ExecutionException.class, send::get).getCause());

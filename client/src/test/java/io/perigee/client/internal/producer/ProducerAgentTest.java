@@ -42,7 +42,7 @@ class ProducerAgentTest
     private final ProducerAgent agent = new ProducerAgent((name) -> publisher, (listener) ->
         new RouteQueries(servers.context.nanoClock(() -> nowNs).conclude(), listener),
         new LatencyFaults(settings), () -> nowNs);
-    private final ProducerSends producer = new ProducerSends(Long.MAX_VALUE);
+    private final SendOrigin producer = new SendOrigin(Long.MAX_VALUE);
     private final TopicRoute route = new TopicRoute("TopicTest");
     private final TopicRoute otherRoute = new TopicRoute("Other");
 
@@ -51,8 +51,8 @@ class ProducerAgentTest
     {
         publisher.queueCounts.put("TopicTest", 4);
         publisher.queueCounts.put("Other", 4);
-        agent.onRoute(route);
-        agent.onRoute(otherRoute);
+        agent.follow(route);
+        agent.follow(otherRoute);
         awaitRoutes();
     }
 
@@ -265,8 +265,8 @@ class ProducerAgentTest
         final SendOperation send = send(route, 0, 1);
         agent.doWork();
 
-        assertFalse(send.waiting().isToBeReviewed(nowNs + TIMEOUT_NS - 1));
-        assertTrue(send.waiting().isToBeReviewed(nowNs + TIMEOUT_NS));
+        assertFalse(agent.router.brokerOf(send).listOf(send).isToBeReviewed(nowNs + TIMEOUT_NS - 1));
+        assertTrue(agent.router.brokerOf(send).listOf(send).isToBeReviewed(nowNs + TIMEOUT_NS));
     }
 
     @Test

@@ -31,7 +31,7 @@ class SharedProducersTest
     private final ScriptedNameServers servers = new ScriptedNameServers();
     private final DefaultMQProducer settings = new DefaultMQProducer();
     private final List<String> events = new ArrayList<>();
-    private final ProducerSends[] producers = {producer(FIRST), producer(SECOND)};
+    private final SendOrigin[] producers = {producer(FIRST), producer(SECOND)};
     private final TopicRoute route = new TopicRoute("TopicTest");
     private final TopicRoute otherRoute = new TopicRoute("Other");
     private long nowNs;
@@ -121,9 +121,9 @@ class SharedProducersTest
         assertEquals(List.of("ended 0", "run 0", "ended 0"), events);
     }
 
-    private ProducerSends producer(final int index)
+    private SendOrigin producer(final int index)
     {
-        return new ProducerSends(Long.MAX_VALUE, Set.of(), Runnable::run, () -> events.add("run " + index));
+        return new SendOrigin(Long.MAX_VALUE, Set.of(), Runnable::run, () -> events.add("run " + index));
     }
 
     private long taken(final int producer)

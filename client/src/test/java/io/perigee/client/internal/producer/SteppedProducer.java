@@ -20,7 +20,7 @@ public final class SteppedProducer
     private final NanoClock clock;
     private final ProducerAgent agent;
     private final TopicRoute route;
-    private final ProducerSends producer = new ProducerSends(Long.MAX_VALUE);
+    private final SendOrigin producer = new SendOrigin(Long.MAX_VALUE);
     private int sends;
 
     public SteppedProducer(final PerigeeClient client, final String topic)
