@@ -10,11 +10,11 @@ import io.perigee.protocol.access.SecurityMode;
  * @param policyVersion       counts the policies of this broker; 0 without one.
  * @param policyDigest        as {@link Policy#digest()}, and so equal at brokers with the same policy; 0 without one.
  * @param appliedMs           when the policy was stored.
- * @param plainSessions       over UDP without TLS.
- * @param secureSessions      with TLS.
- * @param ownExpiryMs         end of the broker's certificate.
- * @param nextExpiryMs        earliest end among the certificates of its sessions.
- * @param nextExpiryPrincipal kind and name in that certificate; empty if there is none.
+ * @param plainSessions       number of sessions over UDP without TLS.
+ * @param secureSessions      number of sessions with TLS.
+ * @param ownExpiryMs         when the broker's certificate expires.
+ * @param nextExpiryMs        earliest expiry among the certificates of the replica's sessions.
+ * @param nextExpiryPrincipal kind and name in the session certificate that expires first; empty if there is none.
  */
 public record AccessStatus(
     SecurityMode mode,

@@ -8,9 +8,9 @@ package io.perigee.client;
 public interface AckHandler
 {
     /**
-     * Consecutive sends have the same outcome. The n-th of them (from 0) has sequence {@code sequence + n}, queue
-     * offset {@code queueOffset + n} and position {@code position + n * recordLengthBytes}. A batch or step is one
-     * send; its queue offset and position are those of its first message. With CONDITION_FAILED, the queue id and
+     * Report consecutive sends that have the same outcome. The n-th of them (from 0) has sequence {@code sequence + n},
+     * queue offset {@code queueOffset + n} and position {@code position + n * recordLengthBytes}. A batch or step is
+     * one send; its queue offset and position are those of its first message. With CONDITION_FAILED, the queue id and
      * offset are the queue of that condition and its end.
      *
      * @param sequence          of the first send, as its offer returned it.
@@ -18,8 +18,8 @@ public interface AckHandler
      * @param status            of all of them: {@link io.perigee.protocol.ErrorCode#status()}, 0 if they were stored.
      *                          OUTCOME_UNKNOWN if the session was lost before an answer came.
      *                          SLAVE_NOT_AVAILABLE if the master has stored them, but too few slaves have.
-     * @param queueId           of all of them, -1 if they were not stored.
-     * @param queueOffset       of the first, -1 if they were not stored. Of a delayed message, its due time.
+     * @param queueId           of all these sends; -1 if they were not stored.
+     * @param queueOffset       of the first send; -1 if it was not stored. A delayed message has its due time here.
      * @param position          of the first record in the log, -1 if they were not stored.
      * @param recordLengthBytes distance of two records of the run in the log.
      */

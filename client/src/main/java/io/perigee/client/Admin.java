@@ -26,7 +26,7 @@ public interface Admin extends AutoCloseable
 {
     /** Timeout of each method, unless {@link #timeout(Duration)} sets another one. */
     Duration TIMEOUT_DEFAULT = Duration.ofSeconds(5);
-    /** Stands for the permission that a topic has. */
+    /** The permission for {@link #alterTopic} that leaves the topic's permission as it is. */
     int UNCHANGED = -1;
     /** Largest number of messages that a search finds. */
     int MAX_FOUND = 64;
@@ -40,12 +40,12 @@ public interface Admin extends AutoCloseable
     long LATEST = TopicFilter.LATEST;
 
     /**
-     * A master or slave.
+     * The state of one replica of a broker.
      *
-     * @param role                 of it.
-     * @param appendPosition       end of its log.
-     * @param durablePosition      up to which that is on its disk.
-     * @param dispatchPosition     up to which it delivers messages.
+     * @param role                 of the replica.
+     * @param appendPosition       end of the replica's log.
+     * @param durablePosition      up to which the log is on the replica's disk.
+     * @param dispatchPosition     up to which the replica delivers messages.
      * @param lastStoreTimestampMs of the last record of a slave.
      * @param requiredSlaves       that a master waits for.
      * @param peerCount            slaves that a master counts; 1 for a slave that follows its master.
@@ -67,7 +67,7 @@ public interface Admin extends AutoCloseable
         int formatVersion,
         int supportedVersion)
     {
-        /** A replica of version 0.2, which reports no more than this. */
+        /** Create the state of a replica of version 0.2, which reports no storage, obstacles or record versions. */
         public Replica(
             final ReplicaRole role,
             final long appendPosition,
@@ -91,10 +91,11 @@ public interface Admin extends AutoCloseable
      * @param retentionTimeMs      for which messages are kept, unless the disk is nearly full; 0 for no bound.
      * @param retentionLengthBytes beyond which the oldest messages are deleted; 0 for no bound.
      * @param delayedMessages      delayed messages and retries that are not due yet, which retention keeps.
-     * @param storedSteps          that it has appended as a master or leader since its start.
-     * @param refusedSteps         since its start.
+     * @param storedSteps          steps that the replica has appended as a master or leader since its start.
+     * @param refusedSteps         steps that the replica has refused since its start.
      * @param logOrderReaders      subscribers that read this replica in log order.
-     * @param logOrderLagBytes     of the slowest of them. It stops if this reaches the length of the log.
+     * @param logOrderLagBytes     lag of the slowest subscriber in log order, which stops if this reaches the length of
+     *                             the log.
      */
     record Storage(
         long logLengthBytes,
@@ -108,7 +109,7 @@ public interface Admin extends AutoCloseable
         int logOrderReaders,
         long logOrderLagBytes)
     {
-        /** Of a replica that has had no steps, and has no subscribers in log order. */
+        /** Create the storage state of a replica that has had no steps, and has no subscribers in log order. */
         public Storage(
             final long logLengthBytes,
             final long diskUsedBytes,
@@ -194,8 +195,8 @@ public interface Admin extends AutoCloseable
     /**
      * Messages from an offset of a queue to its end.
      *
-     * @param bytes that they take in the log; an estimate if they are more than 256.
-     * @param ageMs time since the first of them was stored; 0 if there is none.
+     * @param bytes that the messages take in the log; an estimate for more than 256 messages.
+     * @param ageMs time since the first message was stored; 0 if there is none.
      */
     record Backlog(long bytes, long ageMs)
     {
@@ -347,7 +348,7 @@ public interface Admin extends AutoCloseable
     void deleteGroup(String group);
 
     /**
-     * Measure what a queue has from an offset on.
+     * Measure the size and age of the messages from an offset of a queue to its end.
      *
      * @param topicId     of the topic; see {@link TopicInfo}.
      * @param queueOffset such as the committed offset of a group.

@@ -63,7 +63,7 @@ public record Bookmark(long logId, long term, long position, int lastTopicId)
         }
     }
 
-    /** Read the binary form, as of {@link Subscriber#putBookmark}. */
+    /** Read a bookmark in the binary form that {@link Subscriber#putBookmark} writes. */
     public static Bookmark decode(final DirectBuffer buffer, final int offset)
     {
         return new Bookmark(
@@ -95,7 +95,10 @@ public record Bookmark(long logId, long term, long position, int lastTopicId)
         buffer.putInt(offset + TOPIC_OFFSET, lastTopicId, LITTLE_ENDIAN);
     }
 
-    /** The same place for a subscription that adds a newer topic, or accepts the loss of a deleted one. */
+    /**
+     * A copy of this bookmark that accepts all topics, for a subscription that adds a newer topic or accepts the loss
+     * of a deleted one.
+     */
     public Bookmark forAnyTopics()
     {
         return new Bookmark(logId, term, position, 0);

@@ -63,7 +63,7 @@ public record BrokerInfo(
         this(name, ClusterName.DEFAULT, brokerId, term, readQueueCount, writeQueueCount, permission, address);
     }
 
-    /** The same member in another role and term. */
+    /** A copy of this description with another broker id, which stands for the role, and another term. */
     public BrokerInfo as(final int newBrokerId, final long newTerm)
     {
         return new BrokerInfo(
@@ -82,7 +82,7 @@ public record BrokerInfo(
         return 0 == brokerId;
     }
 
-    /** One replica for each name, in their order: the master, or else a slave. */
+    /** Select one replica for each broker name, in the order of the list: the master, or else a slave. */
     public static List<BrokerInfo> onePerName(final List<BrokerInfo> replicas)
     {
         final Map<String, BrokerInfo> byName = new LinkedHashMap<>();

@@ -79,7 +79,7 @@ public class ClientConfig
     }
 
     /**
-     * Take all settings of another one.
+     * Copy all settings of another configuration into this one.
      *
      * @param other to copy from.
      */
@@ -112,7 +112,7 @@ public class ClientConfig
     }
 
     /**
-     * A copy.
+     * Create a copy of these settings.
      *
      * @return equal settings.
      */
@@ -174,7 +174,7 @@ public class ClientConfig
     }
 
     /**
-     * Set the name in the id of the client.
+     * Set the instance name, which follows the address in the id of the client.
      */
     public void setInstanceName(final String instanceName)
     {
@@ -187,7 +187,7 @@ public class ClientConfig
     }
 
     /**
-     * Set the further part of the id of the client.
+     * Set the unit name, which is the optional last part of the id of the client.
      *
      * @param unitName the name, null for none.
      */

@@ -284,13 +284,13 @@ public class ClientContext extends Settings<ClientContext>
         return credentials;
     }
 
-    /** Messages of a publisher that may wait for responses, 1 to 65,536; a broker may grant less. */
+    /** Set how many messages of a publisher may wait for responses, 1 to 65,536; a broker may grant fewer. */
     public ClientContext maxInFlight(final int maxInFlight)
     {
         return set(MAX_IN_FLIGHT, maxInFlight);
     }
 
-    /** Messages of a publisher that may wait for responses. */
+    /** The number of messages of a publisher that may wait for responses. */
     public int maxInFlight()
     {
         return get(MAX_IN_FLIGHT);
@@ -380,14 +380,14 @@ public class ClientContext extends Settings<ClientContext>
         return get(CLOSE_TIMEOUT);
     }
 
-    /** The network to brokers, which the caller closes; Aeron if it is not set. */
+    /** Set the transport that connects to brokers, which the caller must close; Aeron if it is not set. */
     public ClientContext transport(final ClientTransport transport)
     {
         this.transport = transport;
         return this;
     }
 
-    /** The network to brokers; set once the context is concluded. */
+    /** The transport that connects to brokers; set once the context is concluded. */
     public ClientTransport transport()
     {
         return transport;
@@ -416,66 +416,69 @@ public class ClientContext extends Settings<ClientContext>
         return this;
     }
 
-    /** The network to NameServers; UDP if it is not set. */
+    /** Set the network that carries datagrams to NameServers; UDP if it is not set. */
     public ClientContext datagrams(final DatagramTransport datagrams)
     {
         this.datagrams = datagrams;
         return this;
     }
 
-    /** The network to NameServers; set once the context is concluded. */
+    /** The network that carries datagrams to NameServers; set once the context is concluded. */
     public DatagramTransport datagrams()
     {
         return datagrams;
     }
 
-    /** The clock of intervals. */
+    /** Set the monotonic clock with which the client measures timeouts and intervals, in nanoseconds. */
     public ClientContext nanoClock(final NanoClock nanoClock)
     {
         this.nanoClock = nanoClock;
         return this;
     }
 
-    /** The clock of intervals. */
+    /** The monotonic clock with which the client measures timeouts and intervals, in nanoseconds. */
     public NanoClock nanoClock()
     {
         return nanoClock;
     }
 
-    /** The clock of born times. */
+    /** Set the wall clock for timestamps, such as the born time of a message, in milliseconds since the epoch. */
     public ClientContext epochClock(final EpochClock epochClock)
     {
         this.epochClock = epochClock;
         return this;
     }
 
-    /** The clock of born times. */
+    /** The wall clock for timestamps, such as the born time of a message, in milliseconds since the epoch. */
     public EpochClock epochClock()
     {
         return epochClock;
     }
 
-    /** The source of jitter and incarnations, used by every thread that opens or polls something of this client. */
+    /**
+     * Set the source of random numbers for ids and for the jitter of reconnects. Every thread that opens or polls an
+     * object of this client uses it.
+     */
     public ClientContext random(final RandomGenerator random)
     {
         this.random = random;
         return this;
     }
 
-    /** The source of jitter and incarnations. */
+    /** The source of random numbers for ids and for the jitter of reconnects. */
     public RandomGenerator random()
     {
         return random;
     }
 
-    /** Creates an idle strategy for each wait. */
+    /** Set the supplier of the idle strategies with which blocking methods pause between their polls. */
     public ClientContext idleStrategy(final Supplier<IdleStrategy> idleStrategy)
     {
         this.idleStrategy = idleStrategy;
         return this;
     }
 
-    /** Creates an idle strategy for each wait. */
+    /** The supplier of the idle strategies with which blocking methods pause between their polls. */
     public Supplier<IdleStrategy> idleStrategy()
     {
         return idleStrategy;

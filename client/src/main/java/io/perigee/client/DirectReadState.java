@@ -24,13 +24,16 @@ public enum DirectReadState
         this.description = description;
     }
 
-    /** Whether the window is mapped, so that the subscriber reads it whenever it keeps up with a flow of messages. */
+    /**
+     * Whether the end of the broker's log is mapped, so that the subscriber reads it directly whenever it keeps up with
+     * a flow of messages.
+     */
     public boolean isAvailable()
     {
         return ACTIVE == this || READY == this || BEHIND == this;
     }
 
-    /** The reason in one sentence, with the fix if there is one. */
+    /** The reason for this state in one sentence, with the fix if there is one. */
     public String description()
     {
         return description;

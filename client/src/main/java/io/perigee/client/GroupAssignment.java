@@ -86,11 +86,11 @@ public final class GroupAssignment
     private boolean isStale = true;
 
     /**
-     * Create for a new member.
+     * Create the assignment of a new member of a group.
      *
      * @param strategyName that all members must share.
      * @param subscription that all members must share: topics, queues and tags.
-     * @param strategy     of that name.
+     * @param strategy     that selects the queues of the member.
      * @param random       source of the member's id.
      */
     public GroupAssignment(
@@ -106,8 +106,8 @@ public final class GroupAssignment
     }
 
     /**
-     * The member has another subscription, or its strategy another result. If {@link #subscriptionHash()} changes by
-     * this, the member must join the group again.
+     * Report that the member has another subscription, or that its strategy has another result. If
+     * {@link #subscriptionHash()} changes by this, the member must join the group again.
      */
     public void change(final String strategyName, final Subscription subscription)
     {
@@ -352,7 +352,7 @@ public final class GroupAssignment
         }
     }
 
-    /** The strategy of members that do not choose one. */
+    /** The default strategy, which gives each member an equal share of consecutive queues. */
     public static List<Queue> averagely(
         final String group, final String member, final List<Queue> queues, final List<String> members)
     {

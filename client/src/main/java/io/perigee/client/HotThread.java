@@ -85,7 +85,10 @@ public final class HotThread implements AutoCloseable
         return null == placement ? "" : placement.cores().toString();
     }
 
-    /** Make the thread one of the others again. Idempotent; any thread may call it. */
+    /**
+     * End the placement, so that the thread runs on the same cores as the other threads. Idempotent; any thread may
+     * call it.
+     */
     @Override
     public void close()
     {

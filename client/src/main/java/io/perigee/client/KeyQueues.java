@@ -27,7 +27,8 @@ public final class KeyQueues
     }
 
     /**
-     * As {@link #indexOf(Object, int)} for the String that some bytes give as UTF-8. Allocates nothing.
+     * The {@linkplain #indexOf(Object, int) queue of a key} that is given as the UTF-8 bytes of a String. Allocates
+     * nothing.
      */
     public static int indexOf(final DirectBuffer key, final int offset, final int length, final int queueCount)
     {

@@ -3,9 +3,9 @@ package io.perigee.client;
 /**
  * The last values of a topic at one broker.
  *
- * @param maxKeys        that may have a value; 0 if the topic keeps no last values.
+ * @param maxKeys        number of keys that may have a value; 0 if the topic keeps no last values.
  * @param maxLengthBytes of the key, properties and body of a message together.
- * @param keyCount       that have a value.
+ * @param keyCount       number of keys that have a value.
  */
 public record LastValueInfo(int maxKeys, int maxLengthBytes, int keyCount)
 {

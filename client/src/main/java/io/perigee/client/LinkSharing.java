@@ -12,8 +12,14 @@ public enum LinkSharing
      * there share one link. Two clients do not share that link.
      */
     AUTO,
-    /** Each has its own links, of 6 to 10 MiB. That is the fastest way, except for many subscribers over UDP. */
+    /**
+     * Each publisher, subscriber and admin has its own links, of 6 to 10 MiB. That is the fastest way, except for many
+     * subscribers over UDP.
+     */
     OWN,
-    /** All use the links of the process. Frames are copied once more, and bursts allocate buffers. */
+    /**
+     * All publishers, subscribers and admins share the links of the process. Frames are copied once more, and bursts
+     * allocate buffers.
+     */
     SHARED
 }

@@ -43,8 +43,8 @@ public final class MessageBatch
      * Copy a message without keys and properties into the batch.
      *
      * @param body   holds the body.
-     * @param offset where it begins.
-     * @param length of it in bytes.
+     * @param offset at which the body starts.
+     * @param length of the body in bytes.
      * @return false if there is no room.
      */
     public boolean add(final DirectBuffer body, final int offset, final int length)

@@ -294,9 +294,9 @@ public final class OutgoingMessage
     /**
      * Keys of the message.
      *
-     * @param buffer that holds them.
-     * @param offset where they begin.
-     * @param length of them in bytes, not negative.
+     * @param buffer that holds the keys.
+     * @param offset at which the keys start.
+     * @param length of the keys in bytes, not negative.
      * @return this.
      */
     public OutgoingMessage keys(final DirectBuffer buffer, final int offset, final int length)
@@ -311,9 +311,9 @@ public final class OutgoingMessage
     /**
      * Properties of the message, encoded.
      *
-     * @param buffer that holds them.
-     * @param offset where they begin.
-     * @param length of them in bytes, not negative.
+     * @param buffer that holds the properties.
+     * @param offset at which the properties start.
+     * @param length of the properties in bytes, not negative.
      * @return this.
      */
     public OutgoingMessage properties(final DirectBuffer buffer, final int offset, final int length)
@@ -366,9 +366,9 @@ public final class OutgoingMessage
     /**
      * Body of the message.
      *
-     * @param buffer that holds it.
-     * @param offset where it begins.
-     * @param length of it in bytes, not negative.
+     * @param buffer that holds the body.
+     * @param offset at which the body starts.
+     * @param length of the body in bytes, not negative.
      * @return this.
      */
     public OutgoingMessage body(final DirectBuffer buffer, final int offset, final int length)

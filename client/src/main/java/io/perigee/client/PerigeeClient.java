@@ -365,7 +365,7 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Describe and change any broker. Returns at once.
+     * Open an admin, which describes and changes any one broker. Returns at once.
      *
      * @return the admin, owned by the thread that uses it.
      */
@@ -375,7 +375,8 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Describe and change a given broker. While its master is away, a slave describes it. Returns at once.
+     * Open an admin, which describes and changes a given broker. While its master is away, a slave describes it.
+     * Returns at once.
      *
      * @return the admin, owned by the thread that uses it.
      */
@@ -385,7 +386,8 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Describe and change one master or slave, of {@link Admin#replicas(String)}. Returns at once.
+     * Open an admin, which describes and changes one master or slave from {@link Admin#replicas(String)}. Returns at
+     * once.
      *
      * @return the admin, owned by the thread that uses it.
      */

@@ -57,7 +57,7 @@ public class PerigeeException extends RuntimeException
         return code.withHint(getMessage()) + " (" + code.label() + ")";
     }
 
-    /** Has the fix and the code, so that a stack trace shows them. */
+    /** The class name and the message with the fix and the code, so that a stack trace shows them. */
     @Override
     public String toString()
     {

@@ -9,7 +9,7 @@ import io.perigee.protocol.ErrorCode;
  */
 public interface ProcessorListener
 {
-    /** Ignores everything. */
+    /** A listener that ignores all outcomes. */
     ProcessorListener NONE = new ProcessorListener()
     {
     };

@@ -216,7 +216,7 @@ public interface Publisher extends AutoCloseable
     boolean isConnected();
 
     /**
-     * Whether it or its client was closed.
+     * Whether this publisher or its client was closed.
      */
     boolean isClosed();
 
@@ -242,7 +242,10 @@ public interface Publisher extends AutoCloseable
      */
     BrokerInfo broker();
 
-    /** The level that the last answer has named; null before the first one, and with a broker before version 10. */
+    /**
+     * The acknowledgement level in the broker's last answer; null before the first answer, and with a broker that does
+     * not report it.
+     */
     AckLevel ackLevel();
 
     /**

@@ -13,9 +13,9 @@ public class QueryResult
     private final List<MessageExt> messageList;
 
     /**
-     * A result.
+     * Create the result of a search.
      *
-     * @param indexLastUpdateTimestamp store time of the newest of them, in milliseconds since the epoch.
+     * @param indexLastUpdateTimestamp store time of the newest message, in milliseconds since the epoch.
      * @param messageList              the newest first.
      */
     public QueryResult(final long indexLastUpdateTimestamp, final List<MessageExt> messageList)

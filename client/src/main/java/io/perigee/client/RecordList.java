@@ -8,15 +8,15 @@ import java.util.List;
  * The result of a {@link RecordSearch} at one broker.
  *
  * @param rows               the first matches.
- * @param matchCount         of a list of last values: all matching keys.
+ * @param matchCount         number of all matching keys, in a list of last values.
  * @param nextDueTimestampMs where a search of delayed messages has stopped, or {@link RecordSearch#COMPLETE}.
  */
 public record RecordList(List<Row> rows, int matchCount, long nextDueTimestampMs)
 {
     /**
-     * A match.
+     * A message that matches the search.
      *
-     * @param message        in a list only with the start of a long body.
+     * @param message        that matches; in a list it has only the start of a long body.
      * @param bodyLength     as stored.
      * @param dueTimestampMs of a delayed message.
      */

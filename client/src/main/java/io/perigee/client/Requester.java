@@ -11,7 +11,7 @@ import java.time.Duration;
  */
 public interface Requester extends AutoCloseable
 {
-    /** So many requests can wait for their replies. */
+    /** Largest number of requests that can wait for their replies. */
     int MAX_PENDING = 4096;
 
     /**
@@ -53,7 +53,7 @@ public interface Requester extends AutoCloseable
     /** Whether requests can be sent and replies received. */
     boolean isConnected();
 
-    /** Whether it or its client was closed. */
+    /** Whether this requester or its client was closed. */
     default boolean isClosed()
     {
         return ErrorCode.CLIENT_CLOSED == fault();
@@ -63,7 +63,7 @@ public interface Requester extends AutoCloseable
     ErrorCode fault();
 
     /**
-     * Poll, without handing anything out, until it is connected.
+     * Poll, without handing out replies or failures, until the requester is connected.
      *
      * @throws PerigeeException with the reason, after the timeout or earlier if more time cannot help.
      */

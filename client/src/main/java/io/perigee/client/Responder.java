@@ -44,7 +44,7 @@ public interface Responder extends AutoCloseable
     /** Number of replies that the broker has not answered yet. Poll until it is 0 before a close. */
     int pending();
 
-    /** Whether it or its client was closed. */
+    /** Whether this responder or its client was closed. */
     default boolean isClosed()
     {
         return subscriber().isClosed();

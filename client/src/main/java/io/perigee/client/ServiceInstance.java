@@ -13,13 +13,18 @@ public interface ServiceInstance extends AutoCloseable
     /** The part that an instance plays. */
     enum Role
     {
-        /** Connects, loads a snapshot, or replays the inputs after it. */
+        /** The instance connects, loads a snapshot, or replays the inputs after the snapshot. */
         STARTING,
-        /** Checks the stored outputs, and can take over. All instances are standbys until an input arrives. */
+        /**
+         * The instance checks the stored outputs, and can take over. All instances are standbys until an input arrives.
+         */
         STANDBY,
-        /** Has stored the last outputs, according to its last poll. This is no lock: two can report it at once. */
+        /**
+         * The instance has stored the last outputs, according to its last poll. This is no lock: two can report it at
+         * once.
+         */
         ACTIVE,
-        /** Has failed, or is closed. */
+        /** The instance has failed, or is closed. */
         STOPPED
     }
 

@@ -34,8 +34,8 @@ public final class StageLatency
     }
 
     /**
-     * One of received, appended, durable, committed, dispatched, sent, delivered and handled, each measured from the
-     * stage before it; or broker, which is no stage but the whole time from received to sent.
+     * The name of the stage: received, appended, durable, committed, dispatched, sent, delivered or handled, each
+     * measured from the stage before it; or broker, which is no stage but the whole time from received to sent.
      */
     public String stage()
     {
@@ -80,7 +80,7 @@ public final class StageLatency
         return merge(earlier, -1);
     }
 
-    /** The samples of both. */
+    /** A new instance with the samples of this one and of another one. */
     public StageLatency plus(final StageLatency other)
     {
         return merge(other, 1);

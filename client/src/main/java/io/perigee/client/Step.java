@@ -27,9 +27,9 @@ import java.util.Objects;
  */
 public final class Step
 {
-    /** Most messages of a step. */
+    /** Largest number of messages in a step. */
     public static final int MAX_MESSAGES = StepLayout.MAX_MESSAGES;
-    /** Most conditions on the ends of queues. */
+    /** Largest number of conditions on the ends of queues in a step. */
     public static final int MAX_CONDITIONS = StepLayout.MAX_CONDITIONS;
 
     /** No broker accepts more. */

@@ -40,7 +40,7 @@ public final class StoredMessage
     }
 
     /**
-     * The broker that has stored it.
+     * The broker that has stored the message.
      */
     public BrokerInfo broker()
     {
@@ -91,10 +91,10 @@ public final class StoredMessage
     }
 
     /**
-     * Whether this is one of the keys.
+     * Whether the message has a given key among its keys.
      *
      * @param key without blanks.
-     * @return true if it is.
+     * @return true if the message has the key.
      */
     public boolean hasKey(final String key)
     {

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  */
 public final class Subscription implements Cloneable
 {
-    /** Begins the name of the topic that has the messages which a group gets again. */
+    /** Start of the name of a group's retry topic, which has the messages that the group gets again. */
     public static final String RETRY_TOPIC_PREFIX = MessageConst.RETRY_TOPIC_PREFIX;
 
     private static final int CONFLATION_CREDIT_BYTES = 4 * 1024;
@@ -539,7 +539,7 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * The listener.
+     * The listener for events besides messages.
      */
     public SubscriptionListener listener()
     {

@@ -8,7 +8,7 @@ import io.perigee.protocol.ErrorCode;
  */
 public interface SubscriptionListener
 {
-    /** Overrides nothing. */
+    /** A listener with the default behaviour for every event. */
     SubscriptionListener NONE = new SubscriptionListener()
     {
     };

@@ -43,7 +43,7 @@ public final class TraceParent
     private long parentId;
     private int flags;
 
-    /** One without ids, which is not valid yet. */
+    /** Create a trace parent without ids, which is not valid yet. */
     public TraceParent()
     {
     }
@@ -134,7 +134,7 @@ public final class TraceParent
         return parentId;
     }
 
-    /** Bits such as {@link #SAMPLED}. */
+    /** The trace flags, which are bits such as {@link #SAMPLED}. */
     public int flags()
     {
         return flags;

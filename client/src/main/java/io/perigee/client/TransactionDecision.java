@@ -7,6 +7,6 @@ public enum TransactionDecision
     COMMIT,
     /** The local transaction is not committed, and never will be. */
     ROLLBACK,
-    /** Leave it open, until it is ended by its id or the broker checks it. */
+    /** The transaction stays open, until it is ended by its id or the broker checks it. */
     UNKNOWN
 }

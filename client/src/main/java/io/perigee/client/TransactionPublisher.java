@@ -12,7 +12,10 @@ import java.time.Duration;
  */
 public interface TransactionPublisher extends AutoCloseable
 {
-    /** So many ends can wait for their answers. From half of it on no half messages and checks are taken. */
+    /**
+     * Largest number of commits and rollbacks that can wait for their answers. From half of this number on, the
+     * publisher takes no half messages and no checks.
+     */
     int MAX_PENDING_ENDS = 8192;
 
     /**
@@ -49,7 +52,7 @@ public interface TransactionPublisher extends AutoCloseable
      */
     int poll();
 
-    /** Number of half messages and ends without an answer. */
+    /** Number of half messages, commits and rollbacks without an answer. */
     int inFlight();
 
     /** The broker that messages go to; null as long as none was found. */
@@ -58,10 +61,10 @@ public interface TransactionPublisher extends AutoCloseable
     /** Number of queues of the topic; 0 as long as it is not known. */
     int queueCount();
 
-    /** Whether half messages and ends can be sent. */
+    /** Whether half messages, commits and rollbacks can be sent. */
     boolean isConnected();
 
-    /** Whether it or its client was closed. */
+    /** Whether this publisher or its client was closed. */
     default boolean isClosed()
     {
         return ErrorCode.CLIENT_CLOSED == fault();
@@ -71,7 +74,7 @@ public interface TransactionPublisher extends AutoCloseable
     ErrorCode fault();
 
     /**
-     * Poll until it is connected.
+     * Poll until the publisher is connected.
      *
      * @throws PerigeeException with the reason, after the timeout or earlier if more time cannot help.
      */

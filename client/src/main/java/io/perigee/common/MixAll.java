@@ -5,9 +5,9 @@ package io.perigee.common;
  */
 public final class MixAll
 {
-    /** In the properties of a hook's context after a listener: the name of a {@code ConsumeReturnType}. */
+    /** The property of a hook's context that has the name of a {@code ConsumeReturnType} after a listener has run. */
     public static final String CONSUME_CONTEXT_TYPE = "ConsumeContextType";
-    /** The property {@code MSG_TYPE} of a reply. */
+    /** The value of the property {@code MSG_TYPE} in a reply. */
     public static final String REPLY_MESSAGE_FLAG = "reply";
 
     private MixAll()

@@ -20,7 +20,7 @@ public class ClientErrorCode
     /** A reply was to be made for a message that is no request. */
     public static final int CREATE_REPLY_MESSAGE_EXCEPTION = 10007;
 
-    /** Only constants. */
+    /** Create an instance, which has no state: all members are static. */
     protected ClientErrorCode()
     {
     }

@@ -58,7 +58,7 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
     }
 
     /**
-     * A consumer.
+     * Create a consumer of a group.
      */
     public DefaultLitePullConsumer(final String consumerGroup)
     {
@@ -334,7 +334,10 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
         requireCommitted(messageQueues, own);
     }
 
-    /** What this consumer has committed last may still be on its way to the broker. */
+    /**
+     * The offset that the group has committed in a queue; -1 for none. It includes the last commit of this consumer,
+     * which may still be on its way to the broker.
+     */
     @Override
     public Long committed(final MessageQueue messageQueue) throws MQClientException
     {

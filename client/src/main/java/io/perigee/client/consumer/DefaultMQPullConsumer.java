@@ -58,7 +58,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
     }
 
     /**
-     * A consumer.
+     * Create a consumer of a group.
      */
     public DefaultMQPullConsumer(final String consumerGroup)
     {
@@ -182,7 +182,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         return readableQueues(topic);
     }
 
-    /** RocketMQ's way to {@link #registerConsumeMessageHook}. */
+    /** The object through which programs for RocketMQ call {@link #registerConsumeMessageHook}. */
     public DefaultMQPullConsumerImpl getDefaultMQPullConsumerImpl()
     {
         return new DefaultMQPullConsumerImpl(this::registerConsumeMessageHook);

@@ -65,7 +65,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     }
 
     /**
-     * A consumer.
+     * Create a consumer of a group.
      */
     public DefaultMQPushConsumer(final String consumerGroup)
     {
@@ -73,7 +73,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     }
 
     /**
-     * A consumer with a strategy.
+     * Create a consumer with a strategy that divides the queues among the members of its group.
      */
     public DefaultMQPushConsumer(
         final String consumerGroup, final AllocateMessageQueueStrategy allocateMessageQueueStrategy)
@@ -147,7 +147,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         return prepared;
     }
 
-    /** The listeners end first, so that all consumed messages can be committed. */
+    /** Shut the consumer down. The listeners end first, so that all consumed messages can be committed. */
     @Override
     public void shutdown()
     {
@@ -256,7 +256,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         changeKeys(topic, false, patterns);
     }
 
-    /** RocketMQ's older way to {@link #registerConsumeMessageHook}. */
+    /** The object through which programs for RocketMQ call {@link #registerConsumeMessageHook}. */
     public DefaultMQPushConsumerImpl getDefaultMQPushConsumerImpl()
     {
         return new DefaultMQPushConsumerImpl(this::registerConsumeMessageHook);

@@ -16,7 +16,7 @@ public class PullResult
     private final List<MessageExt> msgFoundList;
 
     /**
-     * A result.
+     * Create the result of a pull.
      *
      * @param nextBeginOffset of the next pull.
      * @param minOffset       of the first message that is stored.

@@ -23,7 +23,7 @@ public class MQBrokerException extends Exception
     }
 
     /**
-     * A refusal.
+     * Create an exception for the refusal of a named broker.
      *
      * @param responseCode one of {@code ResponseCode}.
      * @param errorMessage what happened, and the fix.
@@ -49,7 +49,7 @@ public class MQBrokerException extends Exception
     }
 
     /**
-     * What happened, without the code.
+     * The text of the error, without the response code.
      */
     public String getErrorMessage()
     {
@@ -57,7 +57,7 @@ public class MQBrokerException extends Exception
     }
 
     /**
-     * Which broker it was.
+     * The broker that has refused the request.
      *
      * @return its name or address, null if it is not known.
      */

@@ -58,7 +58,7 @@ public class MQClientException extends Exception
     }
 
     /**
-     * What happened, without the code.
+     * The text of the error, without the response code.
      */
     public String getErrorMessage()
     {

@@ -12,7 +12,7 @@ public class RequestTimeoutException extends Exception
     /** The text without the code. */
     private String errorMessage;
 
-    /** One without a code. */
+    /** Create an exception without a response code. */
     public RequestTimeoutException(final String errorMessage, final Throwable cause)
     {
         super(errorMessage, cause);
@@ -20,7 +20,7 @@ public class RequestTimeoutException extends Exception
         this.errorMessage = errorMessage;
     }
 
-    /** One with a code. */
+    /** Create an exception with a response code. */
     public RequestTimeoutException(final int responseCode, final String errorMessage)
     {
         super("CODE: " + responseCode + "  DESC: " + errorMessage);

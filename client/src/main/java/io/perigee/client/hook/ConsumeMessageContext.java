@@ -36,7 +36,7 @@ public class ConsumeMessageContext
         this.consumerGroup = consumerGroup;
     }
 
-    /** The list cannot be changed. */
+    /** The messages of the call, in a list that cannot be changed. */
     public List<MessageExt> getMsgList()
     {
         return msgList;
@@ -78,7 +78,10 @@ public class ConsumeMessageContext
         this.status = status;
     }
 
-    /** What a hook has kept for its second call. All hooks of the client share this field. */
+    /**
+     * The object that a hook has stored in its first call for its second call. All hooks of the client share this
+     * field.
+     */
     public Object getMqTraceContext()
     {
         return mqTraceContext;
@@ -89,7 +92,10 @@ public class ConsumeMessageContext
         this.mqTraceContext = mqTraceContext;
     }
 
-    /** After a listener it has {@link io.perigee.common.MixAll#CONSUME_CONTEXT_TYPE}. */
+    /**
+     * The properties of the call. After a listener has run they include
+     * {@link io.perigee.common.MixAll#CONSUME_CONTEXT_TYPE}.
+     */
     public Map<String, String> getProps()
     {
         return props;
@@ -100,7 +106,7 @@ public class ConsumeMessageContext
         this.props = props;
     }
 
-    /** Null without one. */
+    /** The namespace of the consumer; null if it has none. */
     public String getNamespace()
     {
         return namespace;

@@ -6,12 +6,12 @@ package io.perigee.client.hook;
  */
 public interface ConsumeMessageHook
 {
-    /** For the log. */
+    /** The name by which the log reports a failure of this hook. */
     String hookName();
 
-    /** The listener gets these messages next. */
+    /** Called before the application gets the messages of the context. */
     void consumeMessageBefore(ConsumeMessageContext context);
 
-    /** Called with the same context, which now has the outcome. */
+    /** Called with the context of {@link #consumeMessageBefore}, which now has the outcome. */
     void consumeMessageAfter(ConsumeMessageContext context);
 }

@@ -26,7 +26,7 @@ public class EndTransactionContext
         this.producerGroup = producerGroup;
     }
 
-    /** With the properties that hooks have added to it. */
+    /** The message of the transaction, with the properties that hooks have added to it. */
     public Message getMessage()
     {
         return message;
@@ -37,7 +37,7 @@ public class EndTransactionContext
         this.message = message;
     }
 
-    /** Null if the route no longer has the broker. */
+    /** HOST:PORT of the broker that has the half message; null if the route no longer has that broker. */
     public String getBrokerAddr()
     {
         return brokerAddr;

@@ -6,7 +6,7 @@ package io.perigee.client.hook;
  */
 public interface EndTransactionHook
 {
-    /** For the log. */
+    /** The name by which the log reports a failure of this hook. */
     String hookName();
 
     /** Called by the listener's thread, before the broker gets the answer; also for {@code UNKNOW}. */

@@ -42,7 +42,7 @@ public class SendMessageContext
         this.producerGroup = producerGroup;
     }
 
-    /** With its unique id. That of a batch is a {@link io.perigee.common.message.MessageBatch}. */
+    /** The message that is sent, with its unique id. A batch is a {@link io.perigee.common.message.MessageBatch}. */
     public Message getMessage()
     {
         return message;
@@ -53,7 +53,10 @@ public class SendMessageContext
         this.message = message;
     }
 
-    /** The first choice, and with a result the queue that has the message. Null while the route is not known. */
+    /**
+     * The queue that was chosen first, or the queue that has the message once there is a result. Null while the route
+     * is not known.
+     */
     public MessageQueue getMq()
     {
         return mq;
@@ -95,7 +98,7 @@ public class SendMessageContext
         this.communicationMode = communicationMode;
     }
 
-    /** Null before the send, after a failure, and for a one-way send. */
+    /** The result of the send; null before the send, after a failure, and for a one-way send. */
     public SendResult getSendResult()
     {
         return sendResult;
@@ -106,7 +109,7 @@ public class SendMessageContext
         this.sendResult = sendResult;
     }
 
-    /** Null unless the send has failed. */
+    /** The failure of the send; null unless the send has failed. */
     public Exception getException()
     {
         return exception;
@@ -127,7 +130,10 @@ public class SendMessageContext
         this.msgType = msgType;
     }
 
-    /** What a hook has kept for its second call. All hooks of the client share this field. */
+    /**
+     * The object that a hook has stored in its first call for its second call. All hooks of the client share this
+     * field.
+     */
     public Object getMqTraceContext()
     {
         return mqTraceContext;
@@ -148,7 +154,7 @@ public class SendMessageContext
         this.props = props;
     }
 
-    /** Null without one. */
+    /** The namespace of the producer; null if it has none. */
     public String getNamespace()
     {
         return namespace;

@@ -6,15 +6,15 @@ package io.perigee.client.hook;
  */
 public interface SendMessageHook
 {
-    /** For the log. */
+    /** The name by which the log reports a failure of this hook. */
     String hookName();
 
     /** Called by the sending thread before the message is encoded, so it may add properties. */
     void sendMessageBefore(SendMessageContext context);
 
     /**
-     * Called with the same context, which now has a result or an exception: by the sending thread, or by the thread of
-     * the callback before that. A one-way send has no result.
+     * Called with the context of {@link #sendMessageBefore}, which now has a result or an exception. It runs in the
+     * sending thread, or in the thread of the callback before the callback. A one-way send has no result.
      */
     void sendMessageAfter(SendMessageContext context);
 }

@@ -5,10 +5,10 @@ package io.perigee.client.impl;
  */
 public enum CommunicationMode
 {
-    /** It waits. */
+    /** The caller waits for the outcome. */
     SYNC,
-    /** By a callback. */
+    /** A callback gets the outcome. */
     ASYNC,
-    /** Not at all. */
+    /** The outcome is not reported. */
     ONEWAY
 }

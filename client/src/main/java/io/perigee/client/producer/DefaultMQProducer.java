@@ -62,7 +62,7 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
     }
 
     /**
-     * A producer.
+     * Create a producer of a group.
      *
      * @param producerGroup name of its group, which has no meaning without transactions.
      */
@@ -149,7 +149,7 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
         useHooks(hooks.with(hook));
     }
 
-    /** RocketMQ's way to register hooks. */
+    /** The object through which programs for RocketMQ register hooks. */
     public DefaultMQProducerImpl getDefaultMQProducerImpl()
     {
         return new DefaultMQProducerImpl(this::registerSendMessageHook, this::registerEndTransactionHook);

@@ -1,8 +1,7 @@
 package io.perigee.client.producer;
 
 /**
- * Is told what became of a message that was sent asynchronously. Called once for each, by a thread of the producer's
- * callback pool.
+ * Receives the outcome of an asynchronous send. Called once for each send, by a thread of the producer's callback pool.
  */
 public interface SendCallback
 {

@@ -21,14 +21,14 @@ public class SendResult
     private long position;
 
     /**
-     * A result that nothing is known of yet.
+     * Create a result whose fields are not set yet.
      */
     public SendResult()
     {
     }
 
     /**
-     * A result.
+     * Create the result of a send.
      *
      * @param sendStatus   how safe the message is.
      * @param msgId        id that the client gave; those of a batch are joined by commas.
@@ -141,7 +141,7 @@ public class SendResult
     }
 
     /**
-     * What {@link MQProducer#recallMessage(String, String)} needs.
+     * The handle with which {@link MQProducer#recallMessage(String, String)} recalls a delayed message.
      *
      * @return null unless the message is delayed.
      */

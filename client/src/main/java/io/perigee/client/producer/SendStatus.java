@@ -6,12 +6,12 @@ package io.perigee.client.producer;
  */
 public enum SendStatus
 {
-    /** Stored as safely as the broker promises. */
+    /** The message is stored as safely as the broker promises. */
     SEND_OK,
-    /** Stored, but the disk did not confirm in time. */
+    /** The message is stored, but the disk did not confirm in time. */
     FLUSH_DISK_TIMEOUT,
-    /** Stored, but the slave did not confirm in time. */
+    /** The message is stored, but the slave did not confirm in time. */
     FLUSH_SLAVE_TIMEOUT,
-    /** Stored by the master, and invisible until enough slaves have it. */
+    /** The message is stored by the master, and invisible until enough slaves have it. */
     SLAVE_NOT_AVAILABLE
 }

@@ -68,7 +68,7 @@ public class TransactionMQProducer extends DefaultMQProducer
         transactions = new TransactionSender(this, sender());
     }
 
-    /** Also waits for the answers to commits and rollbacks, as long as a send may take. */
+    /** Wait for the answers to commits and rollbacks, up to the send timeout, and then shut the producer down. */
     @Override
     public synchronized void shutdown()
     {
@@ -104,7 +104,7 @@ public class TransactionMQProducer extends DefaultMQProducer
         return transactionListener;
     }
 
-    /** Without any listener the producer takes no checks. */
+    /** Set the listener that runs and checks local transactions. Without any listener the producer takes no checks. */
     public void setTransactionListener(final TransactionListener transactionListener)
     {
         this.transactionListener = transactionListener;
@@ -135,7 +135,10 @@ public class TransactionMQProducer extends DefaultMQProducer
         return executorService;
     }
 
-    /** Runs the checks in place of the producer's own threads. Set it before the start; the shutdown ends it. */
+    /**
+     * Set an executor that runs the checks in place of the producer's own threads. Set it before the start; the
+     * shutdown ends it.
+     */
     public void setExecutorService(final ExecutorService executorService)
     {
         this.executorService = executorService;
@@ -157,7 +160,7 @@ public class TransactionMQProducer extends DefaultMQProducer
         return checkThreadPoolMaxSize;
     }
 
-    /** Threads for checks, 1 by default. Set it before the start. */
+    /** Set the largest number of threads for checks, 1 by default. Set it before the start. */
     public void setCheckThreadPoolMaxSize(final int checkThreadPoolMaxSize)
     {
         this.checkThreadPoolMaxSize = checkThreadPoolMaxSize;
@@ -168,7 +171,7 @@ public class TransactionMQProducer extends DefaultMQProducer
         return checkRequestHoldMax;
     }
 
-    /** Checks that may wait for a thread, 2000 by default; further ones wait at the broker. */
+    /** Set how many checks may wait for a thread, 2000 by default; further ones wait at the broker. */
     public void setCheckRequestHoldMax(final int checkRequestHoldMax)
     {
         this.checkRequestHoldMax = checkRequestHoldMax;

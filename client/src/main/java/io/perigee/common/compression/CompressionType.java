@@ -7,11 +7,13 @@ import java.util.Locale;
  */
 public enum CompressionType
 {
-    /** The fastest. It has no levels. */
+    /** LZ4 is the fastest algorithm. It has no levels. */
     LZ4,
-    /** As fast as ZLIB or faster, with shorter bodies. It needs a native library, which it loads itself. */
+    /**
+     * Zstandard is as fast as ZLIB or faster, with shorter bodies. It needs a native library, which it loads itself.
+     */
     ZSTD,
-    /** The slowest. It needs nothing but the JDK. */
+    /** ZLIB is the slowest algorithm. It needs nothing but the JDK. */
     ZLIB;
 
     /**

@@ -5,10 +5,10 @@ package io.perigee.common.consumer;
  */
 public enum ConsumeFromWhere
 {
-    /** After the last message. */
+    /** The group starts after the last message. */
     CONSUME_FROM_LAST_OFFSET,
-    /** At the first message that is still stored. */
+    /** The group starts at the first message that is still stored. */
     CONSUME_FROM_FIRST_OFFSET,
-    /** At the first message that was stored at a given time or later. */
+    /** The group starts at the first message that was stored at a given time or later. */
     CONSUME_FROM_TIMESTAMP
 }

@@ -246,7 +246,7 @@ public class Message implements Serializable
     }
 
     /**
-     * The delay that was set; 0 for none, and in a consumed message.
+     * The delay level that was set; 0 for none, and in a consumed message.
      */
     public int getDelayTimeLevel()
     {
@@ -262,7 +262,7 @@ public class Message implements Serializable
     }
 
     /**
-     * The delay that was set; 0 for none, and in a consumed message.
+     * The delay in seconds that was set; 0 for none, and in a consumed message.
      */
     public long getDelayTimeSec()
     {
@@ -278,7 +278,7 @@ public class Message implements Serializable
     }
 
     /**
-     * The delay that was set; 0 for none, and in a consumed message.
+     * The delay in milliseconds that was set; 0 for none, and in a consumed message.
      */
     public long getDelayTimeMs()
     {
@@ -296,7 +296,7 @@ public class Message implements Serializable
     }
 
     /**
-     * The time that was set; 0 for none.
+     * The delivery time that was set, in milliseconds since the epoch; 0 for none.
      */
     public long getDeliverTimeMs()
     {

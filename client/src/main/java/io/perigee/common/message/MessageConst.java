@@ -9,7 +9,7 @@ import java.util.Set;
  */
 public class MessageConst
 {
-    /** Begins the name of the retry topic of a group. */
+    /** Start of the name of a group's retry topic, which has the messages that the group gets again. */
     public static final String RETRY_TOPIC_PREFIX = "%RETRY%";
 
     /** Keys of the message, separated by blanks. */
@@ -36,7 +36,7 @@ public class MessageConst
     public static final String PROPERTY_MIN_OFFSET = "MIN_OFFSET";
     /** Next offset of the queue when the message was read. */
     public static final String PROPERTY_MAX_OFFSET = "MAX_OFFSET";
-    /** Buyer. */
+    /** Id of a buyer, which RocketMQ reserves as a property. */
     public static final String PROPERTY_BUYER_ID = "BUYER_ID";
     /** Message id before a retry. */
     public static final String PROPERTY_ORIGIN_MESSAGE_ID = "ORIGIN_MESSAGE_ID";
@@ -54,7 +54,7 @@ public class MessageConst
     public static final String PROPERTY_TRACE_SWITCH = "TRACE_ON";
     /** Message id that the client gave. */
     public static final String PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX = "UNIQ_KEY";
-    /** More of the message id. */
+    /** Additional information about the unique id of the message. */
     public static final String PROPERTY_EXTEND_UNIQ_INFO = "EXTEND_UNIQ_INFO";
     /** How often consuming is tried. */
     public static final String PROPERTY_MAX_RECONSUME_TIMES = "MAX_RECONSUME_TIMES";
@@ -64,7 +64,7 @@ public class MessageConst
     public static final String PROPERTY_TRANSACTION_PREPARED_QUEUE_OFFSET = "TRAN_PREPARED_QUEUE_OFFSET";
     /** Id of a transaction. */
     public static final String PROPERTY_TRANSACTION_ID = "__transactionId__";
-    /** How often a transaction was asked for. */
+    /** How often the broker has checked a transaction. */
     public static final String PROPERTY_TRANSACTION_CHECK_TIMES = "TRANSACTION_CHECK_TIMES";
     /** Instance of the sender. */
     public static final String PROPERTY_INSTANCE_ID = "INSTANCE_ID";
@@ -90,15 +90,15 @@ public class MessageConst
     public static final String PROPERTY_FIRST_POP_TIME = "1ST_POP_TIME";
     /** Further queues of the message. */
     public static final String PROPERTY_INNER_MULTI_DISPATCH = "INNER_MULTI_DISPATCH";
-    /** Offsets in the further queues. */
+    /** Offsets of the message in the queues of {@link #PROPERTY_INNER_MULTI_DISPATCH}. */
     public static final String PROPERTY_INNER_MULTI_QUEUE_OFFSET = "INNER_MULTI_QUEUE_OFFSET";
-    /** Number of messages inside. */
+    /** Number of messages inside a batch. */
     public static final String PROPERTY_INNER_NUM = "INNER_NUM";
-    /** First offset of the messages inside. */
+    /** First offset of the messages inside a batch. */
     public static final String PROPERTY_INNER_BASE = "INNER_BASE";
     /** Marks a duplicate. */
     public static final String DUP_INFO = "DUP_INFO";
-    /** How long a transaction is not asked for. */
+    /** Seconds before the broker first checks a transaction. */
     public static final String PROPERTY_CHECK_IMMUNITY_TIME_IN_SECONDS = "CHECK_IMMUNITY_TIME_IN_SECONDS";
     /** Key that the queue was chosen by. */
     public static final String PROPERTY_SHARDING_KEY = "__SHARDINGKEY";
@@ -187,7 +187,7 @@ public class MessageConst
         PROPERTY_BORN_TIMESTAMP,
         PROPERTY_COMPRESSED);
 
-    /** Only constants. */
+    /** Create an instance, which has no state: all members are static. */
     protected MessageConst()
     {
     }

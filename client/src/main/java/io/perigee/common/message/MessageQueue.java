@@ -15,14 +15,14 @@ public class MessageQueue implements Comparable<MessageQueue>, Serializable
     private int queueId;
 
     /**
-     * An empty name.
+     * Create a queue name without topic and broker.
      */
     public MessageQueue()
     {
     }
 
     /**
-     * A copy.
+     * Create a copy of a queue name.
      *
      * @param other to copy.
      */

@@ -5,14 +5,14 @@ package io.perigee.common.message;
  */
 public enum MessageType
 {
-    /** Delivered at once. */
+    /** A message that is delivered at once. */
     Normal_Msg,
-    /** Of a transaction that is not decided. */
+    /** The half message of a transaction that is not decided. */
     Trans_Msg_Half,
-    /** Of a committed transaction. */
+    /** The message of a committed transaction. */
     Trans_msg_Commit,
-    /** Delivered later. */
+    /** A message that is delivered after a delay. */
     Delay_Msg,
-    /** Not used by this client. */
+    /** An ordered message; this client does not use this kind. */
     Order_Msg
 }

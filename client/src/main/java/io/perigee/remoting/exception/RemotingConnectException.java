@@ -8,9 +8,9 @@ public class RemotingConnectException extends RemotingException
     private static final long serialVersionUID = 1L;
 
     /**
-     * A failure without a cause.
+     * Create an exception without a cause.
      *
-     * @param addr which server it was.
+     * @param addr of the server that cannot be reached.
      */
     public RemotingConnectException(final String addr)
     {
@@ -18,9 +18,9 @@ public class RemotingConnectException extends RemotingException
     }
 
     /**
-     * A failure.
+     * Create an exception with a cause.
      *
-     * @param addr  which server it was.
+     * @param addr  of the server that cannot be reached.
      */
     public RemotingConnectException(final String addr, final Throwable cause)
     {

@@ -8,7 +8,7 @@ public class RemotingException extends Exception
     private static final long serialVersionUID = 1L;
 
     /**
-     * A failure without a cause.
+     * Create an exception without a cause.
      */
     public RemotingException(final String message)
     {
@@ -16,7 +16,7 @@ public class RemotingException extends Exception
     }
 
     /**
-     * A failure.
+     * Create an exception with a cause.
      */
     public RemotingException(final String message, final Throwable cause)
     {

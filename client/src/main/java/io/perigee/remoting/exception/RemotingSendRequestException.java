@@ -8,9 +8,9 @@ public class RemotingSendRequestException extends RemotingException
     private static final long serialVersionUID = 1L;
 
     /**
-     * A failure without a cause.
+     * Create an exception without a cause.
      *
-     * @param addr which server it was meant for.
+     * @param addr of the server that the request was for.
      */
     public RemotingSendRequestException(final String addr)
     {
@@ -18,9 +18,9 @@ public class RemotingSendRequestException extends RemotingException
     }
 
     /**
-     * A failure.
+     * Create an exception with a cause.
      *
-     * @param addr  which server it was meant for.
+     * @param addr  of the server that the request was for.
      */
     public RemotingSendRequestException(final String addr, final Throwable cause)
     {

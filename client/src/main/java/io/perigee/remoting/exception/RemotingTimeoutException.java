@@ -19,7 +19,7 @@ public class RemotingTimeoutException extends RemotingException
      * A timeout of a request.
      *
      * @param addr          which server did not answer.
-     * @param timeoutMillis how long it had.
+     * @param timeoutMillis how long the client has waited.
      */
     public RemotingTimeoutException(final String addr, final long timeoutMillis)
     {
@@ -30,7 +30,7 @@ public class RemotingTimeoutException extends RemotingException
      * A timeout of a request.
      *
      * @param addr          which server did not answer.
-     * @param timeoutMillis how long it had.
+     * @param timeoutMillis how long the client has waited.
      */
     public RemotingTimeoutException(final String addr, final long timeoutMillis, final Throwable cause)
     {

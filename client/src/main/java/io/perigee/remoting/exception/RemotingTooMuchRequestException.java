@@ -8,7 +8,7 @@ public class RemotingTooMuchRequestException extends RemotingException
     private static final long serialVersionUID = 1L;
 
     /**
-     * A refusal.
+     * Create an exception for a request that was not sent.
      */
     public RemotingTooMuchRequestException(final String message)
     {

@@ -50,7 +50,7 @@ public class ResponseCode
     /** The broker asks to go to another one. */
     public static final int GO_AWAY = 1500;
 
-    /** Only constants. */
+    /** Create an instance, which has no state: all members are static. */
     protected ResponseCode()
     {
     }

@@ -7,6 +7,6 @@ public enum ConsumeConcurrentlyStatus
 {
     /** The messages are consumed. */
     CONSUME_SUCCESS,
-    /** Try again later. */
+    /** The messages are not consumed, and are retried later. */
     RECONSUME_LATER
 }

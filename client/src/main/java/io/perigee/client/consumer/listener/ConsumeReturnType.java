@@ -5,14 +5,14 @@ package io.perigee.client.consumer.listener;
  */
 public enum ConsumeReturnType
 {
-    /** It has consumed its messages. */
+    /** The listener has consumed its messages. */
     SUCCESS,
-    /** It has returned after the consume timeout. */
+    /** The listener has returned after the consume timeout. */
     TIME_OUT,
-    /** It has thrown. */
+    /** The listener has thrown an exception. */
     EXCEPTION,
-    /** It has returned null. */
+    /** The listener has returned null. */
     RETURNNULL,
-    /** It wants its messages again. */
+    /** The listener has returned a status that requests its messages again. */
     FAILED
 }

@@ -36,7 +36,7 @@ public class AllocateMachineRoomNearby extends AbstractAllocateMessageQueueStrat
     private final MachineRoomResolver resolver;
 
     /**
-     * A strategy.
+     * Create a strategy that prefers the members in the machine room of a queue.
      *
      * @param allocateMessageQueueStrategy that divides the queues of one room.
      */

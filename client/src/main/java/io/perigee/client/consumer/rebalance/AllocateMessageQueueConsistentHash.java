@@ -30,7 +30,7 @@ public class AllocateMessageQueueConsistentHash extends AbstractAllocateMessageQ
     }
 
     /**
-     * A strategy.
+     * Create a strategy with a given number of places on the ring for each member.
      *
      * @param virtualNodeCnt places on the ring for each member, 0 or more.
      */

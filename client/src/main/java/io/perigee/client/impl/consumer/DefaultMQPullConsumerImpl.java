@@ -19,7 +19,7 @@ public final class DefaultMQPullConsumerImpl
         this.registration = registration;
     }
 
-    /** The same as the consumer's method of this name. */
+    /** Run a hook at each pull with messages, as the consumer's method of this name does. */
     public void registerConsumeMessageHook(final ConsumeMessageHook hook)
     {
         registration.accept(hook);

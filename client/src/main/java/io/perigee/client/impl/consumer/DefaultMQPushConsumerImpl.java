@@ -19,7 +19,7 @@ public final class DefaultMQPushConsumerImpl
         this.registration = registration;
     }
 
-    /** The same as the consumer's method of this name. */
+    /** Run a hook around each call of the listener, as the consumer's method of this name does. */
     public void registerConsumeMessageHook(final ConsumeMessageHook hook)
     {
         registration.accept(hook);

@@ -23,13 +23,13 @@ public final class DefaultMQProducerImpl
         this.endRegistration = endRegistration;
     }
 
-    /** The same as the producer's method of this name. */
+    /** Run a hook around each send, as the producer's method of this name does. */
     public void registerSendMessageHook(final SendMessageHook hook)
     {
         registration.accept(hook);
     }
 
-    /** The same as the producer's method of this name. */
+    /** Run a hook after each answer for a transaction, as the producer's method of this name does. */
     public void registerEndTransactionHook(final EndTransactionHook hook)
     {
         endRegistration.accept(hook);
