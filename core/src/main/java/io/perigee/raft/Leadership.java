@@ -1,5 +1,7 @@
 package io.perigee.raft;
 
+import io.perigee.invariant.Invariant;
+
 /**
  * The state of a leader, which lasts for one term: so no report of an older term is ever counted. Heartbeats are sent
  * in numbered rounds; a round that a quorum has answered proves that no newer leader existed when it was sent.
@@ -14,6 +16,7 @@ public final class Leadership
     private final RaftNode.Config config;
     private final RaftLog log;
     private final long startPosition;
+    private long lastEndPosition;
     private long round;
     private long confirmedRound;
     private long nextBeatNs;
@@ -42,6 +45,7 @@ public final class Leadership
         this.config = config;
         this.log = log;
         startPosition = log.endPosition();
+        lastEndPosition = startPosition;
         nextBeatNs = nowNs;
     }
 
@@ -152,7 +156,10 @@ public final class Leadership
             final Quorum.Report report = quorum.of(member.id());
             final boolean hasSpace = report.isCounted && nowNs - report.roundNs < 2 * config.timeoutNs() &&
                 report.limitPosition >= position;
-            lead += !member.isVoter() ? 0 : hasSpace ? 1 : -1;
+            if (member.isVoter())
+            {
+                lead += hasSpace ? 1 : -1;
+            }
         }
 
         return lead > 0;
@@ -233,6 +240,7 @@ public final class Leadership
         hasNews = true;
         final long before = confirmedRound;
         confirmedRound = Math.max(before, quorum.reached(log.members(), Quorum.ROUND));
+        Invariant.checkAtMost(confirmedRound, round, "a quorum confirms only rounds that were sent");
 
         return confirmedRound > before;
     }
@@ -254,6 +262,8 @@ public final class Leadership
     /** The commit rule. The leader's own disk is one among the others. */
     void commit()
     {
+        Invariant.checkAtMost(lastEndPosition, log.endPosition(), "the log of a leader only grows");
+        lastEndPosition = log.endPosition();
         onProgress(config.id(), log.endPosition(), log.durablePosition());
         if (hasNews)
         {

@@ -1,5 +1,7 @@
 package io.perigee.raft;
 
+import io.perigee.invariant.Invariant;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,6 +111,7 @@ public final class RaftLog
     /** Records were appended or forced. */
     public void onPositions(final long newEndPosition, final long newDurablePosition)
     {
+        Invariant.checkAtMost(newDurablePosition, newEndPosition, "only appended records are durable");
         endPosition = newEndPosition;
         durablePosition = newDurablePosition;
     }

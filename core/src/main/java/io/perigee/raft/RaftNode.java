@@ -1,5 +1,6 @@
 package io.perigee.raft;
 
+import io.perigee.invariant.Invariant;
 import io.perigee.raft.RaftMessage.Type;
 
 import java.util.ArrayDeque;
@@ -8,17 +9,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * The elections of one member. Events and time come in, {@link Effects} go out. Messages may be lost, and none leaves
- * before the {@link Vote} is stored. One owner; allocates only in elections.
+ * The elections of one member. Events and time come in, {@link Effects} go out, and messages may be lost. The
+ * sequencer's thread owns the node, which allocates only in elections.
  * <pre>
  * FOLLOWER ──timeout──► PRE_CANDIDATE ──quorum──► CANDIDATE ──quorum──► LEADER
  *    ▲ └───────────────────transfer──────────────────┘                    │
  *    └────────────── newer term, or no answer of a quorum ────────────────┘
  * </pre>
+ * <ol>
+ * <li>A follower without heartbeats requests pre-votes, which raise no term. Members with a live leader ignore them.
+ * <li>With a {@link Quorum} of pre-votes, the member raises its term, votes for itself, and requests votes.
+ * <li>A member grants its vote if it has not voted in that term, and the candidate's log is at least as up to date as
+ *     its own.
+ * <li>With a quorum of votes, the candidate leads: it sends heartbeats, and its {@link Leadership} commits records.
+ * <li>The leader becomes a follower when it meets a newer term, or no quorum answers its heartbeats.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>The term never goes back, and a member votes once in a term. A candidate or leader has voted for itself.
+ * <li>No message leaves before the {@link Vote} is stored, and messages leave in order.
+ * <li>Only a candidate requests votes, and only a leader sends heartbeats.
+ * <li>The log of a leader only grows.
+ * </ul>
  */
 public final class RaftNode
 {
-    /** No campaign lasts longer, whatever the settings are. */
+    /** The longest duration of a campaign, whatever the settings are. */
     static final long MAX_CAMPAIGN_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int MAX_HELD = 64;
     /** Campaigns that fail last up to this many timeouts, so that slow disks can store their votes. */
@@ -39,7 +55,7 @@ public final class RaftNode
     {
     }
 
-    /** Carries out the decisions. No method may call the node's events. */
+    /** The owner of a node carries out its decisions. No method may call the node's event methods. */
     public interface Effects
     {
         /** Send a message, or drop it. */
@@ -74,10 +90,10 @@ public final class RaftNode
     private long nowNs;
     private long lastBeatNs;
     private long deadlineNs;
-    /** Until then the others may campaign at the same moment, as all have found that the leader is gone. */
+    /** End of the time in which all followers may campaign at once, because all have found that the leader is gone. */
     private long raceEndNs;
 
-    /** A follower whose vote is stored. */
+    /** Create a follower from the vote that is on its disk. */
     public RaftNode(
         final Config config,
         final RaftLog log,
@@ -109,7 +125,7 @@ public final class RaftNode
         return vote.term();
     }
 
-    /** Of this term; 0 if none is known or it is silent. */
+    /** The id of the current term's leader; 0 if no leader is known, or the leader is silent. */
     public int leaderId()
     {
         return leaderId;
@@ -121,7 +137,7 @@ public final class RaftNode
         return RaftRole.FOLLOWER == role && isStored ? leaderId : 0;
     }
 
-    /** Null unless this member leads. */
+    /** The state of this member as the leader; null in any other role. */
     public Leadership leadership()
     {
         return leadership;
@@ -190,7 +206,7 @@ public final class RaftNode
         outgoing.isUnfit = isUnfit;
     }
 
-    /** A vote of {@link Effects#store} is on the disk; older ones may be left out. */
+    /** A vote of {@link Effects#store} is on the disk. The owner may skip votes that a newer one has replaced. */
     public void onStored(final Vote stored, final long newNowNs)
     {
         if (stored == vote && !isStored)
@@ -228,7 +244,7 @@ public final class RaftNode
             case TRANSFER -> onTransfer(senderId);
             default ->
             {
-                // Only its term matters.
+                // A NEWER_TERM message carries only its term, which is adopted already.
             }
         }
     }
@@ -240,14 +256,17 @@ public final class RaftNode
         deadlineNs += config.timeoutNs();
     }
 
-    /** A copy came from another member, so a list in which this one votes alone is a former one. */
+    /**
+     * Only voters campaign. A member that recovers from a copy of another member's log ignores a list in which it is
+     * the only voter, because that list is a former one.
+     */
     private boolean mayCampaign()
     {
         return log.members().isVoter(config.id()) &&
             !(config.isCopy() && isRecovering() && 1 == log.members().all().stream().filter(Member::isVoter).count());
     }
 
-    /** After a pause of this process the silence of the others proves nothing. */
+    /** Advance the time. A pause of this process extends the deadline, because no heartbeat could be read in it. */
     private void advance(final long newNowNs)
     {
         if (newNowNs - nowNs > config.timeoutNs() / 2 && 0 != leaderId)
@@ -284,7 +303,8 @@ public final class RaftNode
         final boolean isCovered = log.isCoveredBy(request.lastTerm, request.position);
         if (RaftRole.PRE_CANDIDATE == role && nowNs - raceEndNs < 0)
         {
-            // The better log continues, or else the lower id. The sender may have ignored the first pre-vote.
+            // The member with the better log campaigns on, or with equal logs the one with the lower id. It repeats its
+            // pre-vote, which the sender may have ignored.
             if (!isCovered ||
                 config.id() < senderId && request.lastTerm == log.lastTerm() && request.position == log.endPosition())
             {
@@ -422,7 +442,19 @@ public final class RaftNode
         {
             throw new IllegalStateException("a " + role + " cannot become a " + newRole + ": " + reason);
         }
-        failedCampaigns = 0 != newLeaderId ? 0 : failedCampaigns + (RaftRole.CANDIDATE == role ? 1 : 0);
+        if (RaftRole.CANDIDATE == newRole || RaftRole.LEADER == newRole)
+        {
+            Invariant.checkEqual(vote.candidateId(), config.id(), "a candidate or leader has voted for itself");
+        }
+
+        if (0 != newLeaderId)
+        {
+            failedCampaigns = 0;
+        }
+        else if (RaftRole.CANDIDATE == role)
+        {
+            failedCampaigns++;
+        }
         role = newRole;
         leaderId = newLeaderId;
         leadership = RaftRole.LEADER == role ? new Leadership(config, log, nowNs) : null;
@@ -450,6 +482,7 @@ public final class RaftNode
 
     private void store(final Vote newVote)
     {
+        vote.checkSuccessor(newVote);
         vote = newVote;
         isStored = false;
         effects.store(newVote);
@@ -462,6 +495,7 @@ public final class RaftNode
             return;
         }
 
+        checkMaySend(memberId, type);
         outgoing.type = type;
         outgoing.term = term();
         outgoing.lastTerm = log.lastTerm();
@@ -470,11 +504,28 @@ public final class RaftNode
         outgoing.recoveryId = namedRecoveryId;
         if (isStored)
         {
+            Invariant.check(held.isEmpty(), "no message overtakes those that have waited for the vote");
             effects.send(memberId, outgoing);
         }
         else if (held.size() < MAX_HELD)
         {
             held.add(new Held(memberId, outgoing.copy()));
+        }
+    }
+
+    private void checkMaySend(final int memberId, final Type type)
+    {
+        if (Type.BEAT == type || Type.TRANSFER == type)
+        {
+            Invariant.check(RaftRole.LEADER == role, "only a leader sends heartbeats and hands over");
+        }
+        else if (Type.VOTE == type || Type.TRANSFER_VOTE == type)
+        {
+            Invariant.check(RaftRole.CANDIDATE == role, "only a candidate requests votes");
+        }
+        else if (Type.VOTE_GRANT == type)
+        {
+            Invariant.checkEqual(memberId, vote.candidateId(), "a grant goes to the candidate of the vote");
         }
     }
 }

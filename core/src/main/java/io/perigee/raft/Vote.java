@@ -1,5 +1,7 @@
 package io.perigee.raft;
 
+import io.perigee.invariant.Invariant;
+
 /**
  * The state that a member forces to its disk before it sends any message.
  *
@@ -16,5 +18,14 @@ public record Vote(long term, int candidateId, boolean isRecovering)
     public Vote recovering()
     {
         return new Vote(term, candidateId, true);
+    }
+
+    /** Check that a running member may replace this vote by another one. */
+    void checkSuccessor(final Vote next)
+    {
+        Invariant.checkAtMost(term, next.term, "the term of a member never goes back");
+        Invariant.check(term < next.term || 0 == candidateId || candidateId == next.candidateId,
+            "a member votes once in a term");
+        Invariant.check(isRecovering || !next.isRecovering, "a recovery begins only at the start of a member");
     }
 }

@@ -2,6 +2,7 @@ package io.perigee.raft;
 
 import io.perigee.raft.RaftMessage.Type;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -371,6 +372,62 @@ class RaftNodeTest implements RaftNode.Effects
     void shouldRejectAList(final String text)
     {
         assertThrows(IllegalArgumentException.class, () -> Members.parse(text));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2, 2, false, the term of a member never goes back (3 > 2)",
+        "3, 1, false, a member votes once in a term",
+        "3, 0, false, a member votes once in a term",
+        "4, 0, true, a recovery begins only at the start of a member"})
+    void shouldStopAtAnIllegalVote(
+        final long term, final int candidateId, final boolean isRecovering, final String rule)
+    {
+        request(2, Type.VOTE, 3, 1, 100);
+
+        assertBreaks(rule, () -> vote.checkSuccessor(new Vote(term, candidateId, isRecovering)));
+    }
+
+    @Test
+    void shouldStopIfItsLogShrinksWhileItLeads()
+    {
+        elect();
+        pass(1);
+        log.onPositions(150, 150);
+
+        assertBreaks("the log of a leader only grows (200 > 150)", () -> pass(1));
+    }
+
+    @Test
+    void shouldStopIfMoreIsDurableThanAppended()
+    {
+        assertBreaks("only appended records are durable (108 > 100)", () -> log.onPositions(100, 108));
+    }
+
+    @Test
+    void shouldBreakNoInvariantWhateverItsPeersSend()
+    {
+        final Set<RaftRole> roles = new HashSet<>();
+        final SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < 20_000; i++)
+        {
+            final int from = 2 + random.nextInt(3);
+            final RaftMessage message = last.computeIfAbsent(from, (id) -> new RaftMessage());
+            message.term = node.term() + random.nextInt(-4, 5) / 4;
+            message.round += random.nextInt(-4, 5) / 4;
+            message.lastTerm = random.nextInt(3);
+            isDiskSlow = random.nextBoolean();
+            reply(from, Type.values()[random.nextInt(Type.values().length)], random.nextInt(5) / 4);
+            pass(0 == random.nextInt(20) ? 2 * TIMEOUT_NS : 0);
+            roles.add(node.role());
+        }
+
+        assertEquals(Set.of(RaftRole.values()), roles);
+    }
+
+    private static void assertBreaks(final String rule, final Executable action)
+    {
+        assertEquals("broken invariant: " + rule, assertThrows(IllegalStateException.class, action).getMessage());
     }
 
     private void start(final int count, final boolean isDurable, final long seed)
