@@ -33,8 +33,9 @@ import io.perigee.broker.request.LargePayloadPool;
 import io.perigee.broker.search.LastValueSearcher;
 import io.perigee.broker.search.Searcher;
 import io.perigee.broker.sequencer.LogSequencer;
-import io.perigee.broker.sequencer.MessageAppender;
-import io.perigee.broker.sequencer.StepAppender;
+import io.perigee.broker.sequencer.SendAdmission;
+import io.perigee.broker.sequencer.SendAppenders;
+import io.perigee.broker.sequencer.SendPayloads;
 import io.perigee.broker.session.SessionPublisher;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.DeferredReporter;
@@ -449,10 +450,10 @@ public final class Broker implements AutoCloseable
         final UncommittedMetadata uncommitted = new UncommittedMetadata(tables.all, replay);
         writer = new RecordWriter(ctx, commitLog, space, uncommitted, tables.clock);
         final Features features = new Features(ctx, commitLog, tables, writer, uncommitted);
-        final MessageAppender messages =
-            new MessageAppender(writer, topics, tables.producers, tables.lastValues, slab, largePayloads);
+        final SendPayloads payloads = new SendPayloads(slab, largePayloads);
+        final SendAdmission sends = new SendAdmission(writer, topics, tables.producers, tables.lastValues, payloads);
         final LogSequencer sequencer = new LogSequencer(ctx, stages[0], ring, writer,
-            new StepAppender(ctx.counters(), writer, messages, features.stepInputs, commitLog.logId()),
+            new SendAppenders(ctx.counters(), writer, sends, payloads, features.stepInputs, commitLog.logId()),
             uncommitted, new GroupCommit(flushGate), features.all);
         role = BrokerRole.of(ctx, commitLog, sequencer, flushGate, tables.members);
         monitor = new BrokerMonitor(ctx, role, tables, features, commitLog, space);

@@ -34,6 +34,7 @@ abstract class ArchitectureTest
     private static final String SIMULATED_STORAGE = "io.perigee.journal.storage.Simulated.*";
     private static final String[] CORE =
     {
+        "io.perigee.invariant",
         "io.perigee.pipeline..",
         "io.perigee.raft..",
         "io.perigee.replication..",
@@ -398,6 +399,15 @@ abstract class ArchitectureTest
                 "io.perigee.faultlab..", GATEWAY))))
             .should().dependOnClassesThat().resideInAPackage("java.nio.channels..")
             .because("files are reached through StorageIo and sockets through the transport"));
+    }
+
+    @Test
+    void shouldKeepTheSharedPartsOfAppendersIndependent()
+    {
+        final String sequencer = "io.perigee.broker.sequencer.";
+        check(noClasses().that().haveNameMatching(sequencer + "(.*Admission|OpenChain|CycleBudget|SendPayloads)")
+            .should().dependOnClassesThat().haveNameMatching(sequencer + ".*Appenders?")
+            .because("messages, runs and steps use them as equals"));
     }
 
     @Test

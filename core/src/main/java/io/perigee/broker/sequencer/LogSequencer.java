@@ -12,6 +12,7 @@ import io.perigee.broker.request.Server;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.state.Term;
+import io.perigee.invariant.Invariant;
 import io.perigee.pipeline.EventRing;
 import io.perigee.pipeline.Position;
 import io.perigee.pipeline.RingStage;
@@ -30,14 +31,31 @@ import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * What the single writer of the log does alike in all roles: it takes the ring's events, steps the features, and
- * applies what is committed. The duty of the role calls it, and decides when a term starts and how far it is committed.
+ * The work of the log's single writer that all roles share. The duty of the role calls it on the sequencer's thread,
+ * and decides when a term starts and how far it is committed. A term of this broker has these steps:
+ * <ol>
+ * <li>{@link #replay} applies the records that were recovered, or copied from another broker. A slave or follower stays
+ *     in this step, and takes the ring's events in {@link #follow}.
+ * <li>{@link #begin} starts the term, and {@link #appendFirstRecords} appends its first records.
+ * <li>{@link #lead} takes the ring's events in the {@link RequestLoop}, steps the features, and publishes the append
+ *     position. {@link #commit} applies metadata, and publishes the commit position. Both run in each duty cycle.
+ * <li>{@link #endTerm} gives up an open chain, and {@link #revert} takes uncommitted records out of the tables.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>The terms in which a broker leads rise and never overlap, and each new record bears the current one.
+ * <li>A leader commits only records that it has published, and only while its term lasts.
+ * <li>The commit position never goes back, and committed records are never reverted.
+ * <li>Features append nothing while a chain is open.
+ * </ul>
  */
 public final class LogSequencer
 {
     private final RingStage stage;
     private final RecordWriter writer;
-    private final MessageAppender messages;
+    private final SendAppenders sends;
+    private final OpenChain chain;
+    private final SendPayloads payloads;
     private final UncommittedMetadata uncommitted;
     private final GroupCommit groupCommit;
     private final RequestLoop loop;
@@ -52,10 +70,10 @@ public final class LogSequencer
     private final UnsafeBuffer termBody;
     private final boolean isSync;
     private final long windowLength;
-    /** The last term in which the broker has led, and as what. */
+    /** The last term in which this broker has led; null before the first. */
     private Term term;
     private Server server;
-    /** Null without a Raft group. */
+    /** Raft's state of the last term in which this broker has led; null without a Raft group. */
     private Leadership leadership;
     private boolean hasTermRecord;
 
@@ -64,20 +82,22 @@ public final class LogSequencer
         final RingStage stage,
         final EventRing<BrokerEvent> ring,
         final RecordWriter writer,
-        final StepAppender steps,
+        final SendAppenders sends,
         final UncommittedMetadata uncommitted,
         final GroupCommit groupCommit,
         final List<Feature> features)
     {
         this.stage = stage;
         this.writer = writer;
-        this.messages = steps.messages();
+        this.sends = sends;
         this.uncommitted = uncommitted;
         this.groupCommit = groupCommit;
         this.features = features.toArray(Feature[]::new);
         timed = features.stream().filter(Feature.Timed.class::isInstance).toArray(Feature.Timed[]::new);
-        loop = new RequestLoop(ctx, stage, ring, writer, steps, groupCommit);
-        obstacles = new ObstacleMonitor(ctx, stage, writer, messages.topics());
+        chain = sends.chain();
+        payloads = sends.payloads();
+        loop = new RequestLoop(ctx, stage, ring, writer, sends, groupCommit);
+        obstacles = new ObstacleMonitor(ctx, stage, writer, sends.topics());
         positions = ctx.positions();
         replica = ctx.replica();
         tracer = ctx.tracer();
@@ -112,9 +132,10 @@ public final class LogSequencer
         }
     }
 
-    /** Apply and commit some of the records up to a position that this sequencer has not appended; returns how many. */
+    /** Apply and commit a bounded number of recovered or copied records before a position. Returns their number. */
     public int replay(final long limitPosition)
     {
+        Invariant.check(!isLeading(), "a leader does not replay its own records");
         final int count = uncommitted.replay(limitPosition, RECORDS_PER_CYCLE);
         if (uncommitted.replayPosition() != commit.get())
         {
@@ -132,9 +153,10 @@ public final class LogSequencer
             return 0;
         }
 
+        Invariant.check(!isLeading(), "a broker ends its own term before it follows");
         writer.readClock();
         final int count = loop.take(follower, positions.term(), null, nowNs);
-        messages.releasePayloads();
+        payloads.releaseFinished();
         stage.publish();
 
         return count;
@@ -150,12 +172,14 @@ public final class LogSequencer
     }
 
     /**
-     * Lead in the term of the positions, starting with {@link #appendFirstRecords}.
+     * Lead in the term of {@link BrokerPositions#term()}, starting with {@link #appendFirstRecords}.
      *
-     * @param newLeadership null without a Raft group.
+     * @param newLeadership is null without a Raft group.
      */
     public void begin(final Leadership newLeadership)
     {
+        Invariant.check(!isLeading(), "a term ends before the next one begins");
+        Invariant.check(null == term || term.number() < positions.term().number(), "a broker leads in rising terms");
         leadership = newLeadership;
         server = null == leadership ? Server.MASTER : Server.LEADER;
         term = positions.term();
@@ -163,9 +187,10 @@ public final class LogSequencer
         writer.term(term.number());
     }
 
-    /** Append the first records of the term, as far as the log takes them: its own, then those of the features. */
+    /** Append the TERM record and then the first records of the features, as far as the log has space. */
     public int appendFirstRecords(final long nowNs)
     {
+        Invariant.check(!term.hasBegun(), "the first records of a term are appended once");
         writer.readClock();
         hasTermRecord = hasTermRecord || writer.clock().tryAppend(termBody);
         if (hasTermRecord && writer.gate().beginTerm() &&
@@ -191,13 +216,15 @@ public final class LogSequencer
             return 0;
         }
 
+        Invariant.check(isLeading() && term.hasBegun(), "a leader serves from its first records to its term's end");
+        Invariant.checkEqual(writer.term(), term.number(), "new records bear the term of their leader");
         writer.readClock();
         if (writer.clock().hasStepped(nowNs) && isBetweenEvents())
         {
             writer.clock().tryAppend(termBody);
         }
         // Messages that wait for slaves may fill half of the tail window.
-        messages.beginCycle(
+        sends.beginCycle(
             replica.lacksSlaves && writer.appendPosition() - positions.dispatch().get() > windowLength / 2);
         int workCount = loop.take(server, term, leadership, nowNs);
         if (isBetweenEvents())
@@ -212,16 +239,17 @@ public final class LogSequencer
         return workCount;
     }
 
-    /** Whether no send is appended in part, so that other records can be. */
+    /** Whether no chain is open, so that any record may be appended. */
     public boolean isBetweenEvents()
     {
-        return !messages.isUnfinished();
+        return !chain.isOpen();
     }
 
-    /** Append what only the features' memory holds, between two events. */
+    /** Append the state that features hold only in memory, such as group offsets. No chain may be open. */
     public void flush()
     {
-        // These records get only one attempt.
+        Invariant.check(isBetweenEvents(), "no feature is flushed inside a chain");
+        // The flushed records get only one attempt, so they must not wait for background readers.
         writer.appender().overtakesReaders(true);
         for (final Feature feature : features)
         {
@@ -239,6 +267,8 @@ public final class LogSequencer
             return 0;
         }
 
+        Invariant.check(isLeading(), "an ended term commits nothing");
+        Invariant.checkAtMost(position, append.get(), "the commit position does not pass the append position");
         uncommitted.apply(position);
         tracer.onCommitted(position);
         commit.set(position);
@@ -249,7 +279,7 @@ public final class LogSequencer
     /** Show the appended records and the events that are done to the other agents. */
     public void publish()
     {
-        final long appendPosition = messages.endPosition();
+        final long appendPosition = chain.endPosition();
         if (appendPosition != append.get())
         {
             append.set(appendPosition);
@@ -258,7 +288,7 @@ public final class LogSequencer
                 groupCommit.onAppend();
             }
         }
-        messages.releasePayloads();
+        payloads.releaseFinished();
         stage.publish();
     }
 
@@ -275,6 +305,8 @@ public final class LogSequencer
     /** Take the records from a position on out of the tables, and let the features forget the term. */
     public void revert(final long position)
     {
+        Invariant.check(!isLeading(), "records are reverted only after the end of their term");
+        Invariant.checkAtMost(commit.get(), position, "committed records are never reverted");
         uncommitted.rewind(position, writer.appendPosition());
         endFeatures();
     }
@@ -292,12 +324,17 @@ public final class LogSequencer
         return groupCommit;
     }
 
-    /** A master stops. */
+    /** Take back an open chain and flush the features, because the master stops. */
     void close()
     {
         writer.readClock();
-        messages.takeBack();
+        chain.takeBack();
         flush();
+    }
+
+    private boolean isLeading()
+    {
+        return null != term && !term.isEnded();
     }
 
     private boolean isFeatureDue(final long nowNs)

@@ -3,368 +3,197 @@ package io.perigee.broker.sequencer;
 import io.perigee.broker.append.RecordFields;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.lastvalue.LastValueKeys;
-import io.perigee.broker.lastvalue.TopicKeys;
-import io.perigee.broker.producer.Producer;
-import io.perigee.broker.producer.ProducerTable;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.EventKind;
-import io.perigee.broker.request.LargePayloadPool;
-import io.perigee.broker.request.SendKind;
-import io.perigee.broker.session.User;
-import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
-import io.perigee.broker.topic.TopicTable;
+import io.perigee.invariant.Invariant;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.RecordHeaderEncoder;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
-import io.perigee.journal.storage.StoragePages;
-import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.BatchEntry;
-import io.perigee.protocol.ErrorCode;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
+import static io.perigee.broker.sequencer.AppendResult.DONE;
+import static io.perigee.broker.sequencer.AppendResult.REFUSED;
+import static io.perigee.broker.sequencer.AppendResult.UNFINISHED;
+import static io.perigee.broker.sequencer.CycleBudget.COPY_SLICE_LENGTH;
 
 /**
- * Appends the messages of ring events to the log. Large payloads are copied in slices, and long batches are appended in
- * several duty cycles, so that no event delays the others for long. What an idempotent producer sends again is not
- * appended, but gets the answer that it has missed. Part of the sequencer.
+ * Appends messages as one record each: single messages, the batches of a client, and deferred sends. Runs and steps use
+ * it for messages that do not go into a batch record. Part of the sequencer.
+ * <ol>
+ * <li>{@link SendAdmission} accepts or answers the send.
+ * <li>The claim of the first record opens the {@link OpenChain}.
+ * <li>Each payload is copied, and its record is published. Long payloads and long batches take several duty cycles, so
+ *     that no send delays the other duties for long.
+ * <li>The chain closes, the queue advances, and the result is kept for duplicates.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>A batch is stored or refused as a whole.
+ * <li>The messages of a batch have consecutive queue offsets, from the end of their queue on.
+ * </ul>
  */
-public final class MessageAppender
+final class MessageAppender
 {
-    /** The event is done. */
-    static final int DONE = 1;
-    /** Part of the event was appended; continue in the next cycle. */
-    static final int UNFINISHED = 0;
-    /** The log is not prepared that far; try again in the next cycle. */
-    static final int NOT_READY = -1;
-
-    /** Nothing of the event is stored. */
-    static final int REFUSED = 2;
-
-    private static final int NONE = -1;
-    /** No log of such short segments can store the batch as a whole. */
-    private static final int TOO_LONG = RecordWriter.STORAGE_FULL - 1;
-    /** Bytes that are copied at most in one duty cycle. */
-    private static final int COPY_SLICE_LENGTH = 256 * 1024;
-    /** Bytes of a step that count as a record in the budget of a cycle. */
-    private static final int LENGTH_PER_RECORD = COPY_SLICE_LENGTH / RECORDS_PER_CYCLE;
-    private static final int HEADERS_LENGTH = RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH;
-
     private final RecordWriter writer;
     private final LogAppender log;
-    private final TopicTable topics;
-    private final ProducerTable producers;
     private final LastValueKeys lastValues;
-    private final PayloadSlab slab;
-    private final LargePayloadPool largePayloads;
+    private final SendAdmission admission;
+    private final OpenChain chain;
+    private final CycleBudget budget;
+    private final SendPayloads payloads;
+    /** Header fields of the deferred send that is being appended. */
+    private final RecordFields fields = new RecordFields();
 
-    /** Fields that each message of a batch has of its own. */
+    // These fields describe the message whose record is being appended.
     private int keysLength;
     private int propertiesLength;
     private int bodyLength;
     private int userFlag;
     private long tagHash;
-
-    private TopicQueue target;
-    /** Of the deferred send at hand. */
-    private final RecordFields fields = new RecordFields();
-    /** Null if the topic of the target keeps no last values. */
-    private TopicKeys targetKeys;
-    private int batchRecordsLeft;
-    private boolean areSlavesBehind;
-    private int openPayload = NONE;
+    private boolean keepsLastValues;
     private int extensionLength;
     private int copiedLength;
-    private int batchIndex;
-    private int batchOffset;
-    /** End of the log before the event at hand. */
-    private long startPosition;
-    /** Reverts the queues of the step that is appended in part; null if there is none. */
-    private Runnable openChain;
-    private long slabReleased;
-    private boolean hasSlabToRelease;
 
-    public MessageAppender(
+    MessageAppender(
         final RecordWriter writer,
-        final TopicTable topics,
-        final ProducerTable producers,
-        final LastValueKeys lastValues,
-        final PayloadSlab slab,
-        final LargePayloadPool largePayloads)
+        final SendAdmission admission,
+        final OpenChain chain,
+        final CycleBudget budget,
+        final SendPayloads payloads)
     {
         this.writer = writer;
-        this.log = writer.appender();
-        this.topics = topics;
-        this.producers = producers;
-        this.lastValues = lastValues;
-        this.slab = slab;
-        this.largePayloads = largePayloads;
+        this.admission = admission;
+        this.chain = chain;
+        this.budget = budget;
+        this.payloads = payloads;
+        log = writer.appender();
+        lastValues = admission.lastValues();
     }
 
-    /** Start a duty cycle with another budget of records; it stores no new messages if slaves are too far behind. */
-    void beginCycle(final boolean areBehind)
+    /** Append an event of kind SEND, SEND_BATCH or SEND_DEFERRED, or as much of it as this cycle allows. */
+    AppendResult append(final BrokerEvent event)
     {
-        areSlavesBehind = areBehind;
-        batchRecordsLeft = RECORDS_PER_CYCLE;
-    }
-
-    /**
-     * Append the messages of an event, or as many as this cycle allows.
-     *
-     * @param event of kind SEND, SEND_BATCH or SEND_DEFERRED.
-     * @return {@link #DONE}, {@link #UNFINISHED} or {@link #NOT_READY}.
-     */
-    int append(final BrokerEvent event)
-    {
-        if (EventKind.SEND_DEFERRED == event.kind)
+        final AppendResult result =
+            EventKind.SEND_DEFERRED == event.kind ? appendDeferred(event) : appendToQueue(event);
+        if (!result.isPending())
         {
-            return appendDeferred(event);
+            payloads.finish(event);
         }
 
-        // What has begun continues, even if the topic is deleted in the meantime. What is stored already is not refused
-        // because of its topic: the producer would send it to another broker, too.
-        if (!isUnfinished() && (0 != event.producerId && isDecided(event) || !findTarget(event) || !fitsKeys(event)))
-        {
-            finish(event);
-            return DONE;
-        }
-
-        final UnsafeBuffer source = source(event);
-        final int sourceOffset = sourceOffset(event);
-
-        return EventKind.SEND == event.kind ?
-            appendSingle(event, target, source, sourceOffset) : appendBatch(event, target, source, sourceOffset);
+        return result;
     }
 
-    /** The queue of the first message of a run; null if that message would not be appended. */
-    TopicQueue targetIfNew(final BrokerEvent run)
+    /** Append the next message of a step to the open chain, as a record with the next offset of a queue. */
+    AppendResult appendToChain(
+        final BrokerEvent step, final TopicQueue queue, final UnsafeBuffer source, final int entry)
     {
-        return 0 != run.producerId && isDecided(run) || isDenied(run, topics.byId(run.topicId)) || !findTarget(run) ?
-            null : target;
-    }
-
-    /**
-     * The queue that a step names for one of its messages, after {@link LastValueKeys#beginCheck}.
-     *
-     * @return null, with the reason in the status, if the message is refused.
-     */
-    TopicQueue targetOfEntry(final BrokerEvent step, final DirectBuffer source, final int entry)
-    {
-        if (findTarget(step) && null != targetKeys)
-        {
-            step.status = lastValues.checkEntry(targetKeys, source, entry).status();
-        }
-        return ErrorCode.OK.status() == step.status ? target : null;
-    }
-
-    /** Whether a step may start in this cycle. Cycles must end between steps too, or no timer would be served. */
-    boolean hasBudget(final BrokerEvent step)
-    {
-        return batchRecordsLeft >=
-            Math.min(RECORDS_PER_CYCLE, step.messageCount + step.payloadLength / LENGTH_PER_RECORD);
-    }
-
-    /** The messages of a batch record count too: steps would otherwise outrun the dispatcher. */
-    void spendBudget(final int messageCount)
-    {
-        batchRecordsLeft -= messageCount;
-    }
-
-    /** The first record of a step is appended. The event is unfinished until {@link #endChain} or {@link #takeBack}. */
-    void beginChain(final long position, final Runnable revertQueues)
-    {
-        startPosition = position;
-        openChain = revertQueues;
-    }
-
-    /** Append a message of that step as a record, with the results of {@link #append}, or {@link #REFUSED}. */
-    int appendToChain(
-        final BrokerEvent step, final TopicQueue queue, final int index, final UnsafeBuffer source, final int entry)
-    {
-        if (batchRecordsLeft <= 0)
+        Invariant.check(chain.isOpen(), "the messages of a step follow its offsets");
+        if (budget.isSpent())
         {
             return UNFINISHED;
         }
 
         step.topicId = queue.topicId();
         step.queueId = queue.queueId();
-        targetKeys = lastValues.topic(step.topicId);
+        keepsLastValues = null != lastValues.topic(step.topicId);
         readFields(source, entry);
-        batchRecordsLeft -= 1 + payloadLength() / LENGTH_PER_RECORD;
+        budget.spendOnStepRecord(payloadLength());
 
-        return appendRecord(step, queue.nextAppendOffset, index, source, BatchEntry.payloadOffset(entry));
+        return appendRecord(step, queue.nextAppendOffset, source, BatchEntry.payloadOffset(entry));
     }
 
-    void endChain(final BrokerEvent step)
+    private AppendResult appendToQueue(final BrokerEvent event)
     {
-        openChain = null;
-        remember(step);
-    }
-
-    TopicTable topics()
-    {
-        return topics;
-    }
-
-    ProducerTable producers()
-    {
-        return producers;
-    }
-
-    LastValueKeys lastValues()
-    {
-        return lastValues;
-    }
-
-    PayloadSlab slab()
-    {
-        return slab;
-    }
-
-    /** Whether the topic exists, and the sender may not write to it. */
-    static boolean isDenied(final BrokerEvent send, final Topic topic)
-    {
-        final User user = send.session.user;
-        return null != user && null != topic && !user.rights().mayWrite(topic.id(), topic.name());
-    }
-
-    private boolean findTarget(final BrokerEvent event)
-    {
-        final Topic topic = topics.byId(event.topicId);
-        if (isDenied(event, topic))
+        // An open chain continues, even if its topic was deleted in the meantime.
+        if (!chain.isOpen() && !admission.admit(event))
         {
-            event.status = ErrorCode.ACCESS_DENIED.status();
-            event.session.onRefusal("send", topic.name(), null, ErrorCode.ACCESS_DENIED);
-            return false;
+            return REFUSED;
         }
 
-        target = null == topic ? null : topic.queue(event.queueId);
-        targetKeys = lastValues.topic(event.topicId);
-        event.status = (null == topic ? ErrorCode.TOPIC_NOT_FOUND :
-            null == target ? ErrorCode.QUEUE_NOT_FOUND :
-            areSlavesBehind ? ErrorCode.SLAVES_BEHIND : target.writeStatus()).status();
-
-        return ErrorCode.OK.status() == event.status;
-    }
-
-    /** Whether the messages of an event are within the limits of their topic's last values, if it keeps any. */
-    private boolean fitsKeys(final BrokerEvent event)
-    {
-        if (null != targetKeys)
-        {
-            event.status = lastValues.check(targetKeys, event, source(event), sourceOffset(event)).status();
-        }
-        return ErrorCode.OK.status() == event.status;
-    }
-
-    /** The limits of last values are checked when a message enters its queue, so its send must do that. */
-    private boolean takesDeferred(final BrokerEvent event)
-    {
-        event.status = (null == targetKeys ? ErrorCode.OK : ErrorCode.VALUE_DEFERRED).status();
-        return null == targetKeys;
-    }
-
-    private int appendSingle(
-        final BrokerEvent event, final TopicQueue queue, final UnsafeBuffer source, final int sourceOffset)
-    {
-        readFields(event);
-        final int result = appendRecord(event, queue.nextAppendOffset, 0, source, sourceOffset);
-        if (result < DONE)
-        {
-            return result;
-        }
+        final TopicQueue queue = admission.target();
+        keepsLastValues = admission.keepsLastValues();
+        final AppendResult result =
+            EventKind.SEND == event.kind ? appendSingle(event, queue.nextAppendOffset) : appendBatch(event, queue);
         if (DONE == result)
         {
-            onStored(event, queue);
+            Invariant.checkEqual(event.queueOffset, queue.nextAppendOffset, "queue offsets are consecutive");
+            chain.close();
+            queue.nextAppendOffset += event.messageCount;
+            admission.remember(event);
         }
-        finish(event);
+        else if (REFUSED == result)
+        {
+            chain.takeBack();
+        }
 
-        return DONE;
+        return result;
     }
 
-    private int appendBatch(
-        final BrokerEvent event, final TopicQueue queue, final UnsafeBuffer source, final int sourceOffset)
+    private AppendResult appendSingle(final BrokerEvent event, final long queueOffset)
     {
-        int budget = COPY_SLICE_LENGTH;
-        while (batchIndex < event.messageCount)
+        readFields(event);
+        return appendRecord(event, queueOffset, payloads.buffer(event), payloads.offset(event));
+    }
+
+    private AppendResult appendBatch(final BrokerEvent event, final TopicQueue queue)
+    {
+        final UnsafeBuffer source = payloads.buffer(event);
+        final int sourceOffset = payloads.offset(event);
+        int bytesLeft = COPY_SLICE_LENGTH;
+        while (chain.doneCount() < event.messageCount)
         {
-            if (budget <= 0 || batchRecordsLeft <= 0)
+            if (bytesLeft <= 0 || budget.isSpent())
             {
                 return UNFINISHED;
             }
 
-            final int entry = sourceOffset + batchOffset;
+            final int entry = sourceOffset + chain.doneLength();
+            final long queueOffset = queue.nextAppendOffset + chain.doneCount();
             readFields(source, entry);
-            final int result = appendRecord(
-                event, queue.nextAppendOffset + batchIndex, batchIndex, source, entry + BatchEntry.HEADER_LENGTH);
-            if (REFUSED == result)
-            {
-                takeBack();
-                finish(event);
-                return DONE;
-            }
+            final AppendResult result = appendRecord(event, queueOffset, source, BatchEntry.payloadOffset(entry));
             if (DONE != result)
             {
                 return result;
             }
-            budget -= payloadLength();
-            batchRecordsLeft--;
-            batchOffset += BatchEntry.entryLength(payloadLength());
-            batchIndex++;
+            bytesLeft -= payloadLength();
+            budget.spend(1);
+            chain.onMessageDone(BatchEntry.entryLength(payloadLength()));
         }
-
-        batchIndex = 0;
-        batchOffset = 0;
-        onStored(event, queue);
-        finish(event);
+        Invariant.checkEqual(chain.doneLength(), event.payloadLength, "the records of a batch hold all its entries");
 
         return DONE;
     }
 
-    private int appendDeferred(final BrokerEvent event)
+    private AppendResult appendDeferred(final BrokerEvent event)
     {
         event.isSampled = false;
-        final int admitted = isUnfinished() ? DONE : admit(event, event.sendKind);
-        readFields(event);
-        final int result = DONE != admitted ? admitted :
-            appendRecord(event, fields.queueOffset, 0, source(event), sourceOffset(event));
-        if (result < DONE)
+        if (!chain.isOpen())
         {
-            return result;
+            final AppendResult admitted = admission.admitDeferred(event);
+            if (DONE != admitted)
+            {
+                return admitted;
+            }
+            keepsLastValues = false;
+            readDeferredFields(event);
         }
+
+        final AppendResult result = appendSingle(event, fields.queueOffset);
         if (DONE == result)
         {
-            remember(event);
+            chain.close();
+            admission.remember(event);
             event.sendKind.onAppended(event);
         }
-        finish(event);
 
-        return DONE;
+        return result;
     }
 
-    /** Returns {@link #DONE} with the fields of the record, {@link #REFUSED} or {@link #NOT_READY}. */
-    private int admit(final BrokerEvent event, final SendKind kind)
+    private void readDeferredFields(final BrokerEvent event)
     {
-        targetKeys = null;
-        if (0 != event.producerId && isDecided(event) ||
-            kind.hasMessage() && !(findTarget(event) && takesDeferred(event)))
-        {
-            return REFUSED;
-        }
-        final ErrorCode status = kind.admit(event, source(event), sourceOffset(event));
-        if (ErrorCode.OK != status)
-        {
-            return null == status ? NOT_READY : refuse(event, status);
-        }
-        if (kind.hasMessage() &&
-            !writer.waiting().hasRoom(event.session.user, RecordLayout.maxRecordLength(event.payloadLength)))
-        {
-            return refuse(event, event.session.refuseWaiting("send", topics.nameOf(event.topicId)));
-        }
-
         fields.inQueue(event.topicId, event.queueId, 0);
         fields.tagHash = event.tagHash;
         fields.userFlag = event.userFlag;
@@ -374,8 +203,7 @@ public final class MessageAppender
         fields.producerSequence = event.producerSequence;
         fields.producerEpoch = event.producerEpoch;
         fields.reconsumeCount = 0;
-        kind.header(event, fields);
-        return DONE;
+        event.sendKind.header(event, fields);
     }
 
     private void readFields(final BrokerEvent event)
@@ -396,96 +224,23 @@ public final class MessageAppender
         tagHash = BatchEntry.tagHash(source, entry);
     }
 
-    UnsafeBuffer source(final BrokerEvent event)
+    /** Append or continue the record of the message whose fields were read last. */
+    private AppendResult appendRecord(
+        final BrokerEvent event, final long queueOffset, final UnsafeBuffer source, final int payloadOffset)
     {
-        return null == event.largePayload ? slab.buffer() : event.largePayload.buffer();
-    }
-
-    int sourceOffset(final BrokerEvent event)
-    {
-        return null == event.largePayload ? slab.offset(event.slabPosition) : 0;
-    }
-
-    /**
-     * Whether an idempotent producer gets an answer without an append: the send is stored already, that is not known
-     * any more, or another instance of the producer has taken over.
-     */
-    boolean isDecided(final BrokerEvent event)
-    {
-        final Producer producer = producers.get(event.producerId);
-        if (null == producer)
+        if (!chain.hasClaim())
         {
-            final boolean isForgotten = event.isRepeated && producers.isIncomplete();
-            event.status = (isForgotten ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.OK).status();
-        }
-        else if (event.producerEpoch != producer.epoch())
-        {
-            final boolean isReplaced = event.producerEpoch < producer.epoch();
-            event.status = (isReplaced ? ErrorCode.PRODUCER_REPLACED : ErrorCode.OK).status();
-        }
-        else
-        {
-            final int send = producer.find(event.producerSequence);
-            if (send >= 0)
+            final AppendResult begun = beginRecord(event, queueOffset);
+            if (DONE != begun)
             {
-                event.position = producer.position(send);
-                event.queueOffset = producer.queueOffset(send);
-                event.recordLength = producer.recordLength(send);
-                // It may not be committed yet.
-                event.endPosition = producer.endPosition(send);
-                return true;
+                return begun;
             }
-            // Reject a send if a later one is stored, to preserve their order.
-            final boolean isLate = producer.hasPassed(event.producerSequence);
-            event.status = (Producer.FORGOTTEN == send ? ErrorCode.OUTCOME_UNKNOWN :
-                isLate ? ErrorCode.SESSION_EXPIRED : ErrorCode.OK).status();
         }
 
-        return ErrorCode.OK.status() != event.status;
-    }
-
-    private void onStored(final BrokerEvent event, final TopicQueue queue)
-    {
-        queue.nextAppendOffset += event.messageCount;
-        remember(event);
-    }
-
-    private void remember(final BrokerEvent event)
-    {
-        if (0 != event.producerId)
-        {
-            producers.add(event.producerId, event.producerEpoch, event.producerSequence, event.position,
-                event.queueOffset, event.recordLength, event.endPosition);
-        }
-    }
-
-    private int appendRecord(
-        final BrokerEvent event,
-        final long queueOffset,
-        final int index,
-        final UnsafeBuffer source,
-        final int payloadOffset)
-    {
+        final int payload = chain.claimedPayload();
         final int payloadLength = payloadLength();
-        if (NONE == openPayload)
-        {
-            final boolean isFirst = 0 == index && null == openChain;
-            if (isFirst)
-            {
-                startPosition = writer.appendPosition();
-            }
-            final int room = isFirst ? room(event) : 0;
-            final int payload = room < 0 ? room : claim(event, queueOffset, index);
-            if (payload < 0)
-            {
-                return onNoRoom(event, payload);
-            }
-            openPayload = payload;
-            copiedLength = 0;
-        }
-
         final int slice = Math.min(payloadLength - copiedLength, COPY_SLICE_LENGTH);
-        log.buffer().putBytes(openPayload + copiedLength, source, payloadOffset + copiedLength, slice);
+        log.buffer().putBytes(payload + copiedLength, source, payloadOffset + copiedLength, slice);
         copiedLength += slice;
         if (copiedLength < payloadLength)
         {
@@ -496,12 +251,12 @@ public final class MessageAppender
         final long position = log.position();
         event.endPosition = EventKind.SEND_DEFERRED == event.kind && event.sendKind.isAppliedAtCommit() ?
             writer.publishMetadata() : writer.publish();
-        if (null != targetKeys)
+        if (keepsLastValues)
         {
-            lastValues.onAppended(log.buffer(), openPayload - extensionLength - RecordLayout.HEADER_LENGTH, position);
+            lastValues.onAppended(log.buffer(), payload - extensionLength - RecordLayout.HEADER_LENGTH, position);
         }
-        openPayload = NONE;
-        if (0 == index)
+        chain.onPublished();
+        if (0 == chain.doneCount())
         {
             event.position = position;
             event.queueOffset = queueOffset;
@@ -511,12 +266,38 @@ public final class MessageAppender
         return DONE;
     }
 
+    /** Claim the next record of a send. The first record needs space for all, and opens the chain. */
+    private AppendResult beginRecord(final BrokerEvent event, final long queueOffset)
+    {
+        final boolean isFirst = !chain.isOpen();
+        final AppendResult room = isFirst ? admission.checkRoom(event) : DONE;
+        if (DONE != room)
+        {
+            return room;
+        }
+
+        final long startPosition = writer.appendPosition();
+        final int payload = claim(event, queueOffset, chain.doneCount());
+        if (payload < 0)
+        {
+            return SendAdmission.onNoRoom(event, payload);
+        }
+        if (isFirst)
+        {
+            chain.open(startPosition);
+        }
+        chain.onClaimed(payload);
+        copiedLength = 0;
+
+        return DONE;
+    }
+
     private int payloadLength()
     {
         return keysLength + propertiesLength + bodyLength;
     }
 
-    /** Claim a record and write its header; where its keys begin, or why there is none. */
+    /** Claim a record and write its header. Returns the offset of its keys, or a negative result of the writer. */
     private int claim(final BrokerEvent event, final long queueOffset, final int index)
     {
         if (EventKind.SEND_DEFERRED == event.kind)
@@ -552,115 +333,5 @@ public final class MessageAppender
             log.header().continueBatch();
         }
         return record + RecordLayout.HEADER_LENGTH + extensionLength;
-    }
-
-    /** End of the log without the part of an unfinished event: readers and forces never come into a batch. */
-    long endPosition()
-    {
-        return isUnfinished() ? startPosition : writer.appendPosition();
-    }
-
-    /** Take back the part of an unfinished event that was appended. */
-    void takeBack()
-    {
-        if (NONE != openPayload)
-        {
-            log.abandon();
-            openPayload = NONE;
-        }
-        if (batchIndex > 0 || null != openChain)
-        {
-            log.cut(startPosition);
-            lastValues.revert(startPosition);
-            batchIndex = 0;
-            batchOffset = 0;
-        }
-        if (null != openChain)
-        {
-            openChain.run();
-            openChain = null;
-        }
-    }
-
-    /** Release the slab space of all finished events. */
-    void releasePayloads()
-    {
-        if (hasSlabToRelease)
-        {
-            hasSlabToRelease = false;
-            slab.release(slabReleased);
-        }
-    }
-
-    /** Whether part of an event was appended and the rest is to follow, so that nothing else can be appended. */
-    boolean isUnfinished()
-    {
-        return NONE != openPayload || batchIndex > 0 || null != openChain;
-    }
-
-    /** Store nothing of an event, which is refused. */
-    void giveUp(final BrokerEvent event)
-    {
-        takeBack();
-        event.endPosition = 0;
-        finish(event);
-    }
-
-    /** Whether there is space for all records of an event: a batch is stored or refused as a whole. */
-    private int room(final BrokerEvent event)
-    {
-        if (EventKind.SEND_DEFERRED == event.kind && !event.sendKind.hasMessage())
-        {
-            return writer.hasRoomForWaiting(HEADERS_LENGTH) ? 0 : RecordWriter.STORAGE_FULL;
-        }
-        if (1 == event.messageCount)
-        {
-            return writer.room(event.payloadLength + HEADERS_LENGTH + RecordLayout.ALIGNMENT, 1);
-        }
-
-        final long recordsLength =
-            event.payloadLength + event.messageCount * (long)(HEADERS_LENGTH - BatchEntry.HEADER_LENGTH);
-        final long longestLength =
-            event.payloadLength - (event.messageCount - 1L) * BatchEntry.HEADER_LENGTH + HEADERS_LENGTH;
-
-        return roomForChain(recordsLength, longestLength, event.messageCount);
-    }
-
-    /** Returns 0 if records that continue each other fit, otherwise a result for {@link #onNoRoom}. */
-    int roomForChain(final long recordsLength, final long longestLength, final int count)
-    {
-        // The unused end of a segment is shorter than the longest record.
-        final long length = recordsLength + longestLength;
-        // The flusher does not write a part of a batch, so all of it must fit the tail window.
-        return length > log.buffer().capacity() - StoragePages.PAGE_LENGTH ? TOO_LONG : writer.room(length, count);
-    }
-
-    /** Turn the negative result of a claim into {@link #NOT_READY} or {@link #REFUSED}. */
-    int onNoRoom(final BrokerEvent event, final int result)
-    {
-        return NOT_READY == result ? NOT_READY :
-            refuse(event, TOO_LONG == result ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.STORAGE_FULL);
-    }
-
-    int refuse(final BrokerEvent event, final ErrorCode status)
-    {
-        event.status = status.status();
-        event.endPosition = 0;
-        return REFUSED;
-    }
-
-    /** The payload of an event is not needed any more. */
-    void finish(final BrokerEvent event)
-    {
-        if (null == event.largePayload)
-        {
-            slabReleased = PayloadSlab.end(event.slabPosition, event.payloadLength);
-            hasSlabToRelease = true;
-        }
-        else
-        {
-            largePayloads.release(event.largePayload);
-            event.largePayload = null;
-        }
     }
 }

@@ -11,6 +11,7 @@ import io.perigee.broker.request.Server;
 import io.perigee.broker.session.User;
 import io.perigee.broker.state.AuditQueue;
 import io.perigee.broker.state.Term;
+import io.perigee.invariant.Invariant;
 import io.perigee.pipeline.EventRing;
 import io.perigee.pipeline.Position;
 import io.perigee.pipeline.RingStage;
@@ -19,15 +20,27 @@ import io.perigee.raft.Leadership;
 
 import static io.perigee.broker.config.BrokerContext.FRAMES_PER_CYCLE;
 
-/** Takes the events of the ring in order, in every role: appends sends, serves requests, and refuses the rest. */
+/**
+ * Takes the events of the ring, in every role. Part of the sequencer.
+ * <ol>
+ * <li>A send is appended if this broker writes the log, and the send's session belongs to the current term.
+ * <li>A request is checked against the rights of its session, and served if the role serves its kind.
+ * <li>Any other send or request is refused.
+ * <li>The event gets its term, and passes to the ack stage.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>Events leave in the order of the ring: an event that has to wait holds back all later ones.
+ * <li>No request is served while a chain is open.
+ * </ul>
+ */
 final class RequestLoop
 {
     private final RingStage stage;
     private final EventRing<BrokerEvent> ring;
     private final RecordWriter writer;
-    private final MessageAppender messages;
-    private final RunAppender runs;
-    private final StepAppender steps;
+    private final SendAppenders sends;
+    private final OpenChain chain;
     private final GroupCommit groupCommit;
     private final LatencyTracer tracer;
     private final Position append;
@@ -37,16 +50,15 @@ final class RequestLoop
         final RingStage stage,
         final EventRing<BrokerEvent> ring,
         final RecordWriter writer,
-        final StepAppender steps,
+        final SendAppenders sends,
         final GroupCommit groupCommit)
     {
         this.stage = stage;
         this.ring = ring;
         this.writer = writer;
-        this.steps = steps;
+        this.sends = sends;
         this.groupCommit = groupCommit;
-        messages = steps.messages();
-        runs = new RunAppender(writer, messages);
+        chain = sends.chain();
         tracer = ctx.tracer();
         append = ctx.positions().append();
     }
@@ -54,23 +66,23 @@ final class RequestLoop
     /**
      * Take events until one has to wait, or the cycle has had its share.
      *
-     * @param leadership of a group's leader; otherwise null.
-     * @return how much was done.
+     * @param leadership is null unless this broker leads a Raft group.
+     * @return the amount of work done.
      */
     int take(final Server server, final Term term, final Leadership leadership, final long nowNs)
     {
         final boolean writesLog = server.writesLog();
         int workCount = 0;
         while (workCount < FRAMES_PER_CYCLE && stage.hasNext() &&
-            (!writesLog || messages.isUnfinished() || writer.hasWindow()))
+            (!writesLog || chain.isOpen() || writer.hasWindow()))
         {
             final BrokerEvent event = ring.get(stage.next());
             if (event.isSend() && writesLog && term == event.session.term)
             {
-                final int result = append(event);
-                if (MessageAppender.DONE != result)
+                final AppendResult result = append(event);
+                if (result.isPending())
                 {
-                    return workCount + (MessageAppender.UNFINISHED == result ? 1 : 0);
+                    return workCount + (AppendResult.UNFINISHED == result ? 1 : 0);
                 }
             }
             else if (!isDone(event, server, term, leadership, nowNs))
@@ -88,7 +100,7 @@ final class RequestLoop
     /** Give up the send of which a part is appended, if there is one, because the term ends. */
     void abandon(final Server server, final Term term)
     {
-        if (messages.isUnfinished())
+        if (chain.isOpen())
         {
             final BrokerEvent event = ring.get(stage.next());
             refuse(event, server);
@@ -97,11 +109,10 @@ final class RequestLoop
         }
     }
 
-    private int append(final BrokerEvent event)
+    private AppendResult append(final BrokerEvent event)
     {
-        final int result = EventKind.SEND_RUN == event.kind ? runs.append(event) :
-            EventKind.SEND_STEP == event.kind ? steps.append(event) : messages.append(event);
-        if (MessageAppender.DONE == result)
+        final AppendResult result = sends.append(event);
+        if (!result.isPending())
         {
             if (event.isSampled && ErrorCode.OK.status() == event.status)
             {
@@ -121,7 +132,7 @@ final class RequestLoop
             event.session.term = term;
             // The answer names the term, and no term that a client has heard of is used twice.
             event.endPosition = term.readyPosition();
-            // An empty log does not have the identity of the group's yet.
+            // A follower with an empty log refuses sessions, because it does not have the group's log id yet.
             event.status = Server.FOLLOWER == server && 0 == append.get() ? server.refusal().status() : event.status;
         }
         else if (EventKind.CLOSE == event.kind)
@@ -141,8 +152,8 @@ final class RequestLoop
     }
 
     /**
-     * A session of an ended term connects again, and must not meet its own old requests. Those that any slave serves
-     * change nothing.
+     * Requests from a session of an ended term are refused: its client connects again, and must not meet their effects.
+     * A slave still serves those that change nothing.
      */
     private static boolean isServed(final Request request, final Server server, final Term term)
     {
@@ -152,6 +163,7 @@ final class RequestLoop
 
     private boolean serve(final BrokerEvent event, final Server server, final Leadership leadership, final long nowNs)
     {
+        Invariant.check(!chain.isOpen(), "no request is served inside a chain");
         final Request request = event.request;
         final User user = request.session.user;
         if (null != user && !request.isAllowed(user.rights()) ||
@@ -178,7 +190,7 @@ final class RequestLoop
         return true;
     }
 
-    /** A change is passed on by the ack stage, with its final result. */
+    /** Audit a refused request now. A change is only noted: the ack stage audits it with its final result. */
     private static void audit(final Request request)
     {
         final int status = request.status;
@@ -201,11 +213,7 @@ final class RequestLoop
     {
         if (event.isSend())
         {
-            messages.giveUp(event);
-        }
-        if (EventKind.SEND_STEP == event.kind)
-        {
-            steps.onRefused(event);
+            sends.giveUp(event);
         }
         event.status =
             (event.isSend() && Server.MASTER == server ? ErrorCode.OUTCOME_UNKNOWN : server.refusal()).status();

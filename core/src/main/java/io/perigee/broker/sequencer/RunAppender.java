@@ -9,6 +9,7 @@ import io.perigee.broker.request.RunResults;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
+import io.perigee.invariant.Invariant;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.BatchPacker;
@@ -18,12 +19,22 @@ import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import static io.perigee.broker.sequencer.MessageAppender.DONE;
-import static io.perigee.broker.sequencer.MessageAppender.NOT_READY;
+import static io.perigee.broker.sequencer.AppendResult.DONE;
+import static io.perigee.broker.sequencer.AppendResult.NOT_READY;
 
 /**
- * Appends a run as one batch record. If that is not possible for all its messages, or not yet for all replicas, each
- * message is appended or refused as if it had come alone. Part of the sequencer.
+ * Appends a run, which is consecutive sends of one session, as one batch record. Part of the sequencer.
+ * <ol>
+ * <li>{@link SendAdmission} checks the first message. All queues, the last values, the version gate and the disk must
+ *     then accept the run.
+ * <li>The entries are copied from the slab, and packed if that makes them shorter.
+ * <li>Each message gets its queue offset and its result, and the record is published.
+ * </ol>
+ * If a check fails, {@link MessageAppender} appends or refuses each message as if it had come alone. Invariants:
+ * <ul>
+ * <li>Each message gets exactly one result, in the order of the sends.
+ * <li>A run never leaves the {@link OpenChain} open.
+ * </ul>
  */
 final class RunAppender
 {
@@ -33,6 +44,9 @@ final class RunAppender
     private final LogAppender log;
     private final TopicTable topics;
     private final ProducerTable producers;
+    private final SendAdmission admission;
+    private final OpenChain chain;
+    private final SendPayloads payloads;
     private final MessageAppender messages;
     private final LastValueKeys lastValues;
     private final PayloadSlab slab;
@@ -40,30 +54,38 @@ final class RunAppender
     private final RunResults results = new RunResults();
     private final BatchPacker packer = new BatchPacker();
     private final BrokerEvent single = new BrokerEvent();
-    /** The queue of each message of the run at hand, unless the run has a stride. */
+    /** The queue of each message of the run that is being appended. A run with a stride has only one queue. */
     private final TopicQueue[] queues = new TopicQueue[BatchLayout.MAX_LENGTH / BatchLayout.SHORT_HEADER_LENGTH];
 
-    RunAppender(final RecordWriter writer, final MessageAppender messages)
+    RunAppender(
+        final RecordWriter writer,
+        final SendAdmission admission,
+        final OpenChain chain,
+        final SendPayloads payloads,
+        final MessageAppender messages)
     {
         this.writer = writer;
+        this.admission = admission;
+        this.chain = chain;
+        this.payloads = payloads;
         this.messages = messages;
         log = writer.appender();
-        topics = messages.topics();
-        producers = messages.producers();
-        lastValues = messages.lastValues();
-        slab = messages.slab();
+        topics = admission.topics();
+        producers = admission.producers();
+        lastValues = admission.lastValues();
+        slab = payloads.slab();
         entries = slab.buffer();
     }
 
-    /** Returns {@link MessageAppender#DONE}, or {@link MessageAppender#NOT_READY} to continue in the next cycle. */
-    int append(final BrokerEvent run)
+    /** Returns DONE when each message of the run has its result, or NOT_READY to continue in the next cycle. */
+    AppendResult append(final BrokerEvent run)
     {
         if (0 == run.doneCount && !results.hasRoom(run))
         {
             return NOT_READY;
         }
 
-        final TopicQueue first = 0 == run.doneCount ? messages.targetIfNew(run) : null;
+        final TopicQueue first = firstQueue(run);
         final boolean isBatch = null != first && (run.stride > 0 || findQueues(run, first)) &&
             lastValues.fitsRun(run, entries, slab.offset(run.slabPosition)) &&
             0 == writer.gate().admit(RecordType.BATCH) &&
@@ -81,11 +103,17 @@ final class RunAppender
         }
 
         appendBatch(run, first, record, length);
-        messages.finish(run);
+        payloads.finish(run);
         return DONE;
     }
 
-    /** Returns false if a queue refuses its message. */
+    /** The queue of a run's first message; null if that message is not admitted, or has its result already. */
+    private TopicQueue firstQueue(final BrokerEvent run)
+    {
+        return 0 == run.doneCount && admission.admitFirst(run) ? admission.target() : null;
+    }
+
+    /** Find the queue of each message of a run. Returns false if a queue refuses its message. */
     private boolean findQueues(final BrokerEvent run, final TopicQueue first)
     {
         int entry = slab.offset(run.slabPosition);
@@ -96,7 +124,7 @@ final class RunAppender
             {
                 final Topic topic = topics.byId(BatchLayout.topicId(entries, 0, entry));
                 queue = null == topic ? null : topic.queue(BatchLayout.queueId(entries, 0, entry));
-                if (null == queue || ErrorCode.OK != queue.writeStatus() || MessageAppender.isDenied(run, topic))
+                if (null == queue || ErrorCode.OK != queue.writeStatus() || SendAdmission.isDenied(run, topic))
                 {
                     return false;
                 }
@@ -107,7 +135,10 @@ final class RunAppender
         return true;
     }
 
-    /** Length of the entries in the log: less than in the slab if they are packed. No run waits for the gate. */
+    /**
+     * Plan the packing of a run, and return the length of its entries in the log. A run stays unpacked rather than wait
+     * for the version gate.
+     */
     private int pack(final BrokerEvent run)
     {
         final int length =
@@ -143,6 +174,7 @@ final class RunAppender
 
         if (run.stride > 0)
         {
+            Invariant.checkEqual(run.messageCount * run.stride, length, "the entries of a run have its stride");
             for (int i = 0; 0 != run.producerId && i < run.messageCount; i++)
             {
                 remember(run, i, run.position + (long)i * run.stride, first.nextAppendOffset + i, run.stride);
@@ -155,7 +187,8 @@ final class RunAppender
             assignOffsets(run, log.buffer(), start);
         }
 
-        writer.publish();
+        final long endPosition = writer.publish();
+        Invariant.checkEqual(run.endPosition, endPosition, "a run is acknowledged at the end of its record");
         if (0 == run.stride)
         {
             lastValues.onAppended(log.buffer(), record, run.position - BatchLayout.FIRST_ENTRY_OFFSET);
@@ -182,6 +215,7 @@ final class RunAppender
             results.add(run, 1, OK, queue.queueId(), queueOffset, position, length);
             entry += length;
         }
+        Invariant.checkEqual(run.position + entry - start, run.endPosition, "each entry of a run gets a queue offset");
     }
 
     private void remember(
@@ -191,16 +225,17 @@ final class RunAppender
             position, queueOffset, length, run.endPosition);
     }
 
-    /** The messages are too short to be copied in slices, so each is done or not begun. */
-    private int appendSingly(final BrokerEvent run)
+    /** Append or refuse each message of a run alone. These messages are too short to be copied in slices. */
+    private AppendResult appendSingly(final BrokerEvent run)
     {
         while (run.doneCount < run.messageCount)
         {
             final int entry = slab.offset(run.slabPosition) + run.doneLength;
             readSingle(run, entry);
             final int length = BatchLayout.entryLength(entries, entry);
-            if (DONE != messages.append(single))
+            if (messages.append(single).isPending())
             {
+                Invariant.check(!chain.isOpen(), "a message of a run is appended in one cycle");
                 return NOT_READY;
             }
 
@@ -212,6 +247,8 @@ final class RunAppender
             run.doneCount++;
             run.doneLength += length;
         }
+        Invariant.checkEqual(run.doneLength, run.payloadLength, "each entry of a run gets a result");
+
         return DONE;
     }
 

@@ -10,24 +10,39 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.StepLayout;
 import org.agrona.DirectBuffer;
 
-/** Checks all rows of a step before any of its records is appended. Part of the sequencer. */
+/**
+ * Checks all rows of a step before any of its records is appended. Part of the sequencer.
+ * <ol>
+ * <li>No earlier step of the same epoch was refused.
+ * <li>The log and the term are those that the step expects.
+ * <li>{@link StepInputs} accepts the inputs.
+ * <li>The queue of each condition ends at the expected offset.
+ * <li>{@link SendAdmission} accepts each message.
+ * </ol>
+ */
 final class StepAdmission
 {
     private final RecordWriter writer;
-    private final MessageAppender messages;
+    private final SendAdmission sends;
     private final LastValueKeys lastValues;
     private final StepInputs inputs;
     private final long logId;
     private final TopicQueue[] queues = new TopicQueue[StepLayout.MAX_MESSAGES];
     private int longestRowLength;
 
-    StepAdmission(final RecordWriter writer, final MessageAppender messages, final StepInputs inputs, final long logId)
+    StepAdmission(final RecordWriter writer, final SendAdmission sends, final StepInputs inputs, final long logId)
     {
         this.writer = writer;
-        this.messages = messages;
+        this.sends = sends;
         this.inputs = inputs;
         this.logId = logId;
-        lastValues = messages.lastValues();
+        lastValues = sends.lastValues();
+    }
+
+    /** The inputs of the step that was admitted last. Always the same instance. */
+    StepInputs inputs()
+    {
+        return inputs;
     }
 
     /** The queue of a message of the step that was admitted last. */
@@ -36,7 +51,7 @@ final class StepAdmission
         return queues[index];
     }
 
-    /** Length of the row of its longest message. */
+    /** Length of the longest message row of the step that was admitted last. */
     int longestRowLength()
     {
         return longestRowLength;
@@ -77,8 +92,8 @@ final class StepAdmission
     private ErrorCode checkCondition(final BrokerEvent step, final DirectBuffer payload, final int row)
     {
         readQueue(step, payload, row);
-        final Topic topic = messages.topics().byId(step.topicId);
-        if (MessageAppender.isDenied(step, topic) && !step.session.user.rights().mayUseTopic(topic.name()))
+        final Topic topic = sends.topics().byId(step.topicId);
+        if (SendAdmission.isDenied(step, topic) && !step.session.user.rights().mayUseTopic(topic.name()))
         {
             step.session.onRefusal("step", topic.name(), null, ErrorCode.ACCESS_DENIED);
             return ErrorCode.ACCESS_DENIED;
@@ -106,11 +121,11 @@ final class StepAdmission
         for (int i = 0; i < step.messageCount; i++)
         {
             readQueue(step, payload, row);
-            queues[i] = messages.targetOfEntry(step, payload, row + StepLayout.ENTRY_OFFSET);
-            if (null == queues[i])
+            if (!sends.admitEntry(step, payload, row + StepLayout.ENTRY_OFFSET))
             {
                 return ErrorCode.of(step.status);
             }
+            queues[i] = sends.target();
             final int length = StepLayout.messageLength(payload, row);
             longestRowLength = Math.max(longestRowLength, length);
             row += length;

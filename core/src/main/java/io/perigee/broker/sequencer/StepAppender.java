@@ -5,6 +5,7 @@ import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.StepInputs;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.broker.topic.TopicQueue;
+import io.perigee.invariant.Invariant;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordFormat;
@@ -16,66 +17,75 @@ import io.perigee.protocol.StepLayout;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
-import static io.perigee.broker.sequencer.MessageAppender.DONE;
-import static io.perigee.broker.sequencer.MessageAppender.REFUSED;
-import static io.perigee.broker.sequencer.MessageAppender.UNFINISHED;
+import static io.perigee.broker.sequencer.AppendResult.DONE;
+import static io.perigee.broker.sequencer.AppendResult.REFUSED;
+import static io.perigee.broker.sequencer.AppendResult.UNFINISHED;
+import static io.perigee.broker.sequencer.SendAdmission.HEADERS_LENGTH;
 
 /**
- * Appends a step as a chain of records, which the log keeps whole or not at all: an OFFSETS record with its inputs,
- * then its messages. These are one batch record if they fit, and otherwise a record each. A long chain takes several
- * duty cycles, in which nothing else is appended. Part of the sequencer.
+ * Appends a step as a chain of records. Part of the sequencer.
+ * <ol>
+ * <li>{@link SendAdmission} answers a duplicate, and {@link StepAdmission} checks all rows of a new step.
+ * <li>An OFFSETS record with the step's inputs opens the {@link OpenChain}.
+ * <li>The messages follow: as one batch record if they fit, and otherwise as a record each, which may take several duty
+ *     cycles.
+ * <li>The chain closes, and the group's offsets advance.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>The log keeps the offsets and the messages of a step together, or none of them.
+ * <li>After a refusal, no later step of the same session and epoch is stored.
+ * </ul>
  */
-public final class StepAppender
+final class StepAppender
 {
-    private static final int HEADERS_LENGTH = RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH;
-
     private final RecordWriter writer;
     private final LogAppender log;
+    private final SendAdmission sends;
+    private final StepAdmission admission;
+    private final OpenChain chain;
+    private final CycleBudget budget;
+    private final SendPayloads payloads;
     private final MessageAppender messages;
     private final StepInputs inputs;
-    private final StepAdmission admission;
     private final AtomicCounter storedSteps;
     private final AtomicCounter refusedSteps;
-    private final Runnable revertQueues = this::revertQueues;
     private long offsetsPosition;
-    /** Messages of the step at hand that are appended as records of their own, and the length of their rows. */
-    private int doneCount;
-    private int doneLength;
 
-    public StepAppender(
+    StepAppender(
         final BrokerCounters counters,
         final RecordWriter writer,
-        final MessageAppender messages,
-        final StepInputs inputs,
-        final long logId)
+        final SendAdmission sends,
+        final StepAdmission admission,
+        final OpenChain chain,
+        final CycleBudget budget,
+        final SendPayloads payloads,
+        final MessageAppender messages)
     {
         this.writer = writer;
+        this.sends = sends;
+        this.admission = admission;
+        this.chain = chain;
+        this.budget = budget;
+        this.payloads = payloads;
         this.messages = messages;
-        this.inputs = inputs;
         log = writer.appender();
-        admission = new StepAdmission(writer, messages, inputs, logId);
+        inputs = admission.inputs();
         storedSteps = counters.stepsStored();
         refusedSteps = counters.stepsRefused();
     }
 
-    MessageAppender messages()
+    /** Append a step, or as much of it as this cycle allows. */
+    AppendResult append(final BrokerEvent step)
     {
-        return messages;
-    }
-
-    /** With the results of {@link MessageAppender#append}. */
-    int append(final BrokerEvent step)
-    {
-        final UnsafeBuffer payload = messages.source(step);
-        final int offset = messages.sourceOffset(step);
+        final UnsafeBuffer payload = payloads.buffer(step);
+        final int offset = payloads.offset(step);
         // A stored step has changed the ends that it expects, so its repetition must be found before any check.
-        if (messages.isUnfinished() || 0 == step.producerId || !messages.isDecided(step))
+        final boolean isNew = chain.isOpen() || !sends.isDecided(step);
+        final AppendResult result = isNew ? appendNew(step, payload, offset) : REFUSED;
+        if (result.isPending())
         {
-            final int result = appendNew(step, payload, offset);
-            if (result < DONE)
-            {
-                return result;
-            }
+            return result;
         }
 
         if (ErrorCode.OK.status() != step.status)
@@ -88,12 +98,15 @@ public final class StepAppender
             step.queueId = StepLayout.queueId(payload, offset);
         }
         step.isSampled &= step.messageCount > 0;
-        messages.finish(step);
+        payloads.finish(step);
 
-        return DONE;
+        return result;
     }
 
-    /** Refuse the later steps of its epoch too. The answer has the topic at fault in place of a position. */
+    /**
+     * A refused step ends its epoch, whose later steps are refused too. The answer has the topic at fault in place of a
+     * position.
+     */
     void onRefused(final BrokerEvent step)
     {
         if (StepLayout.REFUSED_EPOCH != step.stepEpoch)
@@ -104,18 +117,24 @@ public final class StepAppender
         refusedSteps.incrementRelease();
     }
 
-    private int appendNew(final BrokerEvent step, final UnsafeBuffer payload, final int offset)
+    private AppendResult appendNew(final BrokerEvent step, final UnsafeBuffer payload, final int offset)
     {
-        final int begun = messages.isUnfinished() ? DONE : begin(step, payload, offset);
-        final int result = DONE != begun ? begun :
+        final AppendResult begun = chain.isOpen() ? DONE : begin(step, payload, offset);
+        if (DONE != begun)
+        {
+            return begun;
+        }
+
+        final AppendResult result =
             isBatch(step) ? appendBatch(step, payload, offset) : appendRecords(step, payload, offset);
         if (REFUSED == result)
         {
-            messages.takeBack();
+            chain.takeBack();
         }
         else if (DONE == result)
         {
-            messages.endChain(step);
+            chain.close();
+            sends.remember(step);
             inputs.onAppended(offsetsPosition);
             storedSteps.incrementRelease();
         }
@@ -124,31 +143,37 @@ public final class StepAppender
     }
 
     /** Check the step, and append its offsets. */
-    private int begin(final BrokerEvent step, final UnsafeBuffer payload, final int offset)
+    private AppendResult begin(final BrokerEvent step, final UnsafeBuffer payload, final int offset)
     {
-        if (!messages.hasBudget(step))
+        if (!budget.covers(step))
         {
             return UNFINISHED;
         }
         final ErrorCode status = admission.check(step, payload, offset);
         if (ErrorCode.OK != status)
         {
-            return messages.refuse(step, status);
+            return SendAdmission.refuse(step, status);
         }
         final int admitted = writer.gate().admitVersion(RecordFormat.STEPS_VERSION);
         if (RecordWriter.TOO_OLD == admitted)
         {
-            return messages.refuse(step, ErrorCode.STEPS_UNSUPPORTED);
+            return SendAdmission.refuse(step, ErrorCode.STEPS_UNSUPPORTED);
         }
+        final AppendResult room = 0 == admitted ? checkRoom(step) : SendAdmission.onNoRoom(step, admitted);
 
+        return DONE == room ? appendOffsets(step) : room;
+    }
+
+    private AppendResult appendOffsets(final BrokerEvent step)
+    {
         final long startPosition = writer.appendPosition();
-        final int room = admitted < 0 ? admitted : room(step);
-        final int record = room < 0 ? room : writer.claimMetadata(RecordType.OFFSETS, 0, inputs.bodyLength());
+        final int record = writer.claimMetadata(RecordType.OFFSETS, 0, inputs.bodyLength());
         if (record < 0)
         {
-            return messages.onNoRoom(step, record);
+            return SendAdmission.onNoRoom(step, record);
         }
 
+        chain.open(startPosition);
         inputs.putBody(log.buffer(), record + RecordLayout.HEADER_LENGTH);
         if (step.messageCount > 0)
         {
@@ -157,37 +182,38 @@ public final class StepAppender
         offsetsPosition = log.position();
         step.position = offsetsPosition;
         step.endPosition = writer.publish();
-        doneCount = 0;
-        doneLength = 0;
-        messages.beginChain(startPosition, revertQueues);
+        chain.onPublished();
 
         return DONE;
     }
 
     /** The offsets of a step may not use the reserve of a full disk: steps are too frequent for it. */
-    private int room(final BrokerEvent step)
+    private AppendResult checkRoom(final BrokerEvent step)
     {
         final int offsetsLength = RecordLayout.recordLength(inputs.bodyLength());
         final int recordCount = isBatch(step) ? 1 : step.messageCount;
         final int longestLength = isBatch(step) ? step.stepMessagesLength() : admission.longestRowLength();
 
-        return messages.roomForChain(offsetsLength + step.stepMessagesLength() + (long)recordCount * HEADERS_LENGTH,
-            Math.max(offsetsLength, HEADERS_LENGTH + longestLength), 1 + recordCount);
+        return sends.checkRoomForChain(
+            step,
+            offsetsLength + step.stepMessagesLength() + (long)recordCount * HEADERS_LENGTH,
+            Math.max(offsetsLength, HEADERS_LENGTH + longestLength),
+            1 + recordCount);
     }
 
-    /** The row of a message is as long as its full entry. */
+    /** Whether the messages of a step go into one batch record, where each entry is as long as its row in the step. */
     private static boolean isBatch(final BrokerEvent step)
     {
         return step.messageCount > 1 &&
             step.stepMessagesLength() <= BatchLayout.MAX_LENGTH - BatchLayout.FIRST_ENTRY_OFFSET;
     }
 
-    private int appendBatch(final BrokerEvent step, final UnsafeBuffer payload, final int offset)
+    private AppendResult appendBatch(final BrokerEvent step, final UnsafeBuffer payload, final int offset)
     {
         final int record = writer.claim(RecordLayout.EXTENSION_LENGTH + step.stepMessagesLength());
         if (record < 0)
         {
-            return messages.onNoRoom(step, record);
+            return SendAdmission.onNoRoom(step, record);
         }
 
         final TopicQueue first = admission.queue(0);
@@ -209,9 +235,11 @@ public final class StepAppender
         {
             length += putEntry(record, BatchLayout.FIRST_ENTRY_OFFSET + length, i, payload, firstEntry + length);
         }
+        Invariant.checkEqual(length, step.stepMessagesLength(), "the entries of a step fill its batch record");
         step.endPosition = writer.publish();
-        messages.spendBudget(step.messageCount);
-        messages.lastValues().onAppended(log.buffer(), record, position);
+        // Each message counts as a record: steps would otherwise outrun the dispatcher.
+        budget.spend(step.messageCount);
+        sends.lastValues().onAppended(log.buffer(), record, position);
 
         return DONE;
     }
@@ -234,30 +262,22 @@ public final class StepAppender
         return BatchLayout.entryLength(true, length);
     }
 
-    private int appendRecords(final BrokerEvent step, final UnsafeBuffer payload, final int offset)
+    private AppendResult appendRecords(final BrokerEvent step, final UnsafeBuffer payload, final int offset)
     {
-        while (doneCount < step.messageCount)
+        while (chain.doneCount() < step.messageCount)
         {
-            final TopicQueue queue = admission.queue(doneCount);
-            final int row = offset + doneLength;
-            final int result = messages.appendToChain(step, queue, doneCount, payload, row + StepLayout.ENTRY_OFFSET);
+            final TopicQueue queue = admission.queue(chain.doneCount());
+            final int row = offset + chain.doneLength();
+            final AppendResult result = messages.appendToChain(step, queue, payload, row + StepLayout.ENTRY_OFFSET);
             if (DONE != result)
             {
                 return result;
             }
-            queue.nextAppendOffset++;
-            doneCount++;
-            doneLength += StepLayout.messageLength(payload, row);
+            chain.takeOffset(queue);
+            chain.onMessageDone(StepLayout.messageLength(payload, row));
         }
+        Invariant.checkEqual(chain.doneLength(), step.stepMessagesLength(), "the records of a step hold all its rows");
 
         return DONE;
-    }
-
-    private void revertQueues()
-    {
-        for (int i = 0; i < doneCount; i++)
-        {
-            admission.queue(i).nextAppendOffset--;
-        }
     }
 }

@@ -1,0 +1,307 @@
+package io.perigee.broker.sequencer;
+
+import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.lastvalue.LastValueKeys;
+import io.perigee.broker.lastvalue.TopicKeys;
+import io.perigee.broker.producer.Producer;
+import io.perigee.broker.producer.ProducerTable;
+import io.perigee.broker.request.BrokerEvent;
+import io.perigee.broker.request.EventKind;
+import io.perigee.broker.request.SendKind;
+import io.perigee.broker.session.User;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.storage.StoragePages;
+import io.perigee.protocol.BatchEntry;
+import io.perigee.protocol.ErrorCode;
+import org.agrona.DirectBuffer;
+
+import static io.perigee.broker.sequencer.AppendResult.DONE;
+import static io.perigee.broker.sequencer.AppendResult.NOT_READY;
+import static io.perigee.broker.sequencer.AppendResult.REFUSED;
+
+/**
+ * Decides whether a send may be appended, for messages, runs and steps alike. Part of the sequencer. A send passes
+ * these checks in order, and the first that fails leaves the answer in its event:
+ * <ol>
+ * <li>The send is no duplicate from an idempotent producer. A duplicate gets the original result.
+ * <li>The sender may write to the topic, the queue exists and is writable, and required slaves keep up.
+ * <li>The keys are within the limits of the topic's last values.
+ * <li>The log has space for all records of the send.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>A duplicate is never refused because of its topic: the producer would send it to another broker, too.
+ * <li>No send is admitted while the {@link OpenChain} is open, so {@link #target()} stays valid for a whole chain.
+ * </ul>
+ */
+public final class SendAdmission
+{
+    /** Length of a record's header with its extension. */
+    static final int HEADERS_LENGTH = RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH;
+
+    private final RecordWriter writer;
+    private final TopicTable topics;
+    private final ProducerTable producers;
+    private final LastValueKeys lastValues;
+    private final SendPayloads payloads;
+    private TopicQueue target;
+    /** The last-value keys of the target's topic; null if that topic keeps no last values. */
+    private TopicKeys targetKeys;
+    private boolean areSlavesBehind;
+
+    public SendAdmission(
+        final RecordWriter writer,
+        final TopicTable topics,
+        final ProducerTable producers,
+        final LastValueKeys lastValues,
+        final SendPayloads payloads)
+    {
+        this.writer = writer;
+        this.topics = topics;
+        this.producers = producers;
+        this.lastValues = lastValues;
+        this.payloads = payloads;
+    }
+
+    TopicTable topics()
+    {
+        return topics;
+    }
+
+    ProducerTable producers()
+    {
+        return producers;
+    }
+
+    LastValueKeys lastValues()
+    {
+        return lastValues;
+    }
+
+    /** Set whether new messages are refused because required slaves are too far behind. */
+    void areSlavesBehind(final boolean areBehind)
+    {
+        areSlavesBehind = areBehind;
+    }
+
+    /** The queue of the message that was admitted last. */
+    TopicQueue target()
+    {
+        return target;
+    }
+
+    /** Whether the topic of {@link #target()} keeps last values. */
+    boolean keepsLastValues()
+    {
+        return null != targetKeys;
+    }
+
+    /** Whether a message or batch may be appended to its queue. */
+    boolean admit(final BrokerEvent event)
+    {
+        return !isDecided(event) && findTarget(event) && fitsKeys(event);
+    }
+
+    /** Whether the first message of a run may be appended. A denial is audited later, when it is tried alone. */
+    boolean admitFirst(final BrokerEvent run)
+    {
+        return !isDecided(run) && !isDenied(run, topics.byId(run.topicId)) && findTarget(run);
+    }
+
+    /** Whether a message of a step may enter the queue that the event names, after {@link LastValueKeys#beginCheck}. */
+    boolean admitEntry(final BrokerEvent step, final DirectBuffer source, final int entry)
+    {
+        if (findTarget(step) && null != targetKeys)
+        {
+            step.status = lastValues.checkEntry(targetKeys, source, entry).status();
+        }
+        return ErrorCode.OK.status() == step.status;
+    }
+
+    /** Returns DONE if a deferred send may be appended. Its {@link SendKind} may append other records first. */
+    AppendResult admitDeferred(final BrokerEvent event)
+    {
+        final SendKind kind = event.sendKind;
+        if (isDecided(event) || kind.hasMessage() && !(findTarget(event) && takesDeferred(event)))
+        {
+            return REFUSED;
+        }
+        final ErrorCode status = kind.admit(event, payloads.buffer(event), payloads.offset(event));
+        if (ErrorCode.OK != status)
+        {
+            return null == status ? NOT_READY : refuse(event, status);
+        }
+        if (kind.hasMessage() &&
+            !writer.waiting().hasRoom(event.session.user, RecordLayout.maxRecordLength(event.payloadLength)))
+        {
+            return refuse(event, event.session.refuseWaiting("send", topics.nameOf(event.topicId)));
+        }
+
+        return DONE;
+    }
+
+    /**
+     * Whether a send of an idempotent producer is answered without an append: it is a duplicate, its outcome is
+     * forgotten, a later send is stored, or another instance of the producer has taken over.
+     */
+    boolean isDecided(final BrokerEvent event)
+    {
+        return 0 != event.producerId && isDecidedBy(producers.get(event.producerId), event);
+    }
+
+    /** Keep the result of an appended send, so that its duplicates get the same one. */
+    void remember(final BrokerEvent event)
+    {
+        if (0 != event.producerId)
+        {
+            producers.add(event.producerId, event.producerEpoch, event.producerSequence, event.position,
+                event.queueOffset, event.recordLength, event.endPosition);
+        }
+    }
+
+    /** Returns DONE if the log has space for all records of a message, batch or deferred send. */
+    AppendResult checkRoom(final BrokerEvent event)
+    {
+        if (EventKind.SEND_DEFERRED == event.kind && !event.sendKind.hasMessage())
+        {
+            return writer.hasRoomForWaiting(HEADERS_LENGTH) ? DONE : refuse(event, ErrorCode.STORAGE_FULL);
+        }
+        if (1 == event.messageCount)
+        {
+            return checkSpace(event, event.payloadLength + HEADERS_LENGTH + RecordLayout.ALIGNMENT, 1);
+        }
+
+        final long recordsLength =
+            event.payloadLength + event.messageCount * (long)(HEADERS_LENGTH - BatchEntry.HEADER_LENGTH);
+        final long longestLength =
+            event.payloadLength - (event.messageCount - 1L) * BatchEntry.HEADER_LENGTH + HEADERS_LENGTH;
+
+        return checkRoomForChain(event, recordsLength, longestLength, event.messageCount);
+    }
+
+    /** Returns DONE if the log has space for a whole chain of records. */
+    AppendResult checkRoomForChain(
+        final BrokerEvent event, final long recordsLength, final long longestLength, final int count)
+    {
+        // The unused end of a segment is shorter than the longest record.
+        final long length = recordsLength + longestLength;
+        // The flusher does not write a part of a chain, so all of it must fit the tail window.
+        if (length > writer.appender().buffer().capacity() - StoragePages.PAGE_LENGTH)
+        {
+            return refuse(event, ErrorCode.MESSAGE_TOO_LARGE);
+        }
+
+        return checkSpace(event, length, count);
+    }
+
+    /** Turn a negative result of the {@link RecordWriter} into NOT_READY, or into a refusal for a full disk. */
+    static AppendResult onNoRoom(final BrokerEvent event, final int writerResult)
+    {
+        return RecordWriter.NOT_READY == writerResult ? NOT_READY : refuse(event, ErrorCode.STORAGE_FULL);
+    }
+
+    static AppendResult refuse(final BrokerEvent event, final ErrorCode status)
+    {
+        event.status = status.status();
+        event.endPosition = 0;
+        return REFUSED;
+    }
+
+    /** Whether the topic exists, and the sender may not write to it. */
+    static boolean isDenied(final BrokerEvent send, final Topic topic)
+    {
+        final User user = send.session.user;
+        return null != user && null != topic && !user.rights().mayWrite(topic.id(), topic.name());
+    }
+
+    private AppendResult checkSpace(final BrokerEvent event, final long length, final int recordCount)
+    {
+        final int room = writer.room(length, recordCount);
+        return 0 == room ? DONE : onNoRoom(event, room);
+    }
+
+    private boolean isDecidedBy(final Producer producer, final BrokerEvent event)
+    {
+        if (null == producer)
+        {
+            final boolean isForgotten = event.isRepeated && producers.isIncomplete();
+            event.status = (isForgotten ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.OK).status();
+        }
+        else if (event.producerEpoch != producer.epoch())
+        {
+            final boolean isReplaced = event.producerEpoch < producer.epoch();
+            event.status = (isReplaced ? ErrorCode.PRODUCER_REPLACED : ErrorCode.OK).status();
+        }
+        else
+        {
+            final int send = producer.find(event.producerSequence);
+            if (send >= 0)
+            {
+                event.position = producer.position(send);
+                event.queueOffset = producer.queueOffset(send);
+                event.recordLength = producer.recordLength(send);
+                // The original may not be committed yet, so the duplicate waits for the same position.
+                event.endPosition = producer.endPosition(send);
+                return true;
+            }
+            if (Producer.FORGOTTEN == send)
+            {
+                event.status = ErrorCode.OUTCOME_UNKNOWN.status();
+                return true;
+            }
+            // Reject a send if a later one is stored, to preserve their order.
+            final boolean isLate = producer.hasPassed(event.producerSequence);
+            event.status = (isLate ? ErrorCode.SESSION_EXPIRED : ErrorCode.OK).status();
+        }
+
+        return ErrorCode.OK.status() != event.status;
+    }
+
+    private boolean findTarget(final BrokerEvent event)
+    {
+        final Topic topic = topics.byId(event.topicId);
+        if (isDenied(event, topic))
+        {
+            event.status = ErrorCode.ACCESS_DENIED.status();
+            event.session.onRefusal("send", topic.name(), null, ErrorCode.ACCESS_DENIED);
+            return false;
+        }
+
+        target = null == topic ? null : topic.queue(event.queueId);
+        targetKeys = lastValues.topic(event.topicId);
+        event.status = (null == topic ? ErrorCode.TOPIC_NOT_FOUND : targetStatus()).status();
+
+        return ErrorCode.OK.status() == event.status;
+    }
+
+    private ErrorCode targetStatus()
+    {
+        if (null == target)
+        {
+            return ErrorCode.QUEUE_NOT_FOUND;
+        }
+        return areSlavesBehind ? ErrorCode.SLAVES_BEHIND : target.writeStatus();
+    }
+
+    /** Whether the messages of an event are within the limits of their topic's last values, if it keeps any. */
+    private boolean fitsKeys(final BrokerEvent event)
+    {
+        if (null != targetKeys)
+        {
+            event.status = lastValues.check(targetKeys, event, payloads.buffer(event), payloads.offset(event)).status();
+        }
+        return ErrorCode.OK.status() == event.status;
+    }
+
+    /**
+     * A topic with last values refuses deferred sends: its limits can be checked only when a message enters a queue.
+     */
+    private boolean takesDeferred(final BrokerEvent event)
+    {
+        event.status = (null == targetKeys ? ErrorCode.OK : ErrorCode.VALUE_DEFERRED).status();
+        return null == targetKeys;
+    }
+}

@@ -1,0 +1,106 @@
+package io.perigee.broker.sequencer;
+
+import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.request.BrokerEvent;
+import io.perigee.broker.request.EventKind;
+import io.perigee.broker.request.StepInputs;
+import io.perigee.broker.state.BrokerCounters;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.invariant.Invariant;
+
+/**
+ * Passes each send to the appender of its kind: {@link MessageAppender}, {@link RunAppender} or {@link StepAppender}.
+ * The three share one {@link SendAdmission} and one {@link OpenChain}. A pending send is passed again until it is
+ * answered or given up; after that its chain is closed and its payload is free. Part of the sequencer.
+ */
+public final class SendAppenders
+{
+    private final SendAdmission admission;
+    private final SendPayloads payloads;
+    private final CycleBudget budget = new CycleBudget();
+    private final OpenChain chain;
+    private final MessageAppender messages;
+    private final RunAppender runs;
+    private final StepAppender steps;
+
+    public SendAppenders(
+        final BrokerCounters counters,
+        final RecordWriter writer,
+        final SendAdmission admission,
+        final SendPayloads payloads,
+        final StepInputs inputs,
+        final long logId)
+    {
+        this.admission = admission;
+        this.payloads = payloads;
+        chain = new OpenChain(writer.appender(), admission.lastValues());
+        messages = new MessageAppender(writer, admission, chain, budget, payloads);
+        runs = new RunAppender(writer, admission, chain, payloads, messages);
+        steps = new StepAppender(counters, writer, admission, new StepAdmission(writer, admission, inputs, logId),
+            chain, budget, payloads, messages);
+    }
+
+    OpenChain chain()
+    {
+        return chain;
+    }
+
+    SendPayloads payloads()
+    {
+        return payloads;
+    }
+
+    TopicTable topics()
+    {
+        return admission.topics();
+    }
+
+    /** Start a duty cycle with a new budget. The cycle admits no new messages if slaves are too far behind. */
+    void beginCycle(final boolean areSlavesBehind)
+    {
+        admission.areSlavesBehind(areSlavesBehind);
+        budget.renew();
+    }
+
+    /** Append a send, or as much of it as this cycle allows. */
+    AppendResult append(final BrokerEvent send)
+    {
+        if (chain.isOpen())
+        {
+            chain.resume(send);
+        }
+
+        final AppendResult result = appendByKind(send);
+        if (result.isPending())
+        {
+            chain.suspend(send);
+        }
+        else
+        {
+            Invariant.check(!chain.isOpen(), "an answered send leaves no chain open");
+        }
+
+        return result;
+    }
+
+    /** Drop a send that this broker may not append, with any part of it that is appended already. */
+    void giveUp(final BrokerEvent send)
+    {
+        chain.takeBack();
+        send.endPosition = 0;
+        payloads.finish(send);
+        if (EventKind.SEND_STEP == send.kind)
+        {
+            steps.onRefused(send);
+        }
+    }
+
+    private AppendResult appendByKind(final BrokerEvent send)
+    {
+        if (EventKind.SEND_RUN == send.kind)
+        {
+            return runs.append(send);
+        }
+        return EventKind.SEND_STEP == send.kind ? steps.append(send) : messages.append(send);
+    }
+}
