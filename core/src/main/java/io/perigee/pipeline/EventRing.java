@@ -6,8 +6,18 @@ import com.lmax.disruptor.YieldingWaitStrategy;
 import java.util.function.Supplier;
 
 /**
- * A bounded ring of preallocated events between one producer and a chain of stages. If it is full, the producer has to
- * retry: the ring never waits, drops or grows.
+ * A bounded ring of preallocated events between one producer and a chain of stages, on a Disruptor ring buffer.
+ * <ol>
+ * <li>The producer checks {@link #hasRoom()}, fills the event of {@link #claim()}, and calls {@link #publish()}.
+ * <li>Each {@link RingStage} polls for the events that its predecessor has published, and publishes its own progress.
+ * <li>An event is free again when the last stage has published its progress past it.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>Each stage gets every event once, in the order of publication.
+ * <li>An event has one owner at a time, so its fields need no synchronisation.
+ * <li>The ring never waits, drops or grows. If it is full, the producer has to retry.
+ * </ul>
  *
  * @param <E> type of the events.
  */

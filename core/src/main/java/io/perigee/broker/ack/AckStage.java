@@ -27,8 +27,21 @@ import static io.perigee.broker.config.BrokerContext.SLOW_CLIENT_TIMEOUT;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 /**
- * Answers requests when their records are committed: the last stage of the ring. It never waits for a client: answers
- * go into the session's reply ring, and from there into as few frames as possible.
+ * Answers sends and requests: the last stage of the ring. Each duty cycle has these steps:
+ * <ol>
+ * <li>Events are taken in order, until one has to wait for its commit, for required slaves, or for a quorum to confirm
+ *     the leader. Each result goes into the {@link ReplyRing} of its session.
+ * <li>After a change of term, the sessions of the ended term are closed.
+ * <li>The {@link ResponsePublisher} sends the replies of each session in as few frames as possible.
+ * <li>Sessions whose clients have not read for too long are closed.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>A send succeeds only if its records were committed in the term of its event, unless the {@link AckPolicy} is
+ *     immediate. If that term ends first, the event gets the policy's status for an undecided outcome.
+ * <li>The sends of a session are answered in order.
+ * <li>The stage never waits for a client.
+ * </ul>
  */
 public final class AckStage implements Duty, Clients
 {
@@ -90,7 +103,7 @@ public final class AckStage implements Duty, Clients
     {
         int workCount = 0;
         cycleNs = nowNs;
-        // Read before the events: all events of an ended term are in the ring by then.
+        // The term is read before the events: all events of an ended term are in the ring by then.
         final Term currentTerm = positions.term();
         if (stage.hasNext())
         {
@@ -98,7 +111,7 @@ public final class AckStage implements Duty, Clients
             while (workCount < FRAMES_PER_CYCLE && stage.hasNext())
             {
                 final BrokerEvent event = ring.get(stage.next());
-                // Checked after the commit position was read, which may belong to a later term.
+                // The event's term is checked after the commit position was read, which may belong to a later term.
                 if (isUndecided(event))
                 {
                     event.status = undecidedStatus(event).status();
@@ -268,10 +281,13 @@ public final class AckStage implements Duty, Clients
         return count;
     }
 
-    /** Whether a committed event has to wait. Without enough slaves none does, and a send gets that as its status. */
+    /**
+     * Whether a committed event waits for required slaves. While too few slaves are available no event waits, and a
+     * send gets the status SLAVE_NOT_AVAILABLE.
+     */
     private boolean awaitsSlaves(final BrokerEvent event)
     {
-        // In the opposite order of the shipper's writes.
+        // The two fields of the replica are read in the opposite order of the shipper's writes.
         final boolean lacksSlaves = replica.lacksSlaves;
         if (event.endPosition <= replica.visiblePosition)
         {
@@ -451,7 +467,7 @@ public final class AckStage implements Duty, Clients
             }
             else if (session.isStandby && memberCount != lastMemberCount)
             {
-                // Its client connects again, and to a new member, too.
+                // The client of an ended standby session connects again, and then also to a new member.
                 end(session, ErrorCode.SESSION_EXPIRED);
             }
             else

@@ -15,13 +15,24 @@ import java.util.function.IntSupplier;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-/** Encodes answers and notices into the transport's buffer. Part of the ack stage. */
+/**
+ * Encodes answers and notices into the transport's buffer. Part of the ack stage.
+ * <ol>
+ * <li>Consecutive results of sends share a SendAck frame, and any other answer has a frame of its own.
+ * <li>The session's notice follows when no answer is left.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>A reply leaves its ring only after the transport has taken its frame.
+ * <li>The frames of a session have consecutive sequences.
+ * </ul>
+ */
 final class ResponsePublisher
 {
     private static final int ACK_HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH +
         SendAckEncoder.BLOCK_LENGTH + SendAckEncoder.ResultsEncoder.HEADER_SIZE;
     private static final int ACK_ROW_LENGTH = SendAckEncoder.ResultsEncoder.sbeBlockLength();
-    /** Each answer starts with these fields, and each notice with the first two. */
+    /** An answer starts with session id, sequence and request sequence; a notice starts with the first two. */
     private static final int SESSION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
     private static final int SEQUENCE_OFFSET = SESSION_ID_OFFSET + Long.BYTES;
     private static final int REQUEST_SEQUENCE_OFFSET = SEQUENCE_OFFSET + Long.BYTES;

@@ -15,13 +15,22 @@ import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
 import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 
 /**
- * Writes the log to the disk, on a thread of its own. In sync flush one force covers everything that was appended since
- * the last one: see {@link GroupCommit}. In async flush it runs on an interval, and earlier if much was appended, so
- * that the appender always has space.
+ * Decides when the log is forced, on a thread of its own. Each duty cycle has these steps:
+ * <ol>
+ * <li>The flusher pauses while the {@link FlushGate} is closed for a cut, and forces the tail window afterwards.
+ * <li>In sync flush a force is due at once, unless {@link GroupCommit} waits for more sends. In async flush it is due
+ *     on an interval, and earlier if much was appended, so that the appender always has space.
+ * <li>The {@link LogFlusher} forces all records up to the append position, which becomes the durable position.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>The durable position is published only after its force has returned.
+ * <li>The durable position never passes the append position, and goes back only at a cut.
+ * </ul>
  */
 public final class Flusher implements Duty
 {
-    /** Part of the tail window that is written without waiting for the interval. */
+    /** A force starts before its interval once the unforced bytes reach the tail window's length divided by this. */
     private static final int URGENT_DIVISOR = 4;
 
     private final LogFlusher logFlusher;
@@ -70,7 +79,7 @@ public final class Flusher implements Duty
         }
         if (isCut)
         {
-            // Before a record of the new term can be committed.
+            // The zeros of a cut must be durable before a record of the new term can be committed.
             logFlusher.forceWindow();
             isCut = false;
         }

@@ -35,8 +35,22 @@ import static io.perigee.broker.config.BrokerContext.MAX_IN_FLIGHT;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 /**
- * Receives the request lane, and fills a ring event for each request, or for each run of sends. A run ends with the
- * duty cycle, so no message waits for another. The only producer of the ring.
+ * Receives the request lane, and fills a ring event for each request, or for each run of sends. It is the only producer
+ * of the ring. Each duty cycle has these steps:
+ * <ol>
+ * <li>Each session that has ended gets its CLOSE event.
+ * <li>A frame that continues the open run joins it in the {@link RunAdapter}. Any other frame ends the run.
+ * <li>The {@link SendAdapter} reads a send into a claimed event, and a {@link Request} decodes itself. The event is
+ *     published when it is complete.
+ * <li>The open run ends with the cycle, so that no message waits for another.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>The events of a session enter the ring in the order of its frames.
+ * <li>Ingress never waits and drops no valid frame. A frame stays in its link while the ring, the slab or the session's
+ *     window is full.
+ * <li>A malformed send ends its own session, and never reaches the sequencer.
+ * </ul>
  */
 public final class Ingress extends SessionReceiver<ClientSession> implements Duty
 {
@@ -64,7 +78,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     /** Time without the pauses of this process, which are no fault of the senders of large messages. */
     private long servedNs;
     private long nextTickNs;
-    /** Of the frame at hand. */
+    /** Length of the frame that is being read. */
     private int frameLength;
     /** Whether the next message is a latency sample. Only the first one of a run can be. */
     private boolean isSampleDue;
@@ -102,7 +116,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     public int perform(final long nowNs)
     {
         servedNs += Math.min(nowNs - nowNs(), MAX_CYCLE_NS);
-        // Before the frames, which could take every place that becomes free.
+        // Closed sessions go first, because frames could take every event that becomes free.
         int workCount = 0;
         while (!closing.isEmpty() && ring.hasRoom())
         {
@@ -199,7 +213,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         }
         if (TraceDecoder.TEMPLATE_ID == templateId)
         {
-            // It has waited for room as long as the message after it.
+            // A Trace frame has waited for room in the ring as long as the message that follows it.
             if (session.isTraced)
             {
                 tracer.onReceived(trace.wrapAndApplyHeader(buffer, offset, header).sentNs());
@@ -237,7 +251,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         return FrameAction.CONTINUE;
     }
 
-    /** What is in the ring is still answered. */
+    /** The events of an ended session that are in the ring are still answered: its CLOSE event follows them. */
     @Override
     public void onEnd(final ClientSession session, final ErrorCode status)
     {

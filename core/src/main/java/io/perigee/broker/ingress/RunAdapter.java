@@ -20,9 +20,17 @@ import static io.perigee.journal.record.Words.getLong;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * Collects consecutive Send frames of a session into one ring event, a run. Their messages lie in the slab as the
- * entries of a batch record, except for the queue offsets. A run that no second message joins stays an ordinary send.
- * Part of ingress.
+ * Collects consecutive Send frames of a session into one ring event, a run. Part of ingress.
+ * <ol>
+ * <li>{@link #begin} copies the first message into the slab.
+ * <li>{@link #join} adds each further message, while the run fits a batch record.
+ * <li>{@link #end} completes the event. A run that no second message has joined stays an ordinary send.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>The messages lie in the slab as the contiguous entries of a batch record, except for the queue offsets.
+ * <li>All messages have the same session and producer, and consecutive sequences.
+ * </ul>
  */
 final class RunAdapter
 {
@@ -35,7 +43,7 @@ final class RunAdapter
     private final int maxMessageLength;
     private final int maxAttributesLength;
 
-    /** Of the open run, with the fields of its first message; null if there is none. */
+    /** The event of the open run, with the fields of its first message; null if no run is open. */
     private BrokerEvent event;
     /** Message header of the first frame, which has passed the frame guard. */
     private long frameHeader;
@@ -64,7 +72,7 @@ final class RunAdapter
     }
 
     /**
-     * Open a run with such a send.
+     * Open a run with a send that {@link #canBegin} accepts.
      *
      * @param offset        of its frame.
      * @param payloadOffset in the same buffer.
@@ -107,7 +115,7 @@ final class RunAdapter
     }
 
     /**
-     * Add the next frame of that session to the run. Safe for arbitrary bytes, which the sender can still change: each
+     * Add the next frame of the open run's session. Safe for arbitrary bytes, which the sender can still change: each
      * field is read once.
      *
      * @return false if the frame is not a valid send that continues the run, or there is no room.

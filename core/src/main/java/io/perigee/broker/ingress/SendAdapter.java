@@ -34,8 +34,19 @@ import static io.perigee.broker.config.BrokerContext.MAX_MESSAGE_LENGTH;
 import static io.perigee.broker.config.BrokerContext.REASSEMBLY_TIMEOUT;
 
 /**
- * Reads messages into ring events: a payload that fits one frame is copied into the slab, one that comes in parts is
- * assembled in a large buffer. Part of ingress.
+ * Reads sends into ring events. Part of ingress.
+ * <ol>
+ * <li>The fields of the frame are copied into the event, and checked against the limits.
+ * <li>A payload that fits one frame is copied into the slab, where a plain message opens a run. A payload that comes in
+ *     parts is assembled in a large buffer.
+ * <li>The entries of a batch or step are checked in that copy.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>Checks apply to copies only, because a sender in shared memory can still change its frame.
+ * <li>The entries of an accepted batch or step match its message count and its length exactly.
+ * <li>A session assembles at most one large payload at a time.
+ * </ul>
  */
 public final class SendAdapter
 {
@@ -76,7 +87,7 @@ public final class SendAdapter
         this.assemblyTimeoutNs = ctx.get(REASSEMBLY_TIMEOUT);
     }
 
-    /** Has the run that a send has opened. */
+    /** The adapter that holds the open run. */
     RunAdapter runs()
     {
         return runs;
@@ -95,8 +106,8 @@ public final class SendAdapter
      * @param event      to fill; it has no kind afterwards if more parts of the message follow.
      * @param templateId of one of the frames that {@link #isSend(int)} accepts.
      * @param buffer     that holds the frame.
-     * @param offset     where it starts.
-     * @param nowNs      served time.
+     * @param offset     of the frame in the buffer.
+     * @param nowNs      is the time without the pauses of this process.
      * @return OK, null if there is no room for the payload now, or why the session must end.
      */
     ErrorCode read(
@@ -176,7 +187,7 @@ public final class SendAdapter
         return null;
     }
 
-    /** The block of this frame starts like that of a Send. */
+    /** Read a SendDelayed frame, whose block starts like that of a Send. */
     private ErrorCode readDelayed(
         final BrokerEvent event, final DirectBuffer buffer, final int offset, final long nowNs)
     {
@@ -196,7 +207,12 @@ public final class SendAdapter
             case Delay.RECALL -> 0 == event.payloadLength;
             default -> false;
         };
-        return !isValid ? ErrorCode.REQUEST_INVALID : !event.sendKind.isLoaded(event) ? null : readFirst(
+        if (!isValid)
+        {
+            return ErrorCode.REQUEST_INVALID;
+        }
+
+        return !event.sendKind.isLoaded(event) ? null : readFirst(
             event, buffer, offset, delayedDecoder.limit() + DATA_LENGTH_FIELD, delayedDecoder.payloadLength(), nowNs);
     }
 
@@ -378,7 +394,7 @@ public final class SendAdapter
         event.userFlag = send.userFlag();
     }
 
-    /** The same for a batch, whose payload holds what differs from message to message. */
+    /** Read each field of a batch once. The fields that differ between its messages are in the payload. */
     private static void readFields(final BrokerEvent event, final SendBatchDecoder batch)
     {
         event.kind = EventKind.SEND_BATCH;

@@ -25,9 +25,23 @@ import static io.perigee.journal.JournalContext.NEW_LOG_ID;
 import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 
 /**
- * The log: records in segments {@code commitlog/<20-digit start position>}. Opening it locks the data directory,
- * recovers the log and creates its parts. Each part has one owner, and the owners share published positions only.
- * Opened and closed by one thread, before the first agent starts and after the last has ended.
+ * The log: records in segments {@code commitlog/<20-digit start position>}. One thread opens it before the first agent
+ * starts, and closes it after the last has ended.
+ * <ol>
+ * <li>{@link #open} locks the data directory, recovers the log, and creates its parts.
+ * <li>The {@link LogPreparer} prepares disk space ahead of the end of the log.
+ * <li>The {@link LogAppender} writes records into the {@link TailWindow}.
+ * <li>The {@link LogFlusher} writes them from the window to the segments, and forces them.
+ * <li>Each {@link LogReader} reads new records from the window, and older ones from the segments.
+ * <li>{@link LogRetention} deletes the oldest segments.
+ * <li>{@link #close} forces the remaining records, and marks the log as clean.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>Each part has one owner, and the owners share published positions only.
+ * <li>The forced position never passes the append position, which never passes the prepared space.
+ * <li>While the log is open, only {@link #cut} removes durable records from its end.
+ * </ul>
  */
 public final class CommitLog implements AutoCloseable
 {
@@ -125,43 +139,43 @@ public final class CommitLog implements AutoCloseable
         return new LogScanner(segments);
     }
 
-    /** Makes the log durable, for the flusher agent. */
+    /** The part that makes the log durable, for the flusher agent. */
     public LogFlusher flusher()
     {
         return flusher;
     }
 
-    /** Prepares space for the appender, for the preparer agent. */
+    /** The part that prepares space for the appender, for the preparer agent. */
     public LogPreparer preparer()
     {
         return preparer;
     }
 
-    /** Deletes old segments, for the housekeeping agent. */
+    /** The part that deletes old segments, for the housekeeping agent. */
     public LogRetention retention()
     {
         return retention;
     }
 
-    /** Checks the log for damage, for the housekeeping agent. */
+    /** The part that checks the log for damage, for the housekeeping agent. */
     public LogScrub scrub()
     {
         return scrub;
     }
 
-    /** For every reader that meets damage. */
+    /** The source of repairs for any reader that meets a damaged record. */
     public LogRepairs repairs()
     {
         return repairs;
     }
 
-    /** To be called before the agents start. */
+    /** Set the source of repairs, before the agents start. */
     public void repairs(final LogRepairs newRepairs)
     {
         repairs = newRepairs;
     }
 
-    /** Writes the durable mark and the checkpoint, for the housekeeping agent. */
+    /** The part that writes the durable mark and the checkpoint, for the housekeeping agent. */
     public CheckpointWriter checkpoints()
     {
         return checkpoints;
@@ -355,7 +369,7 @@ public final class CommitLog implements AutoCloseable
         window.restart(position, endPosition, segments.segmentAt(position));
         appender.forgetReservation();
         flusher.rewind(position);
-        // Into both slots: if one is damaged later, the other one must not repeat the cut.
+        // The checkpoint goes into both slots: if one is damaged later, the other one must not repeat the cut.
         checkpoints.rewrite(lowered);
         checkpoints.rewrite(lowered);
     }
@@ -405,7 +419,7 @@ public final class CommitLog implements AutoCloseable
         try
         {
             examine(recovery, start);
-            // What was only read so far is changed from here on.
+            // Recovery has only read the directory so far, and changes it from here on.
             lock.sign();
             identify(recovery);
             storageIo.createDirectories(directory, true);
@@ -461,7 +475,7 @@ public final class CommitLog implements AutoCloseable
         lockIdentity();
     }
 
-    /** Keeps other processes out even if the lock file is deleted while the log is in use. */
+    /** A lock on the identity file keeps other processes out, even if the lock file is deleted. */
     private void lockIdentity()
     {
         final Path file = context.get(DIRECTORY).resolve(DirectoryLayout.IDENTITY_FILE);

@@ -16,8 +16,12 @@ import static io.perigee.journal.JournalContext.MAX_PAYLOAD_LENGTH;
 import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 
 /**
- * The single writer of the log, owned by the sequencer. A record is claimed, written by the caller straight into the
- * {@link TailWindow}, and published:
+ * The single writer of the log, owned by the sequencer. It does not allocate.
+ * <ol>
+ * <li>{@link #claim} reserves space in the {@link TailWindow}, after padding a segment that the record does not fit.
+ * <li>The caller writes the header and the payload in place, which may take several duty cycles.
+ * <li>{@link #publish} completes the checksum, and moves the append position past the record.
+ * </ol>
  * <pre>
  *     final int offset = appender.claim(payloadLength);
  *     if (offset &gt;= 0)
@@ -28,12 +32,18 @@ import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
  *         final long endPosition = appender.publish(durablePosition);
  *     }
  * </pre>
- * A claim may stay open over several duty cycles. Nothing here allocates.
+ * Invariants:
+ * <ul>
+ * <li>At most one claim is open, and only a claimed record is published.
+ * <li>A record lies within one segment, in space that the preparer has prepared.
+ * <li>Each record holds the checksum of the record before it.
+ * <li>The append position goes back only at a cut.
+ * </ul>
  */
 public final class LogAppender
 {
     /**
-     * Returned by {@link #claim(int)} while the preparer has not prepared the space, or the window is full of records
+     * Result of {@link #claim(int)} while the preparer has not prepared the space, or the window is full of records
      * that the flusher or a background reader still needs: try again in a later duty cycle.
      */
     public static final int NOT_READY = -1;
@@ -134,7 +144,7 @@ public final class LogAppender
         return buffer;
     }
 
-    /** Writes the header of the claimed record, while the claim is open. Always the same instance. */
+    /** The encoder of the claimed record's header, valid while the claim is open. Always the same instance. */
     public RecordHeaderEncoder header()
     {
         return header;
@@ -260,8 +270,8 @@ public final class LogAppender
     }
 
     /**
-     * Cut off all records from a position on. They must not be durable, no claim may be open, and no reader may come
-     * there: what follows overwrites them.
+     * Cut off all records from a position on. They must not be durable, no claim may be open, and no reader may reach
+     * them: later records overwrite them.
      *
      * @param endPosition start of a record, or end of the log.
      */
@@ -279,7 +289,7 @@ public final class LogAppender
         window.erase(firstPosition, oldPosition);
     }
 
-    /** Continue in the place of a record. */
+    /** Move the end of the log back to the start of a record, which the next record overwrites. */
     void rewind(final long recordPosition, final DirectBuffer record, final int offset)
     {
         lastCrc = RecordLayout.prevCrc(record, offset);
@@ -289,7 +299,7 @@ public final class LogAppender
         moveTo(recordPosition);
     }
 
-    /** The window has started again. */
+    /** Forget the space that was reserved in the tail window, because the window has restarted after a cut. */
     void forgetReservation()
     {
         reserved = 0;
@@ -329,7 +339,7 @@ public final class LogAppender
     {
         if (NOT_READY != lastOffset)
         {
-            // Padding continues the record before it, which is looked at here so that not every record has to be.
+            // Padding needs at least the term of the last record. Reading it here saves a read for each record.
             term = Math.max(term, RecordLayout.term(buffer, lastOffset));
         }
         final int offset = window.offset(position);

@@ -10,18 +10,28 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.nio.ByteBuffer;
 
 /**
- * Writes whole pages of the log from the {@link TailWindow} to the segments and makes them durable. They stay in the
- * page cache only while readers are behind the window. After a failure every call fails, as the content of the device
- * is unknown: a second force could succeed without the data. Owned by the flusher agent.
+ * Makes the log durable. Owned by the flusher agent. A force has these steps for each segment that it covers:
+ * <ol>
+ * <li>Whole pages are written from the {@link TailWindow} to the segment. They stay in the page cache only while
+ *     readers are behind the window.
+ * <li>The window may reuse the written range.
+ * <li>The segment is forced, and the forced position advances.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>All records before the forced position are durable, and zeros complete the last written page.
+ * <li>After a failure every force fails, as the content of the device is unknown: a second force could succeed without
+ *     the data.
+ * </ul>
  */
 public final class LogFlusher implements AutoCloseable
 {
     /**
-     * Up to this length all is written at once, with the zeros that complete the last page: the copy takes less time
-     * than a second write.
+     * A range up to this length is copied and written at once, with the zeros that complete its last page: the copy
+     * takes less time than a second write.
      */
     static final int COPY_LENGTH = 256 * 1024;
-    /** Longest write. */
+    /** Length of the longest single write. */
     private static final int SLICE_LENGTH = 4 * 1024 * 1024;
 
     private final JournalContext context;
@@ -32,7 +42,7 @@ public final class LogFlusher implements AutoCloseable
     private final UnsafeBuffer copyBuffer;
     private LogSegment segment;
     private StorageFile file;
-    /** The same segment through the page cache; null until a reader is behind. */
+    /** The open segment, written through the page cache; null until a reader is behind the window. */
     private StorageFile cachedFile;
     private long forcedPosition;
     private JournalException failure;
@@ -86,7 +96,7 @@ public final class LogFlusher implements AutoCloseable
         return forcedPosition;
     }
 
-    /** Make zeros durable that replace records in the window. */
+    /** Force the tail window, so that records which a cut has zeroed there do not return after a crash. */
     public void forceWindow()
     {
         window.force();
@@ -123,7 +133,7 @@ public final class LogFlusher implements AutoCloseable
         }
     }
 
-    /** Opened after {@link #file}, whose force therefore reports each failed write-back of these pages. */
+    /** The cached file is opened after {@link #file}, whose force therefore reports each failed write-back. */
     private StorageFile cachedFile()
     {
         if (null == cachedFile)
@@ -151,7 +161,8 @@ public final class LogFlusher implements AutoCloseable
         {
             writeCopy(target, position, (int)(toPosition - position));
         }
-        // Not earlier: readers find each record as a whole, here or there.
+        // The window is released only after the last write, so that each record is whole in the window or in the
+        // segment.
         window.written(toPosition);
     }
 
