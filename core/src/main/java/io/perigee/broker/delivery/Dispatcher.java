@@ -26,8 +26,19 @@ import java.util.ArrayList;
 import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
 
 /**
- * Enters every committed message in its consume queue, and wakes the pulls that wait for it. Records that are not
- * committed are never entered, so a consume queue never has to be cut.
+ * Enters every committed message in its consume queue. Each duty cycle has these steps:
+ * <ol>
+ * <li>A bounded number of records is read, as far as they are committed and the required slaves have them.
+ * <li>Each message is entered in its consume queue, and offered to the last values. A record that finds no room stays
+ *     pending, and is entered again in a later cycle.
+ * <li>The dispatch position is published.
+ * <li>The pulls that wait at the passed queues are woken.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>Only committed records are entered, so a consume queue never has to be cut.
+ * <li>The dispatch position never goes back, and never passes a pending record.
+ * </ul>
  */
 public final class Dispatcher implements Duty
 {
@@ -43,7 +54,7 @@ public final class Dispatcher implements Duty
     private final RecordVersions versions;
     private final LatencyTracer tracer;
     private final ArrayList<TopicQueue> passedQueues = new ArrayList<>();
-    /** Rises when the passed queues are woken. */
+    /** The number of the current round of wake-ups, in which each queue is woken at most once. */
     private long round = 1;
     private boolean isRecordPending;
     private long plainPosition;
@@ -85,7 +96,7 @@ public final class Dispatcher implements Duty
 
         if (isRecordPending && reader.isOvertaken())
         {
-            // Its body would come from the segment, unverified.
+            // The pending record has left the window. It is reread, or its body would come from the segment unverified.
             reader.seek(reader.position());
             isRecordPending = false;
         }
@@ -103,7 +114,7 @@ public final class Dispatcher implements Duty
             workCount += count;
         }
         plainMessages.set(plainPosition, lastPosition);
-        // Past padding, even if no record follows it yet.
+        // The dispatch position moves past padding, even if no record follows it yet.
         dispatch.set(isRecordPending ? reader.position() : reader.cursor());
         if (workCount > 0)
         {
@@ -120,7 +131,7 @@ public final class Dispatcher implements Duty
         return "dispatcher";
     }
 
-    /** Whether it waits for the repair of the next record. */
+    /** Whether the dispatcher waits for the repair of the next record. */
     public boolean isRepairing()
     {
         return records.isRepairing();
@@ -221,7 +232,7 @@ public final class Dispatcher implements Duty
         final Topic topic = topics.byId(topicId);
         if (null == topic)
         {
-            // It was deleted, perhaps by a record that follows. The queue does not have the offset, so the next
+            // The topic was deleted, perhaps by a later record. The queue does not have the offset, so the next
             // snapshot needs the record itself.
             plainPosition = reader.cursor();
             return null;
