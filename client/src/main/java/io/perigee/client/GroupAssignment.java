@@ -56,7 +56,7 @@ public final class GroupAssignment
          *
          * @param group   name of the group.
          * @param member  name of the member.
-         * @param queues  of the topic at all brokers, sorted; of the group's retry topic one at a time.
+         * @param queues  all queues of the topic, sorted. Each queue of the group's retry topic has a call of its own.
          * @param members names of all members, sorted.
          * @return the queues of the member.
          */

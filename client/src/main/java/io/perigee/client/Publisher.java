@@ -175,8 +175,8 @@ public interface Publisher extends AutoCloseable
      * The recall is answered like a send: with OK if the message will never be delivered, and with RECALL_TOO_LATE if
      * its time has come.
      *
-     * @param dueTime  that the answer to the message had in place of the queue offset.
-     * @param position that the same answer had.
+     * @param dueTime  the number that the {@link AckHandler} got as the delayed message's queue offset.
+     * @param position the position that it got in the same call.
      * @return the sequence of the recall, or a negative result.
      */
     default long recall(final long dueTime, final long position)

@@ -29,7 +29,7 @@ public final class Step
 {
     /** Largest number of messages in a step. */
     public static final int MAX_MESSAGES = StepLayout.MAX_MESSAGES;
-    /** Largest number of conditions on the ends of queues in a step. */
+    /** Largest number of conditions in a step. A condition requires that a queue ends at a given offset. */
     public static final int MAX_CONDITIONS = StepLayout.MAX_CONDITIONS;
 
     /** No broker accepts more. */
@@ -155,7 +155,7 @@ public final class Step
         return messages.count + messages.excessCount;
     }
 
-    /** Number of conditions on the ends of queues. */
+    /** Number of conditions, each of which requires that a queue ends at a given offset. */
     public int conditionCount()
     {
         return conditions.count + conditions.excessCount;

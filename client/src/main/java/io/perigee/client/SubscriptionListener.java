@@ -74,8 +74,8 @@ public interface SubscriptionListener
     }
 
     /**
-     * A pattern of {@link Subscriber#watch} applies in all queues. With last values, each of its keys has had its
-     * value, or has none. Not called if the pattern is removed first.
+     * Called when a pattern of {@link Subscriber#watch} has taken effect in all queues. With last values, the handler
+     * has by then received the last value of each matching key. Not called if the pattern is removed first.
      */
     default void onWatching(final String topic, final String pattern)
     {

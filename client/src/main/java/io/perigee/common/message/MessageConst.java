@@ -76,17 +76,17 @@ public class MessageConst
     public static final String PROPERTY_MESSAGE_TTL = "TTL";
     /** When an answer reached the broker. */
     public static final String PROPERTY_REPLY_MESSAGE_ARRIVE_TIME = "ARRIVE_TIME";
-    /** When an answer left the broker. */
+    /** When the reply to a request left the broker. */
     public static final String PROPERTY_PUSH_REPLY_TIME = "PUSH_REPLY_TIME";
     /** Name of the cluster. */
     public static final String PROPERTY_CLUSTER = "CLUSTER";
     /** Kind of message. */
     public static final String PROPERTY_MESSAGE_TYPE = "MSG_TYPE";
-    /** Receipt of a popped message. */
+    /** The handle with which a message is acknowledged in RocketMQ's pop mode, where consumers share a queue. */
     public static final String PROPERTY_POP_CK = "POP_CK";
-    /** Offset of the receipt of a popped message. */
+    /** The queue offset that belongs to the handle in {@link #PROPERTY_POP_CK}. */
     public static final String PROPERTY_POP_CK_OFFSET = "POP_CK_OFFSET";
-    /** When the message was popped first. */
+    /** When the message was first delivered in RocketMQ's pop mode. */
     public static final String PROPERTY_FIRST_POP_TIME = "1ST_POP_TIME";
     /** Further queues of the message. */
     public static final String PROPERTY_INNER_MULTI_DISPATCH = "INNER_MULTI_DISPATCH";

@@ -257,7 +257,7 @@ public final class AckStage implements Duty, Clients
             isUnconfirmed(event) || awaitsSlaves(event);
     }
 
-    /** Once this member serves as the leader, the sessions that have waited for that become ordinary ones. */
+    /** Let the standby sessions send, once this member serves as the leader. Returns the work done. */
     private int activateStandbys()
     {
         if (!hasStandbys || term.isFollowing() || commit.get() < term.readyPosition() || term.isEnded())

@@ -147,7 +147,10 @@ public final class Dispatcher implements Duty
         return lastValues;
     }
 
-    /** Returns the number of messages, 1 for any other record, or 0 if a queue has no room now. */
+    /**
+     * Add the messages of the current record to their queues. Returns their number, 1 for any other record, or 0 if a
+     * queue has no room now.
+     */
     private int enter()
     {
         final UnsafeBuffer buffer = reader.buffer();

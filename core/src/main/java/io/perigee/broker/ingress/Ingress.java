@@ -299,7 +299,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         return ErrorCode.OK;
     }
 
-    /** Publish a complete event, unless it has opened a run. */
+    /** Publish a complete event. The event of a run is published later, so that the next sends can join it. */
     private void accept(final ClientSession session, final BrokerEvent event)
     {
         if (event.isSend() && !event.isRepeated)

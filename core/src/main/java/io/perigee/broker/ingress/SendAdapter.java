@@ -103,7 +103,7 @@ public final class SendAdapter
     /**
      * Read a frame.
      *
-     * @param event      to fill; it has no kind afterwards if more parts of the message follow.
+     * @param event      to fill; its field {@code kind} stays unset while more parts of the message follow.
      * @param templateId of one of the frames that {@link #isSend(int)} accepts.
      * @param buffer     that holds the frame.
      * @param offset     of the frame in the buffer.

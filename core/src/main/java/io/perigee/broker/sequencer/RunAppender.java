@@ -136,8 +136,8 @@ final class RunAppender
     }
 
     /**
-     * Plan the packing of a run, and return the length of its entries in the log. A run stays unpacked rather than wait
-     * for the version gate.
+     * Plan to store the properties that the messages of a run share only once, and return the length of its entries in
+     * the log. The run is stored in full until all replicas are known to support that packed form.
      */
     private int pack(final BrokerEvent run)
     {

@@ -39,7 +39,7 @@ import static io.perigee.broker.sequencer.AppendResult.REFUSED;
  */
 public final class SendAdmission
 {
-    /** Length of a record's header with its extension. */
+    /** Length of a record's header, with the extension that holds the producer's id and sequence. */
     static final int HEADERS_LENGTH = RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH;
 
     private final RecordWriter writer;

@@ -104,8 +104,8 @@ final class StepAppender
     }
 
     /**
-     * A refused step ends its epoch, whose later steps are refused too. The answer has the topic at fault in place of a
-     * position.
+     * Note a refusal. The steps that the client has sent before it learns of this carry the same epoch number, and are
+     * refused too. The answer has the topic at fault in place of a position.
      */
     void onRefused(final BrokerEvent step)
     {
@@ -201,7 +201,7 @@ final class StepAppender
             1 + recordCount);
     }
 
-    /** Whether the messages of a step go into one batch record, where each entry is as long as its row in the step. */
+    /** Whether the messages of a step go into one batch record. They take as many bytes there as in the request. */
     private static boolean isBatch(final BrokerEvent step)
     {
         return step.messageCount > 1 &&

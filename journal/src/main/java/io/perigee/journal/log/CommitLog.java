@@ -212,7 +212,10 @@ public final class CommitLog implements AutoCloseable
         window.readers(new WindowReaders(window, clock, positions));
     }
 
-    /** Let readers take the records before a committed and durable position from the segments. One agent. */
+    /**
+     * Send readers to the segments, not to the tail window, for all records before a position. That position must be
+     * committed and durable. Only one agent may call this.
+     */
     public void bypassWindow(final long endPosition)
     {
         window.bypass(endPosition);
@@ -243,7 +246,10 @@ public final class CommitLog implements AutoCloseable
         window.show(position);
     }
 
-    /** Measure an excerpt of the batch record at a position; false if that is not in the tail window. Any agent. */
+    /**
+     * Find how many neighbouring messages of a batch record can be sent in one piece, a {@link BatchExcerpt}. Returns
+     * false if the record is not in the tail window. Any agent.
+     */
     public boolean measureInWindow(
         final BatchExcerpt excerpt,
         final long position,

@@ -233,7 +233,10 @@ public final class LogAppender
         window.touchTail(position);
     }
 
-    /** Set whether claims ignore the readers of {@link CommitLog#keepInWindow}. */
+    /**
+     * Set whether new records may overwrite parts of the tail window that the background readers of {@link
+     * CommitLog#keepInWindow} have not read. Otherwise a claim waits for them.
+     */
     public void overtakesReaders(final boolean overtakes)
     {
         window.overtakesReaders(overtakes);
