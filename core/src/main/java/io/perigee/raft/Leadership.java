@@ -3,13 +3,17 @@ package io.perigee.raft;
 import io.perigee.invariant.Invariant;
 
 /**
- * The state of a leader, which lasts for one term: so no report of an older term is ever counted. Heartbeats are sent
- * in numbered rounds; a round that a quorum has answered proves that no newer leader existed when it was sent.
+ * The state of a Raft leader. An instance lasts for one term, so no member's report from an older term is ever counted.
+ * Heartbeats are sent in numbered rounds; a round that a quorum has answered proves that no newer leader existed when
+ * it was sent.
  */
 public final class Leadership
 {
     static final int BEATS_PER_TIMEOUT = 5;
-    /** A member this close to the commit position can take over, or vote, without stalling the group. */
+    /**
+     * A member whose log ends within this many bytes of the commit position can become leader or voter without stalling
+     * the group.
+     */
     private static final long CLOSE_LENGTH = 4 * 1024 * 1024;
 
     private final Quorum quorum = new Quorum();
@@ -27,14 +31,16 @@ public final class Leadership
     private boolean isTransferSent;
 
     /**
-     * The conditions for a recovering member to count again.
+     * The conditions under which a member that may have lost data counts towards majorities again.
      *
-     * @param id       that the member has sent.
-     * @param position that it must have forced: it cannot have acknowledged more before its loss.
-     * @param round    that must be confirmed: it cannot have elected a newer leader before its loss.
-     * @param sinceNs  when it was first seen.
-     * @param isLate   whether all campaigns that may hold its lost vote were over before that round, so that a quorum
-     *                 is enough. Otherwise all voters must answer.
+     * @param id       the recovery id that the member has sent.
+     * @param position up to which the member must have forced its log; it cannot have acknowledged more before the
+     *                 loss.
+     * @param round    the heartbeat round that must be confirmed, which proves that the member has not elected a newer
+     *                 leader before the loss.
+     * @param sinceNs  when the leader first saw this recovery.
+     * @param isLate   whether all elections that may count the member's lost vote were over before that round. A quorum
+     *                 is then enough to confirm the round; otherwise all voters must answer.
      */
     record Recovery(long id, long position, long round, long sinceNs, boolean isLate)
     {
@@ -49,7 +55,7 @@ public final class Leadership
         nextBeatNs = nowNs;
     }
 
-    /** Where the first record of the term starts. */
+    /** The log position at which the first record of this leader's term starts. */
     public long startPosition()
     {
         return startPosition;
@@ -61,7 +67,10 @@ public final class Leadership
         return log.commitPosition() > startPosition;
     }
 
-    /** A member whose log was matched in this term has reported its positions. */
+    /**
+     * Record up to where a member has received and forced the log. The member's log must have been matched against the
+     * leader's in this term.
+     */
     public void onProgress(final int memberId, final long receivedPosition, final long durablePosition)
     {
         final Quorum.Report report = quorum.of(memberId);
@@ -70,14 +79,20 @@ public final class Leadership
         report.durablePosition = durablePosition;
     }
 
-    /** A member has connected, and may have lost data since its last report. */
+    /**
+     * Discard the reported positions of a member that has connected, because it may have lost data since its last
+     * report.
+     */
     public void onConnected(final int memberId)
     {
         quorum.forget(memberId);
         isBeatRequested = true;
     }
 
-    /** ReadIndex: a read that is made now is linearizable once {@link #confirmedRound()} has reached the result. */
+    /**
+     * Request a round of heartbeats, and return its number. A read that is made now is linearizable once
+     * {@link #confirmedRound()} has reached that number (Raft's ReadIndex).
+     */
     public long requestRound()
     {
         isBeatRequested = true;
@@ -85,13 +100,13 @@ public final class Leadership
         return round + 1;
     }
 
-    /** The last round that a quorum has answered; 0 until the leader is established. */
+    /** The last round of heartbeats that a quorum has answered; 0 until a record of this leader's term is committed. */
     public long confirmedRound()
     {
         return isEstablished() ? confirmedRound : 0;
     }
 
-    /** Whether a record may change the members now, by one voter at most. */
+    /** Whether the leader may append a membership change now. One change may add or remove at most one voter. */
     public boolean mayChangeMembers()
     {
         return isEstablished() && !log.isChanging() && !isTransferring();
@@ -107,9 +122,10 @@ public final class Leadership
     }
 
     /**
-     * Start to hand over. The caller appends nothing while {@link #isTransferring()}, which is two timeouts at most.
+     * Start to transfer the leadership to another voter. The caller must append nothing while
+     * {@link #isTransferring()}, which lasts at most two election timeouts.
      *
-     * @param memberId of a voter; 0 for the one with the longest log.
+     * @param memberId of the voter that is to lead; 0 for the voter with the longest log.
      * @return false if there is no such voter in sync.
      */
     public boolean transfer(final int memberId, final long nowNs)
@@ -117,7 +133,10 @@ public final class Leadership
         return transfer(memberId, false, nowNs);
     }
 
-    /** The same to the voter with the longest log among those that could accept messages. */
+    /**
+     * Start to transfer the leadership to the voter with the longest log among those that are in sync and could accept
+     * messages as the leader. Returns false if there is no such voter.
+     */
     public boolean transferToFit(final long nowNs)
     {
         return transfer(0, true, nowNs);
@@ -130,10 +149,11 @@ public final class Leadership
     }
 
     /**
-     * Up to where a majority of the voters answers and has disk space for messages. Further messages would use up the
-     * space that these members reserve for offsets and terms, and then nothing could be committed.
+     * The highest log position up to which a majority of the voters is responsive and has disk space for messages.
+     * Messages past it would use up the space that these members reserve for offsets and terms, and then nothing could
+     * be committed.
      *
-     * @return the largest number if no majority answers.
+     * @return {@code Long.MAX_VALUE} if no majority answers.
      */
     public long majorityLimit(final long nowNs)
     {
@@ -189,7 +209,10 @@ public final class Leadership
         return 0 != successorId;
     }
 
-    /** The member that is to campaign now, once; otherwise 0. */
+    /**
+     * Return the id of the member that is to take over the leadership, once it has the whole log and that is committed.
+     * The id is returned once for each transfer; all other calls return 0.
+     */
     int pollSuccessor(final long nowNs)
     {
         successorId = nowNs - transferEndNs < 0 ? successorId : 0;
@@ -204,7 +227,7 @@ public final class Leadership
         return successorId;
     }
 
-    /** The round of heartbeats that is to be sent now; otherwise 0. */
+    /** Return the number of a new round of heartbeats if one is due now, and otherwise 0. */
     long pollRound(final long nowNs)
     {
         if (!isBeatRequested && nowNs - nextBeatNs < 0)
@@ -217,7 +240,9 @@ public final class Leadership
         return ++round;
     }
 
-    /** Returns whether a further round is confirmed. */
+    /**
+     * Record a member's reply to a heartbeat. Returns whether a quorum has now confirmed a newer round of heartbeats.
+     */
     boolean onBeatReply(
         final int memberId,
         final long answeredRound,
@@ -245,7 +270,7 @@ public final class Leadership
         return confirmedRound > before;
     }
 
-    /** The id of a member's recovery if that is complete; otherwise 0. */
+    /** The recovery id of a member that had lost data, if it now meets the conditions to count again; otherwise 0. */
     long completedRecovery(final int memberId)
     {
         final Quorum.Report report = quorum.of(memberId);
@@ -259,7 +284,10 @@ public final class Leadership
         return reached >= recovery.round ? recovery.id : 0;
     }
 
-    /** The commit rule. The leader's own disk is one among the others. */
+    /**
+     * Advance the commit position to the highest position of this term that a quorum has reached. The leader's own disk
+     * counts like that of any other member.
+     */
     void commit()
     {
         Invariant.checkAtMost(lastEndPosition, log.endPosition(), "the log of a leader only grows");
@@ -268,7 +296,8 @@ public final class Leadership
         if (hasNews)
         {
             hasNews = false;
-            // At every level, a power loss must not bring back former members.
+            // A membership change commits only when it is forced, at every acknowledgement level, so that a power loss
+            // cannot bring back former members.
             final boolean isForced = config.isDurable() || log.isChanging();
             final long position = quorum.reached(log.members(), isForced ? Quorum.DURABLE : Quorum.RECEIVED);
             if (position > startPosition)
@@ -283,7 +312,7 @@ public final class Leadership
         final Recovery known = quorum.of(memberId).recovery;
         if (null == known || known.id != id)
         {
-            // No campaign holds the vote of a learner.
+            // A learner does not vote, so no running election can count a vote that it has lost.
             return new Recovery(id, Math.max(log.endPosition(), startPosition + 1), round + 1, nowNs,
                 !log.members().isVoter(memberId));
         }

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  *
  * @param id      1 or more; never reused in its group.
  * @param host    at which the other members reach it.
- * @param port    for requests; the member takes the next one, too.
+ * @param port    for requests; the member also uses the next higher port.
  * @param isVoter false for a learner, which only copies the log.
  */
 public record Member(int id, String host, int port, boolean isVoter)
@@ -19,7 +19,7 @@ public record Member(int id, String host, int port, boolean isVoter)
         "([1-9][0-9]{0,5})=([\\w.-]{1,253}|\\[[0-9a-fA-F:.]{2,45}]):([1-9][0-9]{0,4})(" + LEARNER + ")?");
 
     /**
-     * Read the form of {@link #toString()}.
+     * Parse a member from the text form of {@link #toString()}, such as {@code 1=10.0.0.1:10911}.
      *
      * @throws IllegalArgumentException if the text has another form.
      */
@@ -35,19 +35,19 @@ public record Member(int id, String host, int port, boolean isVoter)
             Integer.parseInt(parts.group(1)), parts.group(2), Integer.parseInt(parts.group(3)), null == parts.group(4));
     }
 
-    /** The same member as a voter or learner. */
+    /** A copy of this member that is a voter if the argument is true, and otherwise a learner. */
     public Member asVoter(final boolean isNewVoter)
     {
         return new Member(id, host, port, isNewVoter);
     }
 
-    /** Whether id and address are equal. */
+    /** Whether another member has the same id, host and port as this one. */
     public boolean isSame(final Member other)
     {
         return id == other.id && port == other.port && host.equals(other.host);
     }
 
-    /** HOST:PORT. */
+    /** The address of this member as HOST:PORT. */
     public String address()
     {
         return host + ':' + port;

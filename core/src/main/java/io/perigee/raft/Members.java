@@ -8,15 +8,15 @@ import java.util.stream.Stream;
 /**
  * The members of a Raft group. Construction throws {@link IllegalArgumentException} for a list that cannot work.
  *
- * @param all     ordered by id.
+ * @param all     the members, ordered by id.
  * @param lastId  highest id that the group has ever had.
  * @param version of the record formats that the group may use; raised when all members support a higher one.
  */
 public record Members(List<Member> all, int lastId, int version)
 {
-    /** Most voters and learners together. */
+    /** The largest number of members in a group, voters and learners together. */
     public static final int MAX_COUNT = 9;
-    /** The list must fit a frame. */
+    /** The longest text form of a member list, in characters. The limit ensures that the list fits into one frame. */
     public static final int MAX_TEXT_LENGTH = 640;
 
     public Members
@@ -38,7 +38,7 @@ public record Members(List<Member> all, int lastId, int version)
         }
     }
 
-    /** Read the form of {@link #toString()}. */
+    /** Parse a member list from the comma-separated text form of {@link #toString()}. */
     public static Members parse(final String text)
     {
         return new Members(Stream.of(text.split(",", -1)).map(Member::parse).toList(), 0, 1);
@@ -72,7 +72,7 @@ public record Members(List<Member> all, int lastId, int version)
             all.stream().allMatch((member) -> other.all.stream().anyMatch(member::isSame));
     }
 
-    /** These members with one that is new or changed. */
+    /** A copy of this list in which a member is added, or replaces the member with the same id. */
     public Members with(final Member member)
     {
         return new Members(Stream.concat(others(member.id()).stream(), Stream.of(member)).toList(), lastId, version);
@@ -83,7 +83,7 @@ public record Members(List<Member> all, int lastId, int version)
         return new Members(others(id), lastId, version);
     }
 
-    /** All members but one. */
+    /** All members except the one with this id. */
     public List<Member> others(final int id)
     {
         return all.stream().filter((member) -> id != member.id()).toList();

@@ -5,9 +5,9 @@ import org.agrona.collections.Int2ObjectHashMap;
 import java.util.function.ToLongFunction;
 
 /**
- * The reports of the members in one campaign or term, and the one rule for counting them: a quorum is a majority of the
- * voters, without those that are recovering, or else all voters. The second case founds a group, and restarts one
- * whose majority has lost data, from the best log that is left.
+ * Holds the reports of the members in one election or term, and counts them. A quorum is either a majority of the
+ * voters, in which voters that recover from a data loss do not count, or all voters. With the second rule a new group
+ * starts, and a group whose majority has lost data restarts from the best remaining log.
  */
 final class Quorum
 {
@@ -17,10 +17,13 @@ final class Quorum
 
     private final Int2ObjectHashMap<Report> reports = new Int2ObjectHashMap<>();
 
-    /** What one member has reported since its last start. */
+    /** The state that one member has reported since its last start. */
     static final class Report
     {
-        /** Whether it has reported that it is not recovering. */
+        /**
+         * Whether the member counts towards a majority, because it has reported that it is not recovering from a data
+         * loss.
+         */
         boolean isCounted;
         long round;
         long roundNs;
@@ -28,7 +31,7 @@ final class Quorum
         long durablePosition;
         long limitPosition = Long.MAX_VALUE;
         boolean isUnfit;
-        /** Null unless it is recovering. */
+        /** The conditions under which the member counts again after a data loss; null unless it is recovering. */
         Leadership.Recovery recovery;
     }
 
@@ -44,7 +47,10 @@ final class Quorum
         return report;
     }
 
-    /** A recovery stays, as its id names one start of the member. */
+    /**
+     * Discard the report of a member. The state of its recovery is kept, because the recovery id identifies one start
+     * of the member.
+     */
     void forget(final int memberId)
     {
         final Report report = new Report();
@@ -52,7 +58,7 @@ final class Quorum
         reports.put(memberId, report);
     }
 
-    /** The highest value that a quorum has reached. */
+    /** The highest value of a reported field, such as the durable position, that a quorum has reached. */
     long reached(final Members members, final ToLongFunction<Report> value)
     {
         long highest = reachedByAll(members, value);
@@ -68,7 +74,7 @@ final class Quorum
         return highest;
     }
 
-    /** The highest value that all voters have reached. */
+    /** The highest value of a reported field, such as the durable position, that all voters have reached. */
     long reachedByAll(final Members members, final ToLongFunction<Report> value)
     {
         long lowest = Long.MAX_VALUE;

@@ -7,12 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The outline of a log: its positions, where its last terms start, and its members. Equal term and position mean an
- * equal log before them. Members take effect when their record is appended, and a cut takes them back.
+ * The facts about a log that Raft needs: its positions, the starts of its last terms, and its member lists. Two logs
+ * that have the same term at a position are equal before that position. A member list takes effect when its record is
+ * appended, and is reverted if that record is cut off.
  */
 public final class RaftLog
 {
-    /** Committed terms that are kept. */
+    /** The number of most recent terms whose start positions are kept; older committed terms are dropped. */
     public static final int KEPT_TERMS = 32;
 
     /**
@@ -28,9 +29,9 @@ public final class RaftLog
     }
 
     /**
-     * The answer to a follower whose log is no prefix of the leader's.
+     * The leader's answer to a follower whose log is not a prefix of the leader's log.
      *
-     * @param term        the leader's highest that is not above the follower's last.
+     * @param term        the highest term in the leader's log that is not above the follower's last term.
      * @param endPosition of that term in the leader's log.
      */
     public record Conflict(long term, long endPosition)
@@ -47,7 +48,7 @@ public final class RaftLog
     private long durablePosition;
     private long commitPosition;
 
-    /** A log that ends at a committed position. */
+    /** Create the state of a log that ends at a position, and is durable and committed up to there. */
     public RaftLog(final Members members, final long position)
     {
         changes.add(new Change(-1, members));
@@ -102,13 +103,13 @@ public final class RaftLog
         return changes.size() > 1;
     }
 
-    /** The last terms, the oldest first. */
+    /** The starts of the most recent terms, at most {@code count} of them, the oldest first. */
     public List<TermStart> lastTerms(final int count)
     {
         return List.copyOf(terms.subList(Math.max(0, terms.size() - count), terms.size()));
     }
 
-    /** Records were appended or forced. */
+    /** Update the end position and the durable position, after records were appended or forced. */
     public void onPositions(final long newEndPosition, final long newDurablePosition)
     {
         Invariant.checkAtMost(newDurablePosition, newEndPosition, "only appended records are durable");
@@ -116,7 +117,10 @@ public final class RaftLog
         durablePosition = newDurablePosition;
     }
 
-    /** A term has started; this may be repeated with its leader. */
+    /**
+     * Record the start of a term. A second call for the last term replaces the entry, for example to add the leader's
+     * id.
+     */
     public void onTerm(final TermStart start)
     {
         if (start.term == lastTerm())
@@ -126,7 +130,7 @@ public final class RaftLog
         terms.add(start);
     }
 
-    /** A record that starts at a position names the members. */
+    /** Record that the log has a member list at a position. That list takes effect at once. */
     public void onMembers(final long position, final Members members)
     {
         if (!members.equals(members()))
@@ -135,13 +139,19 @@ public final class RaftLog
         }
     }
 
-    /** Whether {@link #conflict} can decide about a log that ends in a term. */
+    /**
+     * Whether enough terms are kept for {@link #conflict} to compare this log with another one that ends in the given
+     * term.
+     */
     public boolean covers(final long term)
     {
         return 0 == term || terms.isEmpty() || terms.get(0).term <= term || 0 == terms.get(0).position;
     }
 
-    /** Compare the end of another log with this one; null if that log is a prefix. */
+    /**
+     * Compare another log, given by its last term and end position, with this one. Returns null if that log is a prefix
+     * of this one, and otherwise the conflict from which its owner computes where to cut.
+     */
     public Conflict conflict(final long lastTerm, final long position)
     {
         final Conflict own = endOf(lastTerm);
@@ -150,14 +160,16 @@ public final class RaftLog
     }
 
     /**
-     * Remove the records that the leader does not have, at least one. A further round may remove more.
+     * Cut off the records that the leader does not have, at least one. The next comparison with the leader may cut off
+     * more.
      *
-     * @throws IllegalStateException if one of them is committed, or there is none.
+     * @throws IllegalStateException if one of these records is committed, or there is no record to cut off.
      */
     public void cut(final Conflict leader)
     {
         final Conflict own = endOf(leader.term);
-        // The end of a term that this log lacks may lie inside one of its records.
+        // If this log lacks the leader's term, that term's end position may lie inside a record here, so it cannot be
+        // used for the cut.
         final long position = own.term == leader.term ? Math.min(own.endPosition, leader.endPosition) : own.endPosition;
         if (position < commitPosition || position >= endPosition)
         {
@@ -170,7 +182,7 @@ public final class RaftLog
         onPositions(position, Math.min(durablePosition, position));
     }
 
-    /** Raise the commit position, at most to the end. The whole log must be a prefix of the leader's. */
+    /** Raise the commit position, at most to the end of the log. The whole log must be a prefix of the leader's log. */
     public void commit(final long position)
     {
         commitPosition = Math.max(commitPosition, Math.min(position, endPosition));
@@ -184,7 +196,10 @@ public final class RaftLog
         }
     }
 
-    /** Whether another log has all records of this one that can be committed. */
+    /**
+     * Whether another log, given by its last term and end position, is at least as up to date as this one. It then has
+     * all records of this log that can be committed.
+     */
     boolean isCoveredBy(final long lastTerm, final long position)
     {
         return lastTerm > lastTerm() || lastTerm == lastTerm() && position >= endPosition;

@@ -1,48 +1,56 @@
 package io.perigee.raft;
 
-/** A message between members. Mutable, so that heartbeats allocate nothing: valid only during a call. */
+/**
+ * A message between the members of a Raft group. An instance is mutable and reused, so that heartbeats allocate
+ * nothing; it is valid only during the call that passes it.
+ */
 public final class RaftMessage
 {
-    /** The ordinal is the number in frames. */
+    /** The kind of a Raft message. The ordinal of a constant is its number on the wire. */
     public enum Type
     {
-        /** Requests a vote for the term after the sender's, without any change at the receiver. */
+        /**
+         * Checks whether the receiver would vote for the sender in the next term. It changes nothing at the receiver.
+         */
         PRE_VOTE,
         /** Grants a pre-vote. */
         PRE_VOTE_GRANT,
         /** Requests a vote. */
         VOTE,
-        /** Requests a vote with the consent of the last leader. */
+        /** Requests a vote in an election that the last leader has started in order to transfer its leadership. */
         TRANSFER_VOTE,
         /** Grants a vote. */
         VOTE_GRANT,
         /** Heartbeat of the leader. */
         BEAT,
-        /** Confirms the leader. */
+        /** Answers a heartbeat, and so confirms that the sender still follows that leader. */
         BEAT_REPLY,
         /** The leader hands over to the receiver. */
         TRANSFER,
-        /** Answers a message of an older term. */
+        /** Reports the sender's newer term to a member that has sent a message of an older term. */
         NEWER_TERM
     }
 
     public Type type;
-    /** Of the sender. */
+    /** The current term of the sender. */
     public long term;
     /** Term of the sender's last record. */
     public long lastTerm;
     /** End of the sender's log. */
     public long position;
-    /** Number of a heartbeat or campaign, which its reply repeats. */
+    /** The number of a heartbeat round or of an election campaign. A reply carries the number of its request. */
     public long round;
-    /** Identifies this start of a recovering sender, otherwise 0. A heartbeat repeats it to end the recovery. */
+    /**
+     * The id of the sender's current start if it is recovering from a data loss, and otherwise 0. The leader returns
+     * this id in a heartbeat to end the recovery.
+     */
     public long recoveryId;
-    /** Up to where the sender has disk space for messages. */
+    /** The log position up to which the sender has disk space for messages. */
     public long limitPosition = Long.MAX_VALUE;
     /** Whether the sender could not accept messages as the leader. */
     public boolean isUnfit;
 
-    /** A copy that stays valid. */
+    /** Create a copy of this message that stays valid after the current call. */
     public RaftMessage copy()
     {
         final RaftMessage copy = new RaftMessage();

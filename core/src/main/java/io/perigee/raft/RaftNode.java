@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * The elections of one member. Events and time come in, {@link Effects} go out, and messages may be lost. The
- * sequencer's thread owns the node, which allocates only in elections.
+ * The Raft election state machine of one member. Its inputs are events and the time, its outputs are {@link Effects},
+ * and it tolerates lost messages. The sequencer's thread owns the node, which allocates only in elections.
  * <pre>
  * FOLLOWER ──timeout──► PRE_CANDIDATE ──quorum──► CANDIDATE ──quorum──► LEADER
  *    ▲ └───────────────────transfer──────────────────┘                    │
@@ -34,37 +34,48 @@ import java.util.random.RandomGenerator;
  */
 public final class RaftNode
 {
-    /** The longest duration of a campaign, whatever the settings are. */
+    /** The longest duration of a candidate's election campaign, whatever the election timeout is. */
     static final long MAX_CAMPAIGN_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int MAX_HELD = 64;
-    /** Campaigns that fail last up to this many timeouts, so that slow disks can store their votes. */
+    /**
+     * Each failed campaign makes the next one longer, up to this many election timeouts, so that members with slow
+     * disks can store their votes.
+     */
     private static final int MAX_BACKOFF = 4;
-    /** An unfit member waits this many timeouts before it campaigns, so that a fit one can win first. */
+    /**
+     * A member that could not accept messages as the leader waits this many election timeouts before it campaigns, so
+     * that another member can win first.
+     */
     private static final int UNFIT_TIMEOUTS = 3;
     private static final String LEADER_GONE = "the process of the leader has ended";
 
     /**
-     * The constants of a member.
+     * The settings of a Raft member, which do not change while it runs.
      *
      * @param id        of the member.
-     * @param isDurable whether records count when they are forced, or already when they are received.
-     * @param timeoutNs least silence of the leader before an election.
-     * @param isCopy    whether the member recovers by copying the log, and so passes former lists of members.
+     * @param isDurable true if a record counts towards a commit only when it is forced; false if it counts when it is
+     *                  received.
+     * @param timeoutNs the election timeout: the shortest silence of the leader after which an election starts.
+     * @param isCopy    whether the member recovers by copying another member's log, and so encounters outdated member
+     *                  lists.
      */
     public record Config(int id, boolean isDurable, long timeoutNs, boolean isCopy)
     {
     }
 
-    /** The owner of a node carries out its decisions. No method may call the node's event methods. */
+    /**
+     * The actions that the owner of a Raft node carries out for it. An implementation must not call back into the
+     * node's event methods.
+     */
     public interface Effects
     {
-        /** Send a message, or drop it. */
+        /** Send a message to another member. The message may be dropped, because Raft tolerates losses. */
         void send(int memberId, RaftMessage message);
 
-        /** Start to force a vote, and call {@link RaftNode#onStored} afterwards. */
+        /** Start to write a vote durably to the disk, and call {@link RaftNode#onStored} when that is done. */
         void store(Vote vote);
 
-        /** Role, term or leader have changed. */
+        /** Called when the node's role, term or leader has changed. */
         void onTransition(String reason);
     }
 
@@ -110,7 +121,8 @@ public final class RaftNode
         this.nowNs = nowNs;
         raceEndNs = nowNs;
         recoveryId = random.nextLong() | 1;
-        // Grants for the last start of this member may still arrive.
+        // Campaign numbers start at a random value, because votes for a campaign before this member's restart may still
+        // arrive.
         campaign = random.nextLong(Long.MAX_VALUE / 2);
         restartTimer();
     }
@@ -131,7 +143,7 @@ public final class RaftNode
         return leaderId;
     }
 
-    /** The leader whose log may be fetched and acknowledged now; otherwise 0. */
+    /** The id of the leader whose log this follower may fetch and acknowledge now; 0 if there is none. */
     public int followedId()
     {
         return RaftRole.FOLLOWER == role && isStored ? leaderId : 0;
@@ -148,7 +160,10 @@ public final class RaftNode
         return vote.isRecovering();
     }
 
-    /** Time has passed, or the log or the progress of a follower has changed. */
+    /**
+     * Run the timers and, as the leader, send heartbeats and commit. Call it when time has passed, or when the log or
+     * the progress of a follower has changed.
+     */
     public void onTick(final long newNowNs)
     {
         advance(newNowNs);
@@ -169,7 +184,7 @@ public final class RaftNode
         }
     }
 
-    /** Whether this member follows another one whose heartbeat is overdue. */
+    /** Whether the given member is the leader of this one, and its next heartbeat is overdue. */
     public boolean isLate(final int memberId, final long newNowNs)
     {
         final long intervalNs = config.timeoutNs() / Leadership.BEATS_PER_TIMEOUT;
@@ -182,8 +197,8 @@ public final class RaftNode
     }
 
     /**
-     * The process of the leader seems to have ended, so this follower need not wait for its timeout. If that is wrong,
-     * the others ignore its pre-vote, and the next heartbeat ends it.
+     * Report that the leader's process seems to have ended, so that this follower need not wait for its election
+     * timeout. If the leader is alive, the other members ignore the pre-vote, and the next heartbeat ends the campaign.
      */
     public void onLeaderGone(final long newNowNs)
     {
@@ -199,14 +214,17 @@ public final class RaftNode
         }
     }
 
-    /** The state of this member's storage, which it sends with its messages; see {@link RaftMessage}. */
+    /** Set the state of this member's storage, which all its further messages report; see {@link RaftMessage}. */
     public void onStorage(final long limitPosition, final boolean isUnfit)
     {
         outgoing.limitPosition = limitPosition;
         outgoing.isUnfit = isUnfit;
     }
 
-    /** A vote of {@link Effects#store} is on the disk. The owner may skip votes that a newer one has replaced. */
+    /**
+     * Report that a vote passed to {@link Effects#store} is on the disk. The caller need not report votes that a newer
+     * vote has replaced.
+     */
     public void onStored(final Vote stored, final long newNowNs)
     {
         if (stored == vote && !isStored)
@@ -257,8 +275,8 @@ public final class RaftNode
     }
 
     /**
-     * Only voters campaign. A member that recovers from a copy of another member's log ignores a list in which it is
-     * the only voter, because that list is a former one.
+     * Whether this member may start an election. Only voters may. A member that recovers by copying another member's
+     * log may not while the member list names it as the only voter, because that list is outdated.
      */
     private boolean mayCampaign()
     {
@@ -266,7 +284,10 @@ public final class RaftNode
             !(config.isCopy() && isRecovering() && 1 == log.members().all().stream().filter(Member::isVoter).count());
     }
 
-    /** Advance the time. A pause of this process extends the deadline, because no heartbeat could be read in it. */
+    /**
+     * Advance the node's time. A pause of this process extends the election deadline, because no heartbeat could be
+     * read during the pause.
+     */
     private void advance(final long newNowNs)
     {
         if (newNowNs - nowNs > config.timeoutNs() / 2 && 0 != leaderId)
@@ -276,7 +297,10 @@ public final class RaftNode
         nowNs = newNowNs;
     }
 
-    /** Adopt a newer term; returns whether the message is to be handled. */
+    /**
+     * Compare the term of a message with this member's term, and adopt it if it is newer. Returns false if the message
+     * must be ignored.
+     */
     private boolean acceptTerm(final int senderId, final RaftMessage message)
     {
         final boolean hasLeader = RaftRole.LEADER == role || 0 != leaderId && nowNs - lastBeatNs < config.timeoutNs();
@@ -303,8 +327,8 @@ public final class RaftNode
         final boolean isCovered = log.isCoveredBy(request.lastTerm, request.position);
         if (RaftRole.PRE_CANDIDATE == role && nowNs - raceEndNs < 0)
         {
-            // The member with the better log campaigns on, or with equal logs the one with the lower id. It repeats its
-            // pre-vote, which the sender may have ignored.
+            // Two members campaign at once. The one with the more up-to-date log continues or, with equal logs, the one
+            // with the lower id. It repeats its pre-vote request, which the other member may have ignored.
             if (!isCovered ||
                 config.id() < senderId && request.lastTerm == log.lastTerm() && request.position == log.endPosition())
             {
@@ -384,7 +408,8 @@ public final class RaftNode
     {
         if (isRecovering() && recoveryId == completedId)
         {
-            // A lost vote of this term must not be given again.
+            // The member may have voted in this term before it lost its data. A vote for the leader is stored in that
+            // place, so that the member cannot vote a second time.
             store(new Vote(term(), 0 == vote.candidateId() ? leaderId : vote.candidateId(), false));
         }
     }

@@ -3,13 +3,13 @@ package io.perigee.raft;
 /** The role of a member in its term. */
 public enum RaftRole
 {
-    /** Copies the log of the leader, or waits for one. */
+    /** The member copies the log of the leader, or waits for a leader. */
     FOLLOWER,
-    /** Checks whether it could win, without raising any term. */
+    /** The member checks whether it could win an election, without raising any term. */
     PRE_CANDIDATE,
-    /** Has raised its term, and collects votes. */
+    /** The member has raised its term, and collects votes. */
     CANDIDATE,
-    /** Appends records. */
+    /** The member has won the election, and appends records. */
     LEADER;
 
     /** Whether a member in this role may take another one, or this one again. */

@@ -5,16 +5,16 @@ import io.perigee.invariant.Invariant;
 /**
  * The state that a member forces to its disk before it sends any message.
  *
- * @param term         highest that the member has seen.
- * @param candidateId  that has its vote in that term; 0 for none.
- * @param isRecovering whether it may have lost votes or acknowledged records, and so counts for no majority.
+ * @param term         the highest term that the member has seen.
+ * @param candidateId  the member that it has voted for in that term; 0 for none.
+ * @param isRecovering whether it may have lost votes or acknowledged records, and so does not count towards a majority.
  */
 public record Vote(long term, int candidateId, boolean isRecovering)
 {
-    /** Of a member with an empty disk. */
+    /** The vote of a member that starts with an empty disk: term 0, no candidate, and recovering. */
     public static final Vote NONE = new Vote(0, 0, true);
 
-    /** The same vote after a loss of data. */
+    /** A copy of this vote that marks the member as recovering from a loss of data. */
     public Vote recovering()
     {
         return new Vote(term, candidateId, true);
