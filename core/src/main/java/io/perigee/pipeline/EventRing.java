@@ -35,7 +35,8 @@ public final class EventRing<E>
      */
     public EventRing(final Supplier<E> eventSupplier, final int capacity)
     {
-        // The stages poll: the wait strategy is never used, and this one sends no signals.
+        // The stages poll, so the Disruptor's wait strategy is never used. The yielding one is chosen because it sends
+        // no signals when an event is published.
         ringBuffer = RingBuffer.createSingleProducer(eventSupplier::get, capacity, new YieldingWaitStrategy());
     }
 
@@ -94,7 +95,7 @@ public final class EventRing<E>
     }
 
     /**
-     * The event at a sequence that a stage may read.
+     * Get the event at a sequence number, which must be one that the calling stage may read.
      *
      * @param sequence of the event.
      * @return the event.
@@ -105,7 +106,7 @@ public final class EventRing<E>
     }
 
     /**
-     * Number of events in use, which may be outdated at once. Any thread.
+     * The number of events in use, which may be outdated at once. Any thread may call this.
      *
      * @return events that are claimed and not yet passed by the last stage.
      */

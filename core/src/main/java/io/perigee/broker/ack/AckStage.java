@@ -103,7 +103,7 @@ public final class AckStage implements Duty, Clients
     {
         int workCount = 0;
         cycleNs = nowNs;
-        // The term is read before the events: all events of an ended term are in the ring by then.
+        // The term is read before the events. If the previous term has ended, all its events are then in the ring.
         final Term currentTerm = positions.term();
         if (stage.hasNext())
         {
@@ -111,7 +111,8 @@ public final class AckStage implements Duty, Clients
             while (workCount < FRAMES_PER_CYCLE && stage.hasNext())
             {
                 final BrokerEvent event = ring.get(stage.next());
-                // The event's term is checked after the commit position was read, which may belong to a later term.
+                // The commit position may belong to a later term than the event. So the check whether the event's term
+                // has ended comes after that position was read.
                 if (isUndecided(event))
                 {
                     event.status = undecidedStatus(event).status();
@@ -257,7 +258,10 @@ public final class AckStage implements Duty, Clients
             isUnconfirmed(event) || awaitsSlaves(event);
     }
 
-    /** Let the standby sessions send, once this member serves as the leader. Returns the work done. */
+    /**
+     * Notify the standby sessions that they may send, once this broker serves as the leader. A client opens such a
+     * session at a follower, in case that follower is elected. Returns the number of sessions that were activated.
+     */
     private int activateStandbys()
     {
         if (!hasStandbys || term.isFollowing() || commit.get() < term.readyPosition() || term.isEnded())
@@ -282,12 +286,13 @@ public final class AckStage implements Duty, Clients
     }
 
     /**
-     * Whether a committed event waits for required slaves. While too few slaves are available no event waits, and a
-     * send gets the status SLAVE_NOT_AVAILABLE.
+     * Whether a committed event must still wait until the required slaves have its records. While too few slaves are
+     * available no event waits, and a send gets the status SLAVE_NOT_AVAILABLE.
      */
     private boolean awaitsSlaves(final BrokerEvent event)
     {
-        // The two fields of the replica are read in the opposite order of the shipper's writes.
+        // The agent that ships the log to the slaves writes visiblePosition before lacksSlaves, so the two fields are
+        // read in the opposite order.
         final boolean lacksSlaves = replica.lacksSlaves;
         if (event.endPosition <= replica.visiblePosition)
         {
@@ -305,7 +310,7 @@ public final class AckStage implements Duty, Clients
         final ClientSession session = event.session;
         if (ErrorCode.NOT_LEADER.status() == event.status && EventKind.CONNECT != event.kind)
         {
-            // Without an answer the client repeats the request at the next leader, if that is safe.
+            // The session ends without an answer, so the client repeats the request at the next leader if that is safe.
             end(session, ErrorCode.NOT_LEADER);
         }
         if (EventKind.CONNECT == event.kind)
@@ -394,7 +399,7 @@ public final class AckStage implements Duty, Clients
     {
         slowClients.add(session.clientId);
         end(session, ErrorCode.SESSION_TOO_SLOW);
-        // The client does not read, so there is no last frame to wait for.
+        // The client does not read, so the link is closed at once instead of after the delivery of its last frame.
         session.link().close();
     }
 
@@ -467,7 +472,8 @@ public final class AckStage implements Duty, Clients
             }
             else if (session.isStandby && memberCount != lastMemberCount)
             {
-                // The client of an ended standby session connects again, and then also to a new member.
+                // The Raft group has changed its size. Ending the standby session makes its client connect again, and
+                // then also to a new member.
                 end(session, ErrorCode.SESSION_EXPIRED);
             }
             else

@@ -16,7 +16,7 @@ import java.util.function.IntSupplier;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * Encodes answers and notices into the transport's buffer. Part of the ack stage.
+ * Encodes answers, and notices that no request has asked for, into the transport's buffer. Part of the ack stage.
  * <ol>
  * <li>Consecutive results of sends share a SendAck frame, and any other answer has a frame of its own.
  * <li>The session's notice follows when no answer is left.
@@ -50,10 +50,10 @@ final class ResponsePublisher
     }
 
     /**
-     * Send a session's answers, then its notice, as far as the transport takes them.
+     * Send a session's waiting answers and then its pending notice, until the transport has no more room.
      *
-     * @param session with something to send.
-     * @return how many requests were answered and parts of the notice sent.
+     * @param session that has answers or a notice to send.
+     * @return the number of requests that were answered, plus the number of notice frames that were sent.
      */
     int drain(final ClientSession session)
     {
@@ -146,7 +146,7 @@ final class ResponsePublisher
         scratch.putLong(SEQUENCE_OFFSET, session.nextSendSequence, LITTLE_ENDIAN);
         final int length = MessageHeaderEncoder.ENCODED_LENGTH + bodyLength;
         final boolean isSent = session.offer(scratch, length);
-        // No byte of this frame may reach another client as padding.
+        // The scratch buffer is cleared, so that no byte of this frame reaches another client as padding.
         scratch.setMemory(0, length, (byte)0);
 
         return isSent;

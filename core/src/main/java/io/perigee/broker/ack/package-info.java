@@ -1,4 +1,4 @@
 /**
- * The last stage of the request lane: answers what is committed.
+ * The last stage of a broker's request pipeline, which answers sends and requests once they are committed.
  */
 package io.perigee.broker.ack;

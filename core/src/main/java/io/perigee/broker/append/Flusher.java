@@ -15,9 +15,10 @@ import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
 import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 
 /**
- * Decides when the log is forced, on a thread of its own. Each duty cycle has these steps:
+ * Decides when the log is forced to the disk (fsync), on a thread of its own. Each duty cycle has these steps:
  * <ol>
- * <li>The flusher pauses while the {@link FlushGate} is closed for a cut, and forces the tail window afterwards.
+ * <li>The flusher pauses while the {@link FlushGate} is closed for a cut, which truncates the log. Afterwards it forces
+ *     the tail window, the mapped buffer that holds the newest records.
  * <li>In sync flush a force is due at once, unless {@link GroupCommit} waits for more sends. In async flush it is due
  *     on an interval, and earlier if much was appended, so that the appender always has space.
  * <li>The {@link LogFlusher} forces all records up to the append position, which becomes the durable position.
@@ -30,7 +31,10 @@ import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
  */
 public final class Flusher implements Duty
 {
-    /** A force starts before its interval once the unforced bytes reach the tail window's length divided by this. */
+    /**
+     * The log is forced before the flush interval is over once the unforced bytes reach the segment length divided by
+     * this number.
+     */
     private static final int URGENT_DIVISOR = 4;
 
     private final LogFlusher logFlusher;
@@ -79,15 +83,17 @@ public final class Flusher implements Duty
         }
         if (isCut)
         {
-            // The zeros of a cut must be durable before a record of the new term can be committed.
+            // A cut has overwritten the removed records with zeros. These zeros must be durable before a record of the
+            // new term can be committed.
             logFlusher.forceWindow();
             isCut = false;
         }
 
         final long appendPosition = append.get();
         final long durablePosition = durable.get();
-        // The first records of a term are forced at once: no term is used twice, so clients wait for them.
-        // Slaves get durable records only, so a send that waits for them waits for the force, too.
+        // The first records of a term are forced at once: clients wait until they are durable, so that a crash cannot
+        // cause a term number to be used twice. A force is also due at once if slaves are required: slaves get only
+        // durable records, so a send that waits for them waits for the force, too.
         final boolean isDue = isSync && !gate.isHeld(durablePosition) ||
             replica.requiredSlaves > 0 || nowNs - nextFlushNs >= 0 ||
             appendPosition - durablePosition >= urgentLength || durablePosition < positions.term().readyPosition();

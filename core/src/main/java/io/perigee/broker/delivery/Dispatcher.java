@@ -26,13 +26,14 @@ import java.util.ArrayList;
 import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
 
 /**
- * Enters every committed message in its consume queue. Each duty cycle has these steps:
+ * Enters every committed message in its consume queue, the index from queue offsets to log positions. Each duty cycle
+ * has these steps:
  * <ol>
  * <li>A bounded number of records is read, as far as they are committed and the required slaves have them.
- * <li>Each message is entered in its consume queue, and offered to the last values. A record that finds no room stays
- *     pending, and is entered again in a later cycle.
+ * <li>Each message is entered in its consume queue, and offered to the store of the last value of each key. A record
+ *     that finds no room stays pending, and is entered again in a later cycle.
  * <li>The dispatch position is published.
- * <li>The pulls that wait at the passed queues are woken.
+ * <li>The pulls that wait at the queues with new messages are woken.
  * </ol>
  * Invariants:
  * <ul>
@@ -96,7 +97,8 @@ public final class Dispatcher implements Duty
 
         if (isRecordPending && reader.isOvertaken())
         {
-            // The pending record has left the window. It is reread, or its body would come from the segment unverified.
+            // The pending record is no longer in the in-memory tail window. It is reread, because its body would
+            // otherwise come from the segment file without being verified.
             reader.seek(reader.position());
             isRecordPending = false;
         }
@@ -131,7 +133,7 @@ public final class Dispatcher implements Duty
         return "dispatcher";
     }
 
-    /** Whether the dispatcher waits for the repair of the next record. */
+    /** Whether the next record is damaged, and the dispatcher waits for its repair. */
     public boolean isRepairing()
     {
         return records.isRepairing();
@@ -148,8 +150,8 @@ public final class Dispatcher implements Duty
     }
 
     /**
-     * Add the messages of the current record to their queues. Returns their number, 1 for any other record, or 0 if a
-     * queue has no room now.
+     * Add the messages of the current record to their consume queues. Returns the number of messages, 1 for a record
+     * without messages, or 0 if a queue has no room now.
      */
     private int enter()
     {
@@ -186,7 +188,10 @@ public final class Dispatcher implements Duty
             RecordLayout.tagHash(buffer, offset)) ? 1 : 0;
     }
 
-    /** After a queue had no room, all entries are entered again, which changes nothing for the first ones. */
+    /**
+     * Add the messages of a batch record to their consume queues. Returns their number, or 0 if a queue has no room.
+     * The next attempt then adds all messages again, which has no effect for those that were added already.
+     */
     private int enterBatch(final UnsafeBuffer buffer, final int record)
     {
         final ConsumeQueue first = pass(RecordLayout.topicId(buffer, record), RecordLayout.queueId(buffer, record));
@@ -229,14 +234,17 @@ public final class Dispatcher implements Duty
         return count;
     }
 
-    /** A queue that gets a message, and whose pulls are woken for it. Null if its topic was deleted. */
+    /**
+     * Return the consume queue for a message, and note that the pulls waiting at that queue must be woken. Returns null
+     * if the topic was deleted.
+     */
     private ConsumeQueue pass(final int topicId, final int queueId)
     {
         final Topic topic = topics.byId(topicId);
         if (null == topic)
         {
-            // The topic was deleted, perhaps by a later record. The queue does not have the offset, so the next
-            // snapshot needs the record itself.
+            // The topic was deleted, perhaps by a later record. No consume queue holds this message's offset, so the
+            // next metadata snapshot must read the record from the log.
             plainPosition = reader.cursor();
             return null;
         }

@@ -5,14 +5,14 @@ enum AppendResult
 {
     /** The attempt has completed its work. */
     DONE,
-    /** Nothing of the send is appended. Its event has the reason or, for a duplicate, the original result. */
+    /** The send was not appended. Its event holds the reason or, for a duplicate, the original result. */
     REFUSED,
     /** The duty cycle has used its budget; the send continues in the next cycle. */
     UNFINISHED,
-    /** The send waits for another agent, such as the preparer; the next cycle tries again. */
+    /** The send waits for another agent, such as the one that prepares disk space; the next duty cycle tries again. */
     NOT_READY;
 
-    /** Whether the send stays at the head of the ring. */
+    /** Whether the send is incomplete, and so stays the next event of the ring for a later duty cycle. */
     boolean isPending()
     {
         return UNFINISHED == this || NOT_READY == this;

@@ -4,13 +4,15 @@ import io.perigee.broker.request.BrokerEvent;
 
 import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
 
-/** Bounds the records that batches and steps append in one duty cycle. Part of the sequencer. */
+/**
+ * Limits how many records the sequencer appends for batches and steps (atomic multi-message sends) in one duty cycle.
+ */
 final class CycleBudget
 {
     /** A long payload is copied in slices of this many bytes, one in each duty cycle. */
     static final int COPY_SLICE_LENGTH = 256 * 1024;
 
-    /** This many bytes of a step count as one record. */
+    /** This many payload bytes of a step (an atomic multi-message send) use up as much budget as one record. */
     private static final int LENGTH_PER_RECORD = COPY_SLICE_LENGTH / RECORDS_PER_CYCLE;
 
     private int recordsLeft;
@@ -25,7 +27,10 @@ final class CycleBudget
         return recordsLeft <= 0;
     }
 
-    /** Whether a step may start in this cycle. Cycles must end between steps too, or no timer would be served. */
+    /**
+     * Whether enough budget is left to start a step (an atomic multi-message send) in this duty cycle. Timers are
+     * served only between steps, so a cycle must not always end in the middle of one.
+     */
     boolean covers(final BrokerEvent step)
     {
         return recordsLeft >= Math.min(RECORDS_PER_CYCLE, step.messageCount + step.payloadLength / LENGTH_PER_RECORD);

@@ -31,15 +31,18 @@ import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * The work of the log's single writer that all roles share. The duty of the role calls it on the sequencer's thread,
- * and decides when a term starts and how far it is committed. A term of this broker has these steps:
+ * The logic of the log's single writer that is common to all roles of a broker. The role's own duty calls it on the
+ * sequencer's thread, and decides when a term starts and how far it is committed. A term of this broker has these
+ * steps:
  * <ol>
  * <li>{@link #replay} applies the records that were recovered, or copied from another broker. A slave or follower stays
  *     in this step, and takes the ring's events in {@link #follow}.
  * <li>{@link #begin} starts the term, and {@link #appendFirstRecords} appends its first records.
- * <li>{@link #lead} takes the ring's events in the {@link RequestLoop}, steps the features, and publishes the append
- *     position. {@link #commit} applies metadata, and publishes the commit position. Both run in each duty cycle.
- * <li>{@link #endTerm} gives up an open chain, and {@link #revert} takes uncommitted records out of the tables.
+ * <li>{@link #lead} takes the ring's events in the {@link RequestLoop}, runs the features (such as timers), and
+ *     publishes the append position. {@link #commit} applies metadata, and publishes the commit position. Both run in
+ *     each duty cycle.
+ * <li>{@link #endTerm} abandons an open chain (a partly appended send), and {@link #revert} takes uncommitted records
+ *     out of the tables.
  * </ol>
  * Invariants:
  * <ul>
@@ -73,7 +76,7 @@ public final class LogSequencer
     /** The last term in which this broker has led; null before the first. */
     private Term term;
     private Server server;
-    /** Raft's state of the last term in which this broker has led; null without a Raft group. */
+    /** The Raft leader state of the last term in which this broker has led; null without a Raft group. */
     private Leadership leadership;
     private boolean hasTermRecord;
 
@@ -105,7 +108,7 @@ public final class LogSequencer
         commit = positions.commit();
         isSync = FlushMode.SYNC == ctx.get(FLUSH_MODE);
         windowLength = ctx.journal().get(SEGMENT_LENGTH);
-        // The body of a TERM record: incarnation of the broker i64, its name UTF-8.
+        // The body of a TERM record holds the broker's incarnation as a 64-bit integer, and then its name in UTF-8.
         final byte[] name = ctx.get(NAME).getBytes(StandardCharsets.UTF_8);
         termBody = new UnsafeBuffer(new byte[Long.BYTES + name.length]);
         termBody.putLong(0, ctx.get(INCARNATION), LITTLE_ENDIAN);
@@ -132,7 +135,10 @@ public final class LogSequencer
         }
     }
 
-    /** Apply and commit a bounded number of recovered or copied records before a position. Returns their number. */
+    /**
+     * Apply and commit a bounded number of records that were recovered or copied from another broker, up to a position.
+     * Returns the number of records.
+     */
     public int replay(final long limitPosition)
     {
         Invariant.check(!isLeading(), "a leader does not replay its own records");
@@ -145,7 +151,7 @@ public final class LogSequencer
         return count;
     }
 
-    /** Take events in a term of another broker. */
+    /** Serve or refuse the ring's events while another broker leads. Returns the number of events. */
     public int follow(final Server follower, final long nowNs)
     {
         if (!stage.hasNext())
@@ -162,7 +168,9 @@ public final class LogSequencer
         return count;
     }
 
-    /** Keep a follower ready to lead. */
+    /**
+     * Let the timed features of a follower do their standby work, so that the follower is ready to lead at any time.
+     */
     public void standBy()
     {
         for (final Feature.Timed feature : timed)
@@ -172,9 +180,10 @@ public final class LogSequencer
     }
 
     /**
-     * Lead in the term of {@link BrokerPositions#term()}, starting with {@link #appendFirstRecords}.
+     * Start to lead in the term of {@link BrokerPositions#term()}. The caller continues with
+     * {@link #appendFirstRecords}.
      *
-     * @param newLeadership is null without a Raft group.
+     * @param newLeadership the Raft leader state for that term; null without a Raft group.
      */
     public void begin(final Leadership newLeadership)
     {
@@ -187,7 +196,10 @@ public final class LogSequencer
         writer.term(term.number());
     }
 
-    /** Append the TERM record and then the first records of the features, as far as the log has space. */
+    /**
+     * Append the TERM record that opens a term, and then the records with which each feature starts the term. If the
+     * log has no space for all of them, a later call continues.
+     */
     public int appendFirstRecords(final long nowNs)
     {
         Invariant.check(!term.hasBegun(), "the first records of a term are appended once");
@@ -208,7 +220,10 @@ public final class LogSequencer
         Stream.of(features).forEach((feature) -> feature.standIn(nowNs));
     }
 
-    /** Take events and do the features' work, after the first records of the term. */
+    /**
+     * Run one duty cycle as the leader: process the ring's events, and let the timed features do their due work. The
+     * first records of the term must have been appended.
+     */
     public int lead(final long nowNs)
     {
         if (!stage.hasNext() && !isFeatureDue(nowNs))
@@ -223,7 +238,8 @@ public final class LogSequencer
         {
             writer.clock().tryAppend(termBody);
         }
-        // Messages that wait for slaves may fill half of the tail window.
+        // While too few slaves are available, the messages that wait for them may fill half of the in-memory tail
+        // window. New messages are refused beyond that.
         sends.beginCycle(
             replica.lacksSlaves && writer.appendPosition() - positions.dispatch().get() > windowLength / 2);
         int workCount = loop.take(server, term, leadership, nowNs);
@@ -239,17 +255,18 @@ public final class LogSequencer
         return workCount;
     }
 
-    /** Whether no chain is open, so that any record may be appended. */
+    /** Whether no send is partly appended, so that any other record may be appended now. */
     public boolean isBetweenEvents()
     {
         return !chain.isOpen();
     }
 
-    /** Append the state that features hold only in memory, such as group offsets. No chain may be open. */
+    /** Append the state that features hold only in memory, such as group offsets. No send may be partly appended. */
     public void flush()
     {
         Invariant.check(isBetweenEvents(), "no feature is flushed inside a chain");
-        // The flushed records get only one attempt, so they must not wait for background readers.
+        // The flushed records get only one attempt, so the appender must not wait for background readers that still
+        // need the space in the tail window.
         writer.appender().overtakesReaders(true);
         for (final Feature feature : features)
         {
@@ -259,7 +276,7 @@ public final class LogSequencer
         publish();
     }
 
-    /** Apply the metadata up to a position, and then publish that as committed. */
+    /** Apply the metadata records up to a position, and then publish that position as the commit position. */
     public int commit(final long position)
     {
         if (position <= commit.get())
@@ -276,7 +293,7 @@ public final class LogSequencer
         return 1;
     }
 
-    /** Show the appended records and the events that are done to the other agents. */
+    /** Publish the append position and the finished events of the ring, so that the other agents can see them. */
     public void publish()
     {
         final long appendPosition = chain.endPosition();
@@ -292,7 +309,10 @@ public final class LogSequencer
         stage.publish();
     }
 
-    /** End the term that this broker leads. Its uncommitted records are still in the log and in the tables. */
+    /**
+     * End the term that this broker leads. The uncommitted records stay in the log, and their effects stay in the
+     * metadata tables.
+     */
     public void endTerm()
     {
         writer.clock().endTerm();
@@ -302,7 +322,10 @@ public final class LogSequencer
         tracer.onTermEnd();
     }
 
-    /** Take the records from a position on out of the tables, and let the features forget the term. */
+    /**
+     * Undo the effects of the records from a position on in the metadata tables, and let the features drop their state
+     * of the ended term.
+     */
     public void revert(final long position)
     {
         Invariant.check(!isLeading(), "records are reverted only after the end of their term");
@@ -324,7 +347,9 @@ public final class LogSequencer
         return groupCommit;
     }
 
-    /** Take back an open chain and flush the features, because the master stops. */
+    /**
+     * Remove a partly appended send from the log, and append the features' in-memory state, because the master stops.
+     */
     void close()
     {
         writer.readClock();

@@ -20,13 +20,13 @@ public final class MasterSequencer implements Duty
 {
     private enum State
     {
-        /** Applies what recovery has kept. */
+        /** The sequencer applies the records that recovery has kept. */
         REPLAYING,
-        /** Appends the first records of a term. */
+        /** The sequencer appends the first records of a term. */
         BEGINNING,
-        /** Serves clients. */
+        /** The sequencer serves clients. */
         LEADING,
-        /** The term is over; the log is cut as soon as the flusher is idle. */
+        /** The term is over; the uncommitted end of the log is cut off as soon as the flusher is idle. */
         ENDING
     }
 
@@ -60,7 +60,8 @@ public final class MasterSequencer implements Duty
     }
 
     /**
-     * End the term, cut off what is not committed, and begin another one. Any thread; takes effect in a later cycle.
+     * End the term, cut off the uncommitted records, and begin a new term. Any thread may call this; it takes effect in
+     * a later duty cycle.
      */
     public void endTerm()
     {
@@ -102,7 +103,10 @@ public final class MasterSequencer implements Duty
         return "sequencer";
     }
 
-    /** Commit the recovered records, from the snapshot on. Clients are served when all of them can be read. */
+    /**
+     * Commit the recovered records that follow the metadata snapshot. The master starts to serve clients once all these
+     * records can be read.
+     */
     private int replay()
     {
         final int workCount = sequencer.replay(recoveredPosition);
@@ -130,7 +134,8 @@ public final class MasterSequencer implements Duty
     private int lead(final long nowNs)
     {
         final int workCount = sequencer.lead(nowNs);
-        // With required slaves, a producer's next send comes too long after a force to wait for it.
+        // Group commit delays a force to wait for more sends. With required slaves it is off, because a producer's next
+        // send comes too long after a force to be worth the wait.
         if (isSync && 0 == replica.requiredSlaves)
         {
             groupCommit.update(positions.append().get(), positions.durable().get(), nowNs);
@@ -145,7 +150,8 @@ public final class MasterSequencer implements Duty
 
     private int advanceCommit()
     {
-        // The first records of a term are always committed as in sync flush, so that no term is ever used twice.
+        // Even in async flush, the first records of a term are committed only when they are durable, so that a crash
+        // cannot cause a term number to be used twice.
         final long durablePosition = positions.durable().get();
         final long appendPosition = positions.append().get();
         final long position = isSync || durablePosition < positions.term().readyPosition() ?

@@ -20,10 +20,11 @@ import static io.perigee.broker.sequencer.AppendResult.UNFINISHED;
 import static io.perigee.broker.sequencer.CycleBudget.COPY_SLICE_LENGTH;
 
 /**
- * Appends messages as one record each: single messages, the batches of a client, and deferred sends. Runs and steps use
- * it for messages that do not go into a batch record. Part of the sequencer.
+ * Appends messages as one record each: single messages, the batches of a client, and deferred sends (such as delayed
+ * messages). The appenders of runs and steps use it for messages that do not go into a batch record. Part of the
+ * sequencer.
  * <ol>
- * <li>{@link SendAdmission} accepts or answers the send.
+ * <li>{@link SendAdmission} accepts the send, refuses it, or answers it as a duplicate.
  * <li>The claim of the first record opens the {@link OpenChain}.
  * <li>Each payload is copied, and its record is published. Long payloads and long batches take several duty cycles, so
  *     that no send delays the other duties for long.
@@ -44,7 +45,7 @@ final class MessageAppender
     private final OpenChain chain;
     private final CycleBudget budget;
     private final SendPayloads payloads;
-    /** Header fields of the deferred send that is being appended. */
+    /** Header fields of the deferred send (such as a delayed message) that is being appended. */
     private final RecordFields fields = new RecordFields();
 
     // These fields describe the message whose record is being appended.
@@ -86,7 +87,10 @@ final class MessageAppender
         return result;
     }
 
-    /** Append the next message of a step to the open chain, as a record with the next offset of a queue. */
+    /**
+     * Append the next message of a step (an atomic multi-message send) as a record of its own, with the next offset of
+     * its queue. The record continues the step's open chain of records.
+     */
     AppendResult appendToChain(
         final BrokerEvent step, final TopicQueue queue, final UnsafeBuffer source, final int entry)
     {
@@ -107,7 +111,8 @@ final class MessageAppender
 
     private AppendResult appendToQueue(final BrokerEvent event)
     {
-        // An open chain continues, even if its topic was deleted in the meantime.
+        // A send that is partly appended is not checked again. It continues even if its topic was deleted in the
+        // meantime.
         if (!chain.isOpen() && !admission.admit(event))
         {
             return REFUSED;
@@ -224,7 +229,10 @@ final class MessageAppender
         tagHash = BatchEntry.tagHash(source, entry);
     }
 
-    /** Append or continue the record of the message whose fields were read last. */
+    /**
+     * Append the record of the current message, whose lengths and flags are in this object's fields, or copy the next
+     * slice of its payload.
+     */
     private AppendResult appendRecord(
         final BrokerEvent event, final long queueOffset, final UnsafeBuffer source, final int payloadOffset)
     {
@@ -266,7 +274,10 @@ final class MessageAppender
         return DONE;
     }
 
-    /** Claim the next record of a send. The first record needs space for all, and opens the chain. */
+    /**
+     * Claim log space for the next record of a send. Before the first record, check that all records of the send fit;
+     * that claim opens the send's chain of records.
+     */
     private AppendResult beginRecord(final BrokerEvent event, final long queueOffset)
     {
         final boolean isFirst = !chain.isOpen();
@@ -297,7 +308,10 @@ final class MessageAppender
         return keysLength + propertiesLength + bodyLength;
     }
 
-    /** Claim a record and write its header. Returns the offset of its keys, or a negative result of the writer. */
+    /**
+     * Claim log space for a record, and write its header. Returns the buffer offset of the record's keys, or the
+     * writer's negative result if there is no space.
+     */
     private int claim(final BrokerEvent event, final long queueOffset, final int index)
     {
         if (EventKind.SEND_DEFERRED == event.kind)

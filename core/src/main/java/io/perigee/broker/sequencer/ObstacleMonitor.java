@@ -12,12 +12,18 @@ import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.concurrent.TimeUnit;
 
-/** Publishes why sends are refused, for the health checks and the hand-over of a leader. Part of the sequencer. */
+/**
+ * Publishes the reasons why this broker cannot accept sends, such as a full disk. Health checks and the hand-over of
+ * leadership read them. Part of the sequencer.
+ */
 public final class ObstacleMonitor
 {
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(1500);
-    /** Of a longer time between two samples only this much counts: the whole process may have been paused. */
+    /**
+     * The time between two samples counts as a stall only up to this limit, because the whole process may have been
+     * paused.
+     */
     private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final ReplicaState replica;
@@ -50,7 +56,7 @@ public final class ObstacleMonitor
     }
 
     /**
-     * Take a sample.
+     * Check which conditions keep the broker from accepting sends now, and publish them.
      *
      * @param isServing whether requests should make progress now.
      */
@@ -71,7 +77,10 @@ public final class ObstacleMonitor
         }
     }
 
-    /** Whether records wait for their commit, or requests for the log, as they did at the last sample. */
+    /**
+     * Whether nothing has progressed since the last sample: the commit position has not moved, and either records wait
+     * for their commit or the same request still waits to be appended.
+     */
     private boolean isStuck()
     {
         final long commitPosition = positions.commit().get();

@@ -29,7 +29,9 @@ final class OpenChain
 
     private final LogAppender log;
     private final LastValueKeys lastValues;
-    /** The queue of each offset that {@link #takeOffset} has assigned in this chain. */
+    /**
+     * One entry for each queue offset that {@link #takeOffset} has assigned in this chain: the queue that has advanced.
+     */
     private final TopicQueue[] advancedQueues = new TopicQueue[StepLayout.MAX_MESSAGES];
     private int advancedCount;
     private boolean isOpen;
@@ -52,13 +54,18 @@ final class OpenChain
         return isOpen;
     }
 
-    /** End of the log without the open chain. Readers and the flusher stop there. */
+    /**
+     * The end of the log without the records of a partly appended send. Readers and the flusher stop at this position.
+     */
     long endPosition()
     {
         return isOpen ? startPosition : log.appendPosition();
     }
 
-    /** Start a chain whose first record is claimed. The position is the end of the log before that claim. */
+    /**
+     * Start the chain of records of a send, after its first record was claimed. The position is the end of the log
+     * before that claim.
+     */
     void open(final long position)
     {
         Invariant.check(!isOpen, "only one chain is open at a time");
@@ -72,7 +79,7 @@ final class OpenChain
         return NO_CLAIM != claimedPayload;
     }
 
-    /** Offset of the claimed record's keys in the buffer of the log. */
+    /** The offset in the log's buffer at which the payload of the claimed record starts, with its keys. */
     int claimedPayload()
     {
         return claimedPayload;
@@ -89,7 +96,9 @@ final class OpenChain
         hasRecords = true;
     }
 
-    /** Number of the messages of a batch or step that have their own record by now; 0 if no chain is open. */
+    /**
+     * The number of messages of the current batch or step whose records are appended already; 0 if no chain is open.
+     */
     int doneCount()
     {
         return doneCount;
@@ -107,21 +116,25 @@ final class OpenChain
         doneLength += entryLength;
     }
 
-    /** Advance a queue past a message of a step. {@link #takeBack()} returns the offset to the queue. */
+    /**
+     * Assign the next offset of a queue to a message of the current step. {@link #takeBack()} undoes the assignment.
+     */
     void takeOffset(final TopicQueue queue)
     {
         advancedQueues[advancedCount++] = queue;
         queue.nextAppendOffset++;
     }
 
-    /** A send is pending at the end of its turn in a duty cycle. */
+    /** Note that a send is still incomplete at the end of a duty cycle, and where the log ends at that moment. */
     void suspend(final BrokerEvent send)
     {
         suspendedSend = send;
         suspendedPosition = log.appendPosition();
     }
 
-    /** A send is about to continue the open chain. */
+    /**
+     * Check that the send that continues the open chain is the suspended one, and that nothing was appended meanwhile.
+     */
     void resume(final BrokerEvent send)
     {
         Invariant.check(send == suspendedSend, "only the send that has opened a chain continues it");
@@ -135,7 +148,10 @@ final class OpenChain
         reset();
     }
 
-    /** Remove the open chain, if there is one, from the log, the last values and the queues. */
+    /**
+     * Undo a partly appended send, if there is one: cut its records off the log, and revert its changes to the
+     * last-value keys and the queue offsets.
+     */
     void takeBack()
     {
         if (hasClaim())

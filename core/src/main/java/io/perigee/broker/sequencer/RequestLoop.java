@@ -21,7 +21,7 @@ import io.perigee.raft.Leadership;
 import static io.perigee.broker.config.BrokerContext.FRAMES_PER_CYCLE;
 
 /**
- * Takes the events of the ring, in every role. Part of the sequencer.
+ * Processes the sends and requests in the event ring, in every role of the broker. Part of the sequencer.
  * <ol>
  * <li>A send is appended if this broker writes the log, and the send's session belongs to the current term.
  * <li>A request is checked against the rights of its session, and served if the role serves its kind.
@@ -31,7 +31,7 @@ import static io.perigee.broker.config.BrokerContext.FRAMES_PER_CYCLE;
  * Invariants:
  * <ul>
  * <li>Events leave in the order of the ring: an event that has to wait holds back all later ones.
- * <li>No request is served while a chain is open.
+ * <li>No request is served while a send is partly appended.
  * </ul>
  */
 final class RequestLoop
@@ -64,9 +64,9 @@ final class RequestLoop
     }
 
     /**
-     * Take events until one has to wait, or the cycle has had its share.
+     * Process the ring's events until one has to wait, or the limit of events for one duty cycle is reached.
      *
-     * @param leadership is null unless this broker leads a Raft group.
+     * @param leadership the Raft leader state; null unless this broker leads a Raft group.
      * @return the amount of work done.
      */
     int take(final Server server, final Term term, final Leadership leadership, final long nowNs)
@@ -97,7 +97,7 @@ final class RequestLoop
         return workCount;
     }
 
-    /** Give up the send of which a part is appended, if there is one, because the term ends. */
+    /** Refuse a partly appended send, if there is one, and remove its records, because the term ends. */
     void abandon(final Server server, final Term term)
     {
         if (chain.isOpen())
@@ -130,7 +130,8 @@ final class RequestLoop
         if (EventKind.CONNECT == event.kind)
         {
             event.session.term = term;
-            // The answer names the term, and no term that a client has heard of is used twice.
+            // The answer names the term, so it waits until the term's first records are committed. A term number that a
+            // client has received is then never used twice.
             event.endPosition = term.readyPosition();
             // A follower with an empty log refuses sessions, because it does not have the group's log id yet.
             event.status = Server.FOLLOWER == server && 0 == append.get() ? server.refusal().status() : event.status;
@@ -152,8 +153,8 @@ final class RequestLoop
     }
 
     /**
-     * Requests from a session of an ended term are refused: its client connects again, and must not meet their effects.
-     * A slave still serves those that change nothing.
+     * Whether this broker serves a request. Requests from a session of an ended term are refused, because their client
+     * connects again and must not see their effects afterwards. A slave still serves those that change nothing.
      */
     private static boolean isServed(final Request request, final Server server, final Term term)
     {
@@ -183,14 +184,17 @@ final class RequestLoop
         audit(request);
         request.round = null != leadership && request.kind.waitsForQuorum() ? leadership.requestRound() : 0;
         event.endPosition = request.endPosition;
-        // The topic may exist in records that a follower has not applied yet.
+        // A follower does not report a missing topic, which may exist in records that it has not applied yet.
         event.status = Server.FOLLOWER == server && ErrorCode.TOPIC_NOT_FOUND.status() == request.status ?
             server.refusal().status() : request.status;
 
         return true;
     }
 
-    /** Audit a refused request now. A change is only noted: the ack stage audits it with its final result. */
+    /**
+     * Write the audit entry of a refused request now. For a request that changes something, only prepare the entry: the
+     * ack stage writes it together with the result.
+     */
     private static void audit(final Request request)
     {
         final int status = request.status;

@@ -25,9 +25,10 @@ import static io.perigee.broker.sequencer.AppendResult.NOT_READY;
 /**
  * Appends a run, which is consecutive sends of one session, as one batch record. Part of the sequencer.
  * <ol>
- * <li>{@link SendAdmission} checks the first message. All queues, the last values, the version gate and the disk must
- *     then accept the run.
- * <li>The entries are copied from the slab, and packed if that makes them shorter.
+ * <li>{@link SendAdmission} checks the first message. All queues must then be writable, the keys must fit the
+ *     last-value limits, the log's format version must allow batch records, and the disk must have space.
+ * <li>The entries are copied from the payload slab, and shared properties are stored only once if that makes them
+ *     shorter.
  * <li>Each message gets its queue offset and its result, and the record is published.
  * </ol>
  * If a check fails, {@link MessageAppender} appends or refuses each message as if it had come alone. Invariants:
@@ -54,7 +55,10 @@ final class RunAppender
     private final RunResults results = new RunResults();
     private final BatchPacker packer = new BatchPacker();
     private final BrokerEvent single = new BrokerEvent();
-    /** The queue of each message of the run that is being appended. A run with a stride has only one queue. */
+    /**
+     * The queue of each message of the run (consecutive sends of one session) that is being appended. Not filled for a
+     * run with a stride, whose entries have equal length and share one queue.
+     */
     private final TopicQueue[] queues = new TopicQueue[BatchLayout.MAX_LENGTH / BatchLayout.SHORT_HEADER_LENGTH];
 
     RunAppender(
@@ -77,7 +81,10 @@ final class RunAppender
         entries = slab.buffer();
     }
 
-    /** Returns DONE when each message of the run has its result, or NOT_READY to continue in the next cycle. */
+    /**
+     * Append a run (consecutive sends of one session). Returns DONE when each of its messages has a result, or
+     * NOT_READY if the next duty cycle must continue.
+     */
     AppendResult append(final BrokerEvent run)
     {
         if (0 == run.doneCount && !results.hasRoom(run))
@@ -107,13 +114,18 @@ final class RunAppender
         return DONE;
     }
 
-    /** The queue of a run's first message; null if that message is not admitted, or has its result already. */
+    /**
+     * The queue of the first message of a run of sends; null if that message fails admission, or has a result already.
+     */
     private TopicQueue firstQueue(final BrokerEvent run)
     {
         return 0 == run.doneCount && admission.admitFirst(run) ? admission.target() : null;
     }
 
-    /** Find the queue of each message of a run. Returns false if a queue refuses its message. */
+    /**
+     * Find the queue of each message in a run of sends. Returns false if one of the queues is missing or not writable,
+     * or the sender may not write to it.
+     */
     private boolean findQueues(final BrokerEvent run, final TopicQueue first)
     {
         int entry = slab.offset(run.slabPosition);
@@ -136,8 +148,9 @@ final class RunAppender
     }
 
     /**
-     * Plan to store the properties that the messages of a run share only once, and return the length of its entries in
-     * the log. The run is stored in full until all replicas are known to support that packed form.
+     * Plan the packed form of a run of sends, which stores the properties that its messages share only once. Returns
+     * the length of the run's entries in the log. The run is stored unpacked until all replicas are known to support
+     * the packed form.
      */
     private int pack(final BrokerEvent run)
     {
@@ -225,7 +238,10 @@ final class RunAppender
             position, queueOffset, length, run.endPosition);
     }
 
-    /** Append or refuse each message of a run alone. These messages are too short to be copied in slices. */
+    /**
+     * Append or refuse each message of a run as if it had been sent alone. These messages are short, so each is copied
+     * within one duty cycle.
+     */
     private AppendResult appendSingly(final BrokerEvent run)
     {
         while (run.doneCount < run.messageCount)

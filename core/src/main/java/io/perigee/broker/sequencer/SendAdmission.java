@@ -23,8 +23,9 @@ import static io.perigee.broker.sequencer.AppendResult.NOT_READY;
 import static io.perigee.broker.sequencer.AppendResult.REFUSED;
 
 /**
- * Decides whether a send may be appended, for messages, runs and steps alike. Part of the sequencer. A send passes
- * these checks in order, and the first that fails leaves the answer in its event:
+ * Decides whether a send may be appended, whether it is a message, a run of consecutive sends, or an atomic step. Part
+ * of the sequencer. A send passes these checks in order, and the first that fails writes the answer into the send's
+ * event:
  * <ol>
  * <li>The send is no duplicate from an idempotent producer. A duplicate gets the original result.
  * <li>The sender may write to the topic, the queue exists and is writable, and required slaves keep up.
@@ -33,7 +34,8 @@ import static io.perigee.broker.sequencer.AppendResult.REFUSED;
  * </ol>
  * Invariants:
  * <ul>
- * <li>A duplicate is never refused because of its topic: the producer would send it to another broker, too.
+ * <li>A duplicate is never refused because of its topic: the producer would then send it to another broker, which would
+ *     store a second copy.
  * <li>No send is admitted while the {@link OpenChain} is open, so {@link #target()} stays valid for a whole chain.
  * </ul>
  */
@@ -48,7 +50,10 @@ public final class SendAdmission
     private final LastValueKeys lastValues;
     private final SendPayloads payloads;
     private TopicQueue target;
-    /** The last-value keys of the target's topic; null if that topic keeps no last values. */
+    /**
+     * The keys with last values in the topic of the message that was admitted last; null if that topic keeps no last
+     * values.
+     */
     private TopicKeys targetKeys;
     private boolean areSlavesBehind;
 
@@ -105,13 +110,19 @@ public final class SendAdmission
         return !isDecided(event) && findTarget(event) && fitsKeys(event);
     }
 
-    /** Whether the first message of a run may be appended. A denial is audited later, when it is tried alone. */
+    /**
+     * Whether the first message of a run of sends may be appended. An access denial is not audited here, but later,
+     * when the message is tried as a single send.
+     */
     boolean admitFirst(final BrokerEvent run)
     {
         return !isDecided(run) && !isDenied(run, topics.byId(run.topicId)) && findTarget(run);
     }
 
-    /** Whether a message of a step may enter the queue that the event names, after {@link LastValueKeys#beginCheck}. */
+    /**
+     * Whether one message of a step (an atomic multi-message send) may enter the queue that the event names.
+     * {@link LastValueKeys#beginCheck} must have been called for the step.
+     */
     boolean admitEntry(final BrokerEvent step, final DirectBuffer source, final int entry)
     {
         if (findTarget(step) && null != targetKeys)
@@ -121,7 +132,10 @@ public final class SendAdmission
         return ErrorCode.OK.status() == step.status;
     }
 
-    /** Returns DONE if a deferred send may be appended. Its {@link SendKind} may append other records first. */
+    /**
+     * Check a deferred send, such as a delayed message, and return DONE if it may be appended. Its {@link SendKind} may
+     * append other records first.
+     */
     AppendResult admitDeferred(final BrokerEvent event)
     {
         final SendKind kind = event.sendKind;
@@ -162,7 +176,10 @@ public final class SendAdmission
         }
     }
 
-    /** Returns DONE if the log has space for all records of a message, batch or deferred send. */
+    /**
+     * Returns DONE if the log has space for all records of a message, a batch or a deferred send (such as a delayed
+     * message).
+     */
     AppendResult checkRoom(final BrokerEvent event)
     {
         if (EventKind.SEND_DEFERRED == event.kind && !event.sendKind.hasMessage())
@@ -182,13 +199,15 @@ public final class SendAdmission
         return checkRoomForChain(event, recordsLength, longestLength, event.messageCount);
     }
 
-    /** Returns DONE if the log has space for a whole chain of records. */
+    /** Returns DONE if the log has space for all records of one send, which must be stored together. */
     AppendResult checkRoomForChain(
         final BrokerEvent event, final long recordsLength, final long longestLength, final int count)
     {
-        // The unused end of a segment is shorter than the longest record.
+        // The records may cross into a new segment. The padding at the end of the old one is shorter than the longest
+        // record.
         final long length = recordsLength + longestLength;
-        // The flusher does not write a part of a chain, so all of it must fit the tail window.
+        // The flusher writes the records of a send only once all are appended, so they must fit the in-memory tail
+        // window together.
         if (length > writer.appender().buffer().capacity() - StoragePages.PAGE_LENGTH)
         {
             return refuse(event, ErrorCode.MESSAGE_TOO_LARGE);
@@ -243,7 +262,8 @@ public final class SendAdmission
                 event.position = producer.position(send);
                 event.queueOffset = producer.queueOffset(send);
                 event.recordLength = producer.recordLength(send);
-                // The original may not be committed yet, so the duplicate waits for the same position.
+                // The original send may not be committed yet, so the answer to the duplicate waits for the commit of
+                // the same position.
                 event.endPosition = producer.endPosition(send);
                 return true;
             }
@@ -252,7 +272,7 @@ public final class SendAdmission
                 event.status = ErrorCode.OUTCOME_UNKNOWN.status();
                 return true;
             }
-            // Reject a send if a later one is stored, to preserve their order.
+            // Reject a send if a later send of the same producer is stored already, to preserve their order.
             final boolean isLate = producer.hasPassed(event.producerSequence);
             event.status = (isLate ? ErrorCode.SESSION_EXPIRED : ErrorCode.OK).status();
         }
@@ -297,7 +317,8 @@ public final class SendAdmission
     }
 
     /**
-     * A topic with last values refuses deferred sends: its limits can be checked only when a message enters a queue.
+     * Whether the target topic accepts a deferred send, such as a delayed message. A topic with last values does not,
+     * because its key limits can be checked only when a message enters a queue.
      */
     private boolean takesDeferred(final BrokerEvent event)
     {

@@ -10,8 +10,9 @@ import io.perigee.invariant.Invariant;
 
 /**
  * Passes each send to the appender of its kind: {@link MessageAppender}, {@link RunAppender} or {@link StepAppender}.
- * The three share one {@link SendAdmission} and one {@link OpenChain}. A pending send is passed again until it is
- * answered or given up; after that its chain is closed and its payload is free. Part of the sequencer.
+ * The three share one {@link SendAdmission} and one {@link OpenChain}. An incomplete send is passed again in later duty
+ * cycles until it has a result or is abandoned. Its chain of records is then closed, and its payload is released. Part
+ * of the sequencer.
  */
 public final class SendAppenders
 {
@@ -55,7 +56,9 @@ public final class SendAppenders
         return admission.topics();
     }
 
-    /** Start a duty cycle with a new budget. The cycle admits no new messages if slaves are too far behind. */
+    /**
+     * Start a duty cycle with a new budget of records. The cycle admits no new messages if slaves are too far behind.
+     */
     void beginCycle(final boolean areSlavesBehind)
     {
         admission.areSlavesBehind(areSlavesBehind);

@@ -5,7 +5,10 @@ import io.perigee.broker.request.LargePayloadPool;
 import io.perigee.pipeline.PayloadSlab;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Finds the payload of a send in the slab or in a large buffer, and returns it to ingress. Part of the sequencer. */
+/**
+ * Finds the payload of a send, which is in the shared payload ring (the slab) or in a pooled large buffer, and releases
+ * that space for new sends afterwards. Part of the sequencer.
+ */
 public final class SendPayloads
 {
     private final PayloadSlab slab;
@@ -34,7 +37,7 @@ public final class SendPayloads
         return null == event.largePayload ? slab.offset(event.slabPosition) : 0;
     }
 
-    /** The payload of an event is not needed any more. */
+    /** Mark the payload of an event as no longer needed, so that its space can be reused. */
     void finish(final BrokerEvent event)
     {
         if (null == event.largePayload)
@@ -49,7 +52,7 @@ public final class SendPayloads
         }
     }
 
-    /** Release the slab space of all finished events. */
+    /** Release the space that the payloads of all finished events occupy in the shared payload ring (the slab). */
     void releaseFinished()
     {
         if (hasSlabToRelease)

@@ -11,11 +11,12 @@ import io.perigee.protocol.StepLayout;
 import org.agrona.DirectBuffer;
 
 /**
- * Checks all rows of a step before any of its records is appended. Part of the sequencer.
+ * Checks the messages, conditions and inputs of a step (an atomic multi-message send) before any of its records is
+ * appended. Part of the sequencer.
  * <ol>
- * <li>No earlier step of the same epoch was refused.
+ * <li>No earlier step of the same epoch was refused. A client starts a new epoch after a refusal.
  * <li>The log and the term are those that the step expects.
- * <li>{@link StepInputs} accepts the inputs.
+ * <li>{@link StepInputs} accepts the inputs, which are the group offsets that the step commits.
  * <li>The queue of each condition ends at the expected offset.
  * <li>{@link SendAdmission} accepts each message.
  * </ol>
@@ -39,28 +40,28 @@ final class StepAdmission
         lastValues = sends.lastValues();
     }
 
-    /** The inputs of the step that was admitted last. Always the same instance. */
+    /** The group offsets that the last admitted step commits together with its messages. Always the same instance. */
     StepInputs inputs()
     {
         return inputs;
     }
 
-    /** The queue of a message of the step that was admitted last. */
+    /** The target queue of the message with this index in the step that was admitted last. */
     TopicQueue queue(final int index)
     {
         return queues[index];
     }
 
-    /** Length of the longest message row of the step that was admitted last. */
+    /** The encoded length of the longest message in the step that was admitted last, in bytes. */
     int longestRowLength()
     {
         return longestRowLength;
     }
 
     /**
-     * Decide on a step that is not stored yet.
+     * Check whether a step (an atomic multi-message send) that is not stored yet may be appended.
      *
-     * @return OK, or why it is refused; the event then names the queue at fault, if there is one.
+     * @return OK, or the reason for the refusal; the event then names the queue that has caused it, if there is one.
      */
     ErrorCode check(final BrokerEvent step, final DirectBuffer payload, final int offset)
     {
@@ -88,7 +89,10 @@ final class StepAdmission
         return ErrorCode.OK == status ? checkMessages(step, payload, offset) : status;
     }
 
-    /** The answer reveals the end of the queue, so a condition needs some right to its topic. */
+    /**
+     * Check that a queue ends at the offset that a step expects. The answer reveals the end of the queue, so the sender
+     * needs at least one right to the topic.
+     */
     private ErrorCode checkCondition(final BrokerEvent step, final DirectBuffer payload, final int row)
     {
         readQueue(step, payload, row);

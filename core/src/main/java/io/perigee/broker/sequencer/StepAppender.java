@@ -23,10 +23,11 @@ import static io.perigee.broker.sequencer.AppendResult.UNFINISHED;
 import static io.perigee.broker.sequencer.SendAdmission.HEADERS_LENGTH;
 
 /**
- * Appends a step as a chain of records. Part of the sequencer.
+ * Appends a step, which is an atomic send of several messages and group offsets, as a chain of records. Part of the
+ * sequencer.
  * <ol>
- * <li>{@link SendAdmission} answers a duplicate, and {@link StepAdmission} checks all rows of a new step.
- * <li>An OFFSETS record with the step's inputs opens the {@link OpenChain}.
+ * <li>{@link SendAdmission} answers a duplicate, and {@link StepAdmission} checks all parts of a new step.
+ * <li>An OFFSETS record with the step's group offsets opens the {@link OpenChain}.
  * <li>The messages follow: as one batch record if they fit, and otherwise as a record each, which may take several duty
  *     cycles.
  * <li>The chain closes, and the group's offsets advance.
@@ -75,12 +76,13 @@ final class StepAppender
         refusedSteps = counters.stepsRefused();
     }
 
-    /** Append a step, or as much of it as this cycle allows. */
+    /** Append a step (an atomic multi-message send), or as much of it as this duty cycle allows. */
     AppendResult append(final BrokerEvent step)
     {
         final UnsafeBuffer payload = payloads.buffer(step);
         final int offset = payloads.offset(step);
-        // A stored step has changed the ends that it expects, so its repetition must be found before any check.
+        // A stored step has moved the queue ends that its conditions expect. A duplicate would fail these conditions,
+        // so it must be detected before any other check.
         final boolean isNew = chain.isOpen() || !sends.isDecided(step);
         final AppendResult result = isNew ? appendNew(step, payload, offset) : REFUSED;
         if (result.isPending())
@@ -104,8 +106,9 @@ final class StepAppender
     }
 
     /**
-     * Note a refusal. The steps that the client has sent before it learns of this carry the same epoch number, and are
-     * refused too. The answer has the topic at fault in place of a position.
+     * Record that a step was refused. The steps that the client sends before it receives this refusal carry the same
+     * epoch number, and are refused too. The position field of the answer holds the id of the topic that has caused the
+     * refusal.
      */
     void onRefused(final BrokerEvent step)
     {
@@ -142,7 +145,7 @@ final class StepAppender
         return result;
     }
 
-    /** Check the step, and append its offsets. */
+    /** Check a step, and append its first record, which holds the group offsets that the step commits. */
     private AppendResult begin(final BrokerEvent step, final UnsafeBuffer payload, final int offset)
     {
         if (!budget.covers(step))
@@ -187,7 +190,10 @@ final class StepAppender
         return DONE;
     }
 
-    /** The offsets of a step may not use the reserve of a full disk: steps are too frequent for it. */
+    /**
+     * Check that the log has space for all records of a step. Unlike other offset commits, a step may not use the space
+     * that is reserved on a full disk, because steps are too frequent.
+     */
     private AppendResult checkRoom(final BrokerEvent step)
     {
         final int offsetsLength = RecordLayout.recordLength(inputs.bodyLength());
@@ -237,7 +243,8 @@ final class StepAppender
         }
         Invariant.checkEqual(length, step.stepMessagesLength(), "the entries of a step fill its batch record");
         step.endPosition = writer.publish();
-        // Each message counts as a record: steps would otherwise outrun the dispatcher.
+        // Each message of the batch uses the budget of a whole record. Otherwise steps could be appended faster than
+        // the dispatcher indexes their messages.
         budget.spend(step.messageCount);
         sends.lastValues().onAppended(log.buffer(), record, position);
 

@@ -1,4 +1,5 @@
 /**
- * The single writer of the log: the loop over the ring's events, the appending of messages, and a master's commit.
+ * The single writer of the log. It processes the ring's events, appends messages, and advances a master's commit
+ * position.
  */
 package io.perigee.broker.sequencer;
