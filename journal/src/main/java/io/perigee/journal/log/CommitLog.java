@@ -25,8 +25,8 @@ import static io.perigee.journal.JournalContext.NEW_LOG_ID;
 import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 
 /**
- * The log: records in segments {@code commitlog/<20-digit start position>}. One thread opens it before the first agent
- * starts, and closes it after the last has ended.
+ * The broker's log of records, stored in the segment files {@code commitlog/<20-digit start position>}. One thread
+ * opens it before the first agent starts, and closes it after the last has ended.
  * <ol>
  * <li>{@link #open} locks the data directory, recovers the log, and creates its parts.
  * <li>The {@link LogPreparer} prepares disk space ahead of the end of the log.
@@ -45,7 +45,10 @@ import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
  */
 public final class CommitLog implements AutoCloseable
 {
-    /** Bytes after the tail that are prepared before the log is served; the rest is prepared while it is. */
+    /**
+     * This many bytes of disk space after the end of the log are prepared while the log is opened. Further space is
+     * prepared while the log is in use.
+     */
     static final int PREPARED_LENGTH = 1024 * 1024;
 
     private final JournalContext context;
@@ -84,10 +87,11 @@ public final class CommitLog implements AutoCloseable
     /**
      * Lock the data directory and recover the log in it, or create a new one.
      *
-     * @param context of the journal; concluded here if it is not yet.
-     * @param start   chooses from where the caller will read.
+     * @param context the settings of the journal; they are validated and completed here if the caller has not done so.
+     * @param start   chooses the position from which the caller will replay the log.
      * @return the log, ready to append to.
-     * @throws JournalException if the directory is rejected. It is unchanged then, unless the kind is FULL or FAILED.
+     * @throws JournalException if the directory is rejected. The directory is then unchanged, unless the exception's
+     *     kind is FULL or FAILED.
      */
     public static CommitLog open(final JournalContext context, final ReplayStart start)
     {
@@ -133,7 +137,9 @@ public final class CommitLog implements AutoCloseable
         return segments;
     }
 
-    /** A separate scanner for the housekeeping agent, which alone removes segments. */
+    /**
+     * Create a scanner of the segments. It is meant for the housekeeping agent, the only agent that removes segments.
+     */
     public LogScanner newScanner()
     {
         return new LogScanner(segments);
@@ -175,37 +181,46 @@ public final class CommitLog implements AutoCloseable
         repairs = newRepairs;
     }
 
-    /** The part that writes the durable mark and the checkpoint, for the housekeeping agent. */
+    /**
+     * The writer of the checkpoint file, which records up to where the log is durable and where recovery starts. It is
+     * used by the housekeeping agent.
+     */
     public CheckpointWriter checkpoints()
     {
         return checkpoints;
     }
 
-    /** Start of the first segment. It never decreases. */
+    /** The position at which the first segment of the log starts. It never decreases. */
     public long minPosition()
     {
         return segments.minPosition();
     }
 
     /**
-     * Position up to which readers are prefetched for. It lies within the tail window: a reader that stopped at the
-     * moving start of the window would never enter it. Any agent.
+     * The position up to which records are prefetched from the disk for catch-up readers. It lies inside the in-memory
+     * tail window, because a reader that stopped at the window's moving start would never enter the window. Any agent
+     * may call this.
      */
     public long prefetchLimit()
     {
         return window.prefetchLimit();
     }
 
-    /** Whether readers take a record from the tail window. Any agent. */
+    /**
+     * Whether the record at a position is read from the tail window, the in-memory end of the log. Any agent may call
+     * this.
+     */
     public boolean isInWindow(final long position)
     {
         return window.holds(position);
     }
 
     /**
-     * Let the appender wait briefly before it overtakes background readers. To be called before any agent starts.
+     * Make the appender wait briefly before it overwrites records in the in-memory tail window that background readers
+     * have not read yet. Call this before any agent starts.
      *
-     * @param positions of the next record that each reader needs, or the largest number. Called by the appender.
+     * @param positions for each reader, the position of the next record that it needs, or {@code Long.MAX_VALUE} if it
+     *                  needs none. The appender calls these suppliers.
      */
     public void keepInWindow(final NanoClock clock, final LongSupplier... positions)
     {
@@ -213,34 +228,39 @@ public final class CommitLog implements AutoCloseable
     }
 
     /**
-     * Send readers to the segments, not to the tail window, for all records before a position. That position must be
-     * committed and durable. Only one agent may call this.
+     * Make readers take all records before a position from the segment files instead of the in-memory tail window. That
+     * position must be committed and durable. Only one agent may call this.
      */
     public void bypassWindow(final long endPosition)
     {
         window.bypass(endPosition);
     }
 
-    /** Position from which the log is in memory: readers of anything before it may wait for the disk. */
+    /** The position from which the log is held in memory. A read before this position may wait for the disk. */
     public long windowPosition()
     {
         return window.firstPosition();
     }
 
     /**
-     * Let other processes read the tail window. One agent.
+     * Let other processes read the tail window, the mapped file that holds the newest records. Only one agent may call
+     * this.
      *
-     * @return its epoch: not 0, and different for each start of each broker.
+     * @return the window's epoch, a number that is not 0 and differs for each start of each broker.
      */
     public long shareWindow()
     {
-        // The id is the time of the start, unless it was set. The shift keeps near ids and positions from cancelling.
+        // The new log id is the broker's start time, unless it was configured. The position is shifted, so that small
+        // differences in the id and in the position cannot cancel each other out.
         final long epoch = (context.get(NEW_LOG_ID) + (tail.position() << Short.SIZE)) | Long.MIN_VALUE;
         window.share(epoch);
         return epoch;
     }
 
-    /** Let other processes read the tail window up to the end of a committed record. One agent. */
+    /**
+     * Let other processes read the shared tail window up to a position, which must be the end of a committed record.
+     * Only one agent may call this.
+     */
     public void showInWindow(final long position)
     {
         window.show(position);
@@ -248,7 +268,7 @@ public final class CommitLog implements AutoCloseable
 
     /**
      * Find how many neighbouring messages of a batch record can be sent in one piece, a {@link BatchExcerpt}. Returns
-     * false if the record is not in the tail window. Any agent.
+     * false if the record is not in the in-memory tail window. Any agent may call this.
      */
     public boolean measureInWindow(
         final BatchExcerpt excerpt,
@@ -264,10 +284,12 @@ public final class CommitLog implements AutoCloseable
     }
 
     /**
-     * Find the key of a message in the tail window. All that is read of it is valid if its record
-     * {@link #isInWindow} afterwards. Any agent.
+     * Point a view at the key of a message in the in-memory tail window. The window may be overwritten meanwhile, so
+     * the bytes that were read are valid only if {@link #isInWindow} is still true for the record afterwards. Any agent
+     * may call this.
      *
-     * @param distance from the start of the record, 0 if that is the message.
+     * @param distance of the message from the start of its batch record, in bytes; 0 if the message is a record of its
+     *                 own.
      */
     public void findKeyInWindow(final KeyView key, final long position, final int distance)
     {
@@ -286,7 +308,7 @@ public final class CommitLog implements AutoCloseable
         return tail.position();
     }
 
-    /** Position from which the caller reads, as chosen when the log was opened. */
+    /** The position from which the caller replays the log, as chosen when the log was opened. */
     public long replayedFrom()
     {
         return replayedFrom;
@@ -341,15 +363,16 @@ public final class CommitLog implements AutoCloseable
         return tail.storeTimestampMs();
     }
 
-    /** End of the space that the appender may use now. */
+    /** The position up to which disk space is prepared, so that the appender may write there. */
     public long usablePosition()
     {
         return usablePosition.getAcquire();
     }
 
     /**
-     * Cut off all records from a position on, durable ones too. A crash leaves all of them or none. For the
-     * housekeeping agent, while appender and flusher are not used; readers stay before the position.
+     * Cut off all records from a position on, including durable ones. After a crash either all of them are left or
+     * none. The housekeeping agent calls this while the appender and the flusher are idle; readers must stay before the
+     * position.
      *
      * @param position start of a record after the checkpoint, and not inside a batch.
      */
@@ -375,14 +398,16 @@ public final class CommitLog implements AutoCloseable
         window.restart(position, endPosition, segments.segmentAt(position));
         appender.forgetReservation();
         flusher.rewind(position);
-        // The checkpoint goes into both slots: if one is damaged later, the other one must not repeat the cut.
+        // The checkpoint is written twice, to fill both slots of its file. If one slot is damaged later, recovery from
+        // the other one must not repeat the cut.
         checkpoints.rewrite(lowered);
         checkpoints.rewrite(lowered);
     }
 
     /**
-     * Report that an agent has ended in the middle of a step, so that the last published record is unknown:
-     * {@link #close()} then forces nothing and does not mark the log as clean. The next start finds its end.
+     * Report that an agent has ended in the middle of an operation, so that the last published record is unknown.
+     * {@link #close()} then forces nothing and does not mark the log as clean. The next start recovers the end of the
+     * log.
      */
     public void abandon()
     {
@@ -390,8 +415,8 @@ public final class CommitLog implements AutoCloseable
     }
 
     /**
-     * Force the published records, unmap the log and unlock the data directory. No agent may use a part after this:
-     * access to unmapped memory ends the process.
+     * Force the published records, unmap the log and unlock the data directory. No agent may use the appender, a reader
+     * or another part of the log afterwards: access to unmapped memory ends the process.
      */
     @Override
     public void close()
@@ -460,7 +485,10 @@ public final class CommitLog implements AutoCloseable
         segments.window(window.file());
     }
 
-    /** A log that continues a copy, or loses its end, becomes a branch before it is changed. */
+    /**
+     * Read or create the identity of the log, and store it. A log that continues a copy of another log, or whose end is
+     * cut off, gets a new id as a branch of the old log before it is changed.
+     */
     private void identify(final LogRecovery recovery)
     {
         final LogIdentity stored = LogIdentity.read(context.storageIo(), context.get(DIRECTORY));
@@ -491,7 +519,10 @@ public final class CommitLog implements AutoCloseable
         }
     }
 
-    /** A missing segment may be due to an unreadable slot of the checkpoint: then the error reports both. */
+    /**
+     * Let recovery examine the log. A segment may seem to be missing because a slot of the checkpoint file is
+     * unreadable, so an error also reports such slots.
+     */
     private void examine(final LogRecovery recovery, final ReplayStart start)
     {
         try

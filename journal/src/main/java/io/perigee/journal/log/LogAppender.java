@@ -43,8 +43,9 @@ import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 public final class LogAppender
 {
     /**
-     * Result of {@link #claim(int)} while the preparer has not prepared the space, or the window is full of records
-     * that the flusher or a background reader still needs: try again in a later duty cycle.
+     * The result of {@link #claim(int)} if there is no space yet: try again in a later duty cycle. Either the disk
+     * space is not prepared, or the in-memory tail window is full of records that the flusher or a background reader
+     * still needs.
      */
     public static final int NOT_READY = -1;
 
@@ -60,7 +61,7 @@ public final class LogAppender
 
     private long segmentEnd;
     private long position;
-    /** End of the space that was reserved in the window. */
+    /** The log position up to which space is reserved for appends in the in-memory tail window. */
     private long reserved;
     private long term;
     private long lastStoreTimestampMs;
@@ -128,7 +129,7 @@ public final class LogAppender
         }
 
         final int offset = window.offset(position);
-        // The last bytes lie after the body where the length is rounded up; an abandoned claim may have used them.
+        // Clear the alignment bytes after the body, which may still hold data of an abandoned claim.
         buffer.putLong(offset + length - RecordLayout.ALIGNMENT, 0L);
         claimedOffset = offset;
         claimedLength = length;
@@ -160,7 +161,7 @@ public final class LogAppender
      * Include the header and the first part of the payload in the checksum now, so that {@link #publish(long)} of a
      * large record is faster. These bytes must not change afterwards.
      *
-     * @param payloadLength that is complete, in bytes; never less than in the call before.
+     * @param payloadLength the number of payload bytes that are written so far; never less than in the previous call.
      */
     public void checksumUpTo(final int payloadLength)
     {
@@ -175,7 +176,7 @@ public final class LogAppender
     /**
      * Complete the claimed record and publish it to readers.
      *
-     * @param durablePosition of this node.
+     * @param durablePosition up to which this broker has forced its log; it is noted in the record's header.
      * @return position of the end of the record, the start of the next one.
      */
     public long publish(final long durablePosition)
@@ -200,7 +201,8 @@ public final class LogAppender
     }
 
     /**
-     * Append a record of another replica as it is, padding too, with the durable mark of this node.
+     * Append a record that was copied from another replica, which may be a padding record. The record stays unchanged,
+     * except that its header notes the durable position of this broker.
      *
      * @param source          that holds a valid record, which continues the log.
      * @param sourceOffset    of the record.
@@ -227,7 +229,10 @@ public final class LogAppender
         return true;
     }
 
-    /** Prepare the memory of the next record, from time to time during a silence. */
+    /**
+     * Touch the memory pages of the next record, so that its append causes no page fault. Call this periodically while
+     * nothing is appended.
+     */
     public void touch()
     {
         window.touchTail(position);
@@ -248,7 +253,10 @@ public final class LogAppender
         return lastCrc;
     }
 
-    /** Store time of the last record, or of the first one that was cut off; 0 for an empty log. */
+    /**
+     * The store time of the last record or, directly after a cut, of the first record that was cut off; 0 for an empty
+     * log.
+     */
     public long lastStoreTimestampMs()
     {
         return NOT_READY == lastOffset ? lastStoreTimestampMs : RecordLayout.storeTimestampMs(buffer, lastOffset);
@@ -260,13 +268,13 @@ public final class LogAppender
         claimedOffset = NOT_READY;
     }
 
-    /** End of the last published record, or of the segment when the log has just rolled. */
+    /** The end of the last published record, or the start of a new segment if the previous one has just been padded. */
     public long appendPosition()
     {
         return position;
     }
 
-    /** Set the term of padding records, at the start of each term. */
+    /** Set the term that padding records carry. Call this at the start of each term. */
     public void term(final long term)
     {
         this.term = term;
@@ -342,7 +350,8 @@ public final class LogAppender
     {
         if (NOT_READY != lastOffset)
         {
-            // Padding needs at least the term of the last record. Reading it here saves a read for each record.
+            // A padding record must carry at least the term of the last record. That term is read only here, instead of
+            // at each append.
             term = Math.max(term, RecordLayout.term(buffer, lastOffset));
         }
         final int offset = window.offset(position);
