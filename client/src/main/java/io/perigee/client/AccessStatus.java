@@ -7,8 +7,9 @@ import io.perigee.protocol.access.SecurityMode;
  * The state of access control at one replica of a broker. Times are epoch milliseconds, and 0 if there is none.
  *
  * @param mode                in which the replica runs.
- * @param policyVersion       counts the policies of this broker; 0 without one.
- * @param policyDigest        as {@link Policy#digest()}, and so equal at brokers with the same policy; 0 without one.
+ * @param policyVersion       the number of the current policy, which rises with each change; 0 without a policy.
+ * @param policyDigest        the {@link Policy#digest()}, which is equal at brokers with the same policy; 0 without a
+ *                            policy.
  * @param appliedMs           when the policy was stored.
  * @param plainSessions       number of sessions over UDP without TLS.
  * @param secureSessions      number of sessions with TLS.

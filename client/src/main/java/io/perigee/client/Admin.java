@@ -32,11 +32,11 @@ public interface Admin extends AutoCloseable
     int MAX_FOUND = 64;
     /** Start of the name of the topic with the dead letters of a group; the name of the group follows. */
     String DEAD_LETTER_TOPIC_PREFIX = "%DLQ%";
-    /** Stands for a count that the version of the broker does not report. */
+    /** The value of a count that the broker's version does not report. */
     long UNKNOWN = -1;
-    /** Stands for the first offset of each queue. */
+    /** A special queue offset that means the first stored message of each queue. */
     long EARLIEST = TopicFilter.EARLIEST;
-    /** Stands for the end of each queue. */
+    /** A special queue offset that means the end of each queue. */
     long LATEST = TopicFilter.LATEST;
 
     /**
@@ -46,11 +46,12 @@ public interface Admin extends AutoCloseable
      * @param appendPosition       end of the replica's log.
      * @param durablePosition      up to which the log is on the replica's disk.
      * @param dispatchPosition     up to which the replica delivers messages.
-     * @param lastStoreTimestampMs of the last record of a slave.
-     * @param requiredSlaves       that a master waits for.
-     * @param peerCount            slaves that a master counts; 1 for a slave that follows its master.
+     * @param lastStoreTimestampMs the store time of the last record, if the replica is a slave.
+     * @param requiredSlaves       the number of slaves that a master waits for.
+     * @param peerCount            for a master, the number of slaves that it counts; 1 for a slave that follows its
+     *                             master.
      * @param storage              of its log; null if its version does not report that.
-     * @param obstacles            for which it refuses sends or holds up readers.
+     * @param obstacles            the conditions because of which the replica refuses sends or delays readers.
      * @param formatVersion        of the records in its log.
      * @param supportedVersion     highest version of the records that it supports.
      */
@@ -83,7 +84,7 @@ public interface Admin extends AutoCloseable
     }
 
     /**
-     * The log of a replica, and its file system as of the last check of the retention.
+     * The size of a replica's log, and the usage of its file system as of the last retention check.
      *
      * @param logLengthBytes       from the start of the log to its end.
      * @param diskUsedBytes        by all files of the file system.
@@ -94,8 +95,8 @@ public interface Admin extends AutoCloseable
      * @param storedSteps          steps that the replica has appended as a master or leader since its start.
      * @param refusedSteps         steps that the replica has refused since its start.
      * @param logOrderReaders      subscribers that read this replica in log order.
-     * @param logOrderLagBytes     lag of the slowest subscriber in log order, which stops if this reaches the length of
-     *                             the log.
+     * @param logOrderLagBytes     the lag of the slowest subscriber in log order. A subscriber stops if its lag reaches
+     *                             the length of the log.
      */
     record Storage(
         long logLengthBytes,
@@ -127,11 +128,12 @@ public interface Admin extends AutoCloseable
      * A consumer group at one broker.
      *
      * @param name           of the group.
-     * @param members        ids of their clients, in the order in which they have joined.
+     * @param members        the client ids of the members, in the order in which they have joined.
      * @param queues         that the group has consumed.
-     * @param rebalances     last ones since the broker was started, the newest last.
+     * @param rebalances     the most recent rebalances since the broker was started, the newest last.
      * @param waitingRetries messages that the group has failed on and will get again; or {@link #UNKNOWN}.
-     * @param deadLetters    messages of {@code %DLQ%GROUP} from the group's offset there on; or {@link #UNKNOWN}.
+     * @param deadLetters    the number of messages in {@code %DLQ%GROUP} from the group's offset in that topic on; or
+     *                       {@link #UNKNOWN}.
      * @param subscription   of the members, for people to read; empty if it is not known, or needs the monitor right.
      */
     record Group(
@@ -143,7 +145,7 @@ public interface Admin extends AutoCloseable
         long deadLetters,
         String subscription)
     {
-        /** A group whose subscription is not known. */
+        /** Create the description of a group whose subscription is not known. */
         public Group(
             final String name,
             final List<String> members,
@@ -155,7 +157,7 @@ public interface Admin extends AutoCloseable
             this(name, members, queues, rebalances, waitingRetries, deadLetters, "");
         }
 
-        /** A group at a broker that does not report failed messages. */
+        /** Create the description of a group at a broker that reports neither retries nor dead letters. */
         public Group(
             final String name,
             final List<String> members,
@@ -174,7 +176,7 @@ public interface Admin extends AutoCloseable
      * @param committedOffset of the next message that the group will consume; -1 if it has committed none.
      * @param maxOffset       of the next message to be written.
      * @param lag             messages that the group has not consumed.
-     * @param perSecond       messages that the owner has consumed, on average of the last 10 s.
+     * @param perSecond       messages per second that the owner has consumed, averaged over the last 10 s.
      * @param owner           id of the client that reads the queue; empty if none does.
      */
     record GroupQueue(
@@ -183,7 +185,7 @@ public interface Admin extends AutoCloseable
     }
 
     /**
-     * The members of a group have divided the queues again.
+     * One rebalance, in which the members of a group have divided the queues among themselves again.
      *
      * @param timestampMs in milliseconds since the epoch.
      * @param reason      such as a member that joined, or a topic that was altered.
@@ -193,7 +195,7 @@ public interface Admin extends AutoCloseable
     }
 
     /**
-     * Messages from an offset of a queue to its end.
+     * The size and age of the messages from an offset of a queue to the end of that queue.
      *
      * @param bytes that the messages take in the log; an estimate for more than 256 messages.
      * @param ageMs time since the first message was stored; 0 if there is none.
@@ -209,7 +211,10 @@ public interface Admin extends AutoCloseable
      */
     Admin timeout(Duration newTimeout);
 
-    /** An admin with this one's session, for the blocking methods of another thread. Only this one is closed. */
+    /**
+     * Create an admin that shares this admin's session, so that another thread can call its blocking methods. Only the
+     * original admin needs to be closed.
+     */
     @Internal
     default Admin share(final Guard guard)
     {
@@ -235,11 +240,13 @@ public interface Admin extends AutoCloseable
 
     /**
      * Let a topic keep the last message of each key from now on, beyond retention, or change the limits for that. The
-     * broker then rejects messages without a key, longer ones, and those with one key too many. A message with an empty
-     * body deletes its key.
+     * broker then rejects messages without a key, messages over the length limit, and messages whose key would exceed
+     * the limit of keys. A message with an empty body deletes its key.
      *
-     * @param maxKeys        at this broker, in all queues together; 0 to keep no values, and drop those that are kept.
-     * @param maxLengthBytes of key, properties and body together; 0 to leave it as it is, at first 256.
+     * @param maxKeys        the largest number of keys at this broker, in all queues together; 0 to keep no values, and
+     *                       drop those that are kept.
+     * @param maxLengthBytes the limit for key, properties and body together; 0 to keep the current limit, which is
+     *                       initially 256.
      * @see Subscription#fromLastValues()
      */
     default LastValueInfo keepLastValues(final String topic, final int maxKeys, final int maxLengthBytes)
@@ -248,7 +255,7 @@ public interface Admin extends AutoCloseable
     }
 
     /**
-     * The limits of a topic's last values, and the number of its keys.
+     * Get a topic's limits for keeping the last message of each key, and its current number of keys.
      */
     default LastValueInfo describeLastValues(final String topic)
     {
@@ -258,7 +265,7 @@ public interface Admin extends AutoCloseable
     /**
      * Get the last value of a key at this broker. {@link PerigeeClient#lastValue} queries all brokers of the topic.
      *
-     * @param key the whole field of keys, of 1 to 1,024 bytes.
+     * @param key the message's whole keys field, of 1 to 1,024 bytes.
      * @return null if the key has no value.
      * @throws PerigeeException with {@link ErrorCode#LAST_VALUES_NOT_KEPT} if the topic keeps none.
      */
@@ -267,21 +274,24 @@ public interface Admin extends AutoCloseable
         throw new UnsupportedOperationException("lastValue");
     }
 
-    /** The settings of the broker's process, as it has started with them. */
+    /** List the settings with which the broker's process was started. */
     @Internal
     default List<SettingValue> listSettings()
     {
         throw new UnsupportedOperationException("listSettings");
     }
 
-    /** The first last values whose keys contain a text. */
+    /** List the last values of a topic whose keys contain a text. Only the first matches are returned. */
     @Internal
     default RecordList listLastValues(final String topic, final String keyPart)
     {
         throw new UnsupportedOperationException("listLastValues");
     }
 
-    /** The first waiting delayed messages from a due time on, whose keys contain a text. */
+    /**
+     * List the waiting delayed messages of a topic whose keys contain a text, from a due time on. Only the first
+     * matches are returned.
+     */
     @Internal
     default RecordList listDelayed(final String topic, final String keyPart, final long fromTimestampMs)
     {
@@ -289,15 +299,16 @@ public interface Admin extends AutoCloseable
     }
 
     /**
-     * Delete a topic with its messages and the offsets of all groups. One that is created again starts empty.
+     * Delete a topic with its messages and the offsets of all groups. A topic that is recreated under the same name
+     * starts empty.
      *
      * @throws PerigeeException with {@link ErrorCode#TOPIC_NOT_FOUND} if there is no such topic.
      */
     void deleteTopic(String topic);
 
     /**
-     * Let the broker accept no messages, before its maintenance. Producers send to other brokers, and consumers read
-     * what is left. It stays so over restarts.
+     * Make the broker refuse new messages, in preparation for maintenance. Producers send to other brokers, and
+     * consumers read the remaining messages. The broker stays drained across restarts.
      */
     void drainBroker();
 
@@ -307,7 +318,7 @@ public interface Admin extends AutoCloseable
     void resumeBroker();
 
     /**
-     * Whether the broker accepts no messages.
+     * Whether the broker is drained for maintenance, and so accepts no messages.
      */
     boolean isBrokerDrained();
 
@@ -355,7 +366,7 @@ public interface Admin extends AutoCloseable
      */
     Backlog backlog(int topicId, int queueId, long queueOffset);
 
-    /** The first message of a {@link #backlog}. */
+    /** Locate the message at an offset of a queue, which is the first message of that offset's {@link #backlog}. */
     @Internal
     default MessageLocation locate(final int topicId, final int queueId, final long queueOffset)
     {
@@ -363,16 +374,17 @@ public interface Admin extends AutoCloseable
     }
 
     /**
-     * Get the offset at which a group goes on in a queue. This does not affect its member.
+     * Get the committed offset of a group in a queue, at which the group continues. The query does not affect the
+     * member that reads the queue.
      *
      * @return -1 if the group has committed none, or there is no such group.
      */
     long committedOffset(String group, String topic, int queueId);
 
     /**
-     * Move a group in all queues of a topic, also backwards. Its member, if it has one, goes on there at once; its
-     * earlier commits do not count any more. After an error some queues may be reset. A move in the group's own
-     * dead-letter topic does not disturb members that do not read that topic.
+     * Set a group's offset in all queues of a topic, forwards or backwards. A member that reads a queue continues at
+     * the new offset at once, and its earlier commits no longer count. If the call fails, some queues may be reset
+     * already. A reset in the group's own dead-letter topic does not disturb members that do not read that topic.
      *
      * @param queueOffset of the next message for the group, or {@link #EARLIEST} or {@link #LATEST}. In a queue that
      *                    has no such offset it is the nearest one.
@@ -387,7 +399,10 @@ public interface Admin extends AutoCloseable
      */
     void resetOffsetsByTime(String group, String topic, long timestampMs);
 
-    /** Move a group in some queues of a topic, by their ids: see {@link #resetOffsets(String, String, long)}. */
+    /**
+     * Set a group's offsets in selected queues of a topic, given by queue id: see
+     * {@link #resetOffsets(String, String, long)}.
+     */
     @Internal
     default void resetQueues(final String group, final String topic, final SortedMap<Integer, Long> queueOffsets)
     {
@@ -406,7 +421,8 @@ public interface Admin extends AutoCloseable
     }
 
     /**
-     * Read the half message of an open transaction. Its record has the id in place of a queue offset.
+     * Read the half message of an open transaction, which is the message that waits for the commit. Its record holds
+     * the transaction id in place of a queue offset.
      *
      * @throws PerigeeException TRANSACTION_NOT_FOUND, or another code that names the outcome.
      */
@@ -456,8 +472,8 @@ public interface Admin extends AutoCloseable
     Replica describeReplica();
 
     /**
-     * Query a member of a Raft group, or change the group at its leader. A transfer returns when it has started,
-     * the other changes when they are committed.
+     * Query a member of a Raft group, or change the group at its leader. The call returns when a transfer of the
+     * leadership has started, or when any other change is committed.
      *
      * @param action   of {@link io.perigee.protocol.ReplicaAction}: QUERY, ADD_MEMBER, PROMOTE, REMOVE_MEMBER or
      *                 TRANSFER_LEADER.
@@ -469,14 +485,16 @@ public interface Admin extends AutoCloseable
     MemberState members(int action, int memberId, String address);
 
     /**
-     * Make the slave of {@link PerigeeClient#admin(BrokerInfo)} the master. It refuses while it reaches its master.
+     * Promote the slave that this admin was opened for with {@link PerigeeClient#admin(BrokerInfo)} to master. The
+     * slave refuses as long as it can reach its master.
      *
      * @return its state at that moment; it serves as the master a little later.
      */
     Replica promote();
 
     /**
-     * Set how many slaves must have a message, until the master is restarted.
+     * Set how many slaves must have a message before the master acknowledges it. The value applies until the master is
+     * restarted.
      */
     void requireSlaves(int count);
 
@@ -493,8 +511,9 @@ public interface Admin extends AutoCloseable
     List<StageLatency> stageLatencies();
 
     /**
-     * Replace the policy of this broker and its replicas; other brokers keep theirs. Only an admin may do this. A
-     * broker accepts its first policy 6 s after its start, and this call waits for that within its timeout.
+     * Replace the access policy of this broker and its replicas; other brokers keep theirs. Only a client with admin
+     * rights may do this. A broker accepts its first policy 6 s after its start, and this call waits for that within
+     * its timeout.
      *
      * @return the status once the policy is committed. An equal policy keeps its version.
      */
@@ -503,13 +522,13 @@ public interface Admin extends AutoCloseable
         throw new UnsupportedOperationException("applyPolicy");
     }
 
-    /** The policy of the broker; {@link Policy#EMPTY} if it has none. Only admins and gateways may read it. */
+    /** The access policy of the broker; {@link Policy#EMPTY} if it has none. Only admins and gateways may read it. */
     default Policy policy()
     {
         throw new UnsupportedOperationException("policy");
     }
 
-    /** The state of access control at the connected replica. It needs the right {@code monitor}. */
+    /** The state of access control at the connected replica. The caller needs the right {@code monitor}. */
     default AccessStatus accessStatus()
     {
         throw new UnsupportedOperationException("accessStatus");
@@ -536,9 +555,9 @@ public interface Admin extends AutoCloseable
     FoundMessages queryByUniqueId(String topic, String uniqueId);
 
     /**
-     * Get the message that an offset message id names.
+     * Get the message that an offset message id names. Such an id encodes an address and a log position.
      *
-     * @param address  of the decoded id: it names the log, or is the address of the broker.
+     * @param address  the address in the decoded id, which identifies the log or is the address of the broker.
      * @param position of its record in that log.
      */
     StoredMessage messageAt(InetSocketAddress address, long position);
@@ -563,7 +582,10 @@ public interface Admin extends AutoCloseable
      */
     AdminRequest requestCreateTopic(String topic, int queueCount);
 
-    /** Start to create a topic with one queue, or automatically if the client may not change topics. */
+    /**
+     * Start to create a topic with one queue. If the client may not change topics, the broker is requested to create
+     * the topic automatically instead.
+     */
     @Internal
     default AdminRequest requestOwnTopic(final String topic)
     {
@@ -576,7 +598,7 @@ public interface Admin extends AutoCloseable
     AdminRequest requestTopic(String topic);
 
     /**
-     * Start to get the end of a queue.
+     * Start a query for the offset at which a queue ends, without waiting for the answer.
      *
      * @return the request; its result is the offset of the next message to be written.
      */
@@ -602,7 +624,8 @@ public interface Admin extends AutoCloseable
     AdminRequest requestSearchOffset(int topicId, int queueId, long timestampMs);
 
     /**
-     * Whether there is a session, and its broker was heard from in the last second, as far as this admin was polled.
+     * Whether this admin has a session whose broker has sent something within the last second. Only polls update this
+     * state.
      */
     default boolean isConnected()
     {
@@ -610,14 +633,14 @@ public interface Admin extends AutoCloseable
     }
 
     /**
-     * Process requests. Never waits.
+     * Send the started requests, and receive their answers. Never waits.
      *
      * @return how much was done; 0 if nothing.
      */
     int poll();
 
     /**
-     * End the session. Requests that are not done never will be. Idempotent.
+     * End the session. Unfinished requests never complete. Calling it again has no effect.
      */
     @Override
     void close();

@@ -11,12 +11,12 @@ import java.util.regex.Pattern;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * How far a subscriber has read {@linkplain Subscription#inLogOrder() in log order}. It is valid at each replica of
- * the broker, also after restarts and elections, at least until retention removes its position.
+ * The point up to which a subscriber has read {@linkplain Subscription#inLogOrder() in log order}. It is valid at each
+ * replica of the broker, also after restarts and elections, at least until retention removes its position.
  *
  * @param logId       of the broker's log.
  * @param term        of the record at the position; 0 at the start of the log, before any record was read.
- * @param position    of the last message that was read or passed. Reading continues after it.
+ * @param position    of the last message that was read or skipped. Reading continues after it.
  * @param lastTopicId highest id of the topics that were read. A newer topic is refused, because it may replace a
  *                    deleted one; 0 accepts all topics.
  */
@@ -30,7 +30,11 @@ public record Bookmark(long logId, long term, long position, int lastTopicId)
     private static final int TOPIC_OFFSET = 3 * Long.BYTES;
     private static final Pattern TEXT = Pattern.compile("(\\d+):(\\d+):(\\d+):(\\d+)");
 
-    /** @throws PerigeeException with BOOKMARK_INVALID if a number is negative, or the log id is 0. */
+    /**
+     * Create a bookmark, and check its fields.
+     *
+     * @throws PerigeeException with BOOKMARK_INVALID if a number is negative, or the log id is 0.
+     */
     public Bookmark
     {
         if (logId <= 0 || term < 0 || position < 0 || lastTopicId < 0)
@@ -79,7 +83,7 @@ public record Bookmark(long logId, long term, long position, int lastTopicId)
         encode(buffer, offset, logId, term, position, lastTopicId);
     }
 
-    /** The same without an instance. */
+    /** Write the binary form of a bookmark from its four fields, without allocating a bookmark. */
     @Internal
     public static void encode(
         final MutableDirectBuffer buffer,

@@ -10,14 +10,14 @@ import java.util.Map;
 /**
  * A broker, as a NameServer describes it.
  *
- * @param name            of the broker's group.
+ * @param name            of the broker, which its master and slaves share.
  * @param cluster         of the broker.
  * @param brokerId        0 is the master or leader; slaves have others.
  * @param term            of the master.
  * @param readQueueCount  readable queues of the requested topic.
  * @param writeQueueCount writable queues of the requested topic.
  * @param permission      of the topic: 4 read, 2 write.
- * @param address         of its links.
+ * @param address         at which clients connect to the broker.
  * @param memberId        in its Raft group; 0 without one.
  */
 public record BrokerInfo(
@@ -31,7 +31,7 @@ public record BrokerInfo(
     BrokerAddress address,
     int memberId)
 {
-    /** A broker without a Raft group. */
+    /** Create the description of a broker that belongs to no Raft group. */
     public BrokerInfo(
         final String name,
         final String cluster,
@@ -46,9 +46,9 @@ public record BrokerInfo(
     }
 
     /**
-     * A broker of the default cluster, without a Raft group.
+     * Create the description of a broker in the default cluster that belongs to no Raft group.
      *
-     * @deprecated name the cluster.
+     * @deprecated use a constructor that takes the name of the cluster.
      */
     @Deprecated(since = "0.2")
     public BrokerInfo(
@@ -70,13 +70,16 @@ public record BrokerInfo(
             name, cluster, newBrokerId, newTerm, readQueueCount, writeQueueCount, permission, address, memberId);
     }
 
-    /** The number that stays with this replica when a Raft group elects another leader. */
+    /**
+     * The id that identifies this replica even after an election: its Raft member id, or its broker id if it belongs to
+     * no Raft group.
+     */
     public int replicaId()
     {
         return 0 == memberId ? brokerId : memberId;
     }
 
-    /** Whether this replica is the master of its name, which accepts messages. */
+    /** Whether this replica is the master, which accepts the messages for its broker name. */
     public boolean isMaster()
     {
         return 0 == brokerId;

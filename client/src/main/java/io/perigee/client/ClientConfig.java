@@ -51,14 +51,14 @@ public class ClientConfig
     private int traceMsgBatchNum = 10;
 
     /**
-     * Settings with their defaults.
+     * Create a configuration with the default settings.
      */
     public ClientConfig()
     {
     }
 
     /**
-     * Id of the client, from address, instance name and unit name.
+     * Build the id of the client from its address, instance name and unit name.
      */
     public String buildMQClientId()
     {
@@ -260,7 +260,7 @@ public class ClientConfig
     }
 
     /**
-     * Set the time that starting, and a request to a broker, may take.
+     * Set the timeout for the start of the client, and for each request to a broker.
      *
      * @param mqClientApiTimeout milliseconds.
      */
@@ -357,7 +357,7 @@ public class ClientConfig
         return isSendLatencyEnable;
     }
 
-    /** Set whether a producer avoids a broker for some time after it was slow, or its outcome unknown. */
+    /** Set whether a producer avoids a broker for some time after a send to it was slow, or had an unknown outcome. */
     public void setSendLatencyEnable(final boolean isEnabled)
     {
         isSendLatencyEnable = isEnabled;
@@ -368,7 +368,10 @@ public class ClientConfig
         return isStartDetectorEnable;
     }
 
-    /** Has no effect, because brokers are always probed: by keep-alives, and by connects after those have ended. */
+    /**
+     * This setter has no effect, because the client always probes brokers: with keep-alives during a session, and with
+     * attempts to connect after the session has ended.
+     */
     public void setStartDetectorEnable(final boolean isEnabled)
     {
         isStartDetectorEnable = isEnabled;
@@ -442,7 +445,10 @@ public class ClientConfig
             ", mqClientApiTimeout=" + mqClientApiTimeout + "]";
     }
 
-    /** For constructors, which must not call setters that a subclass may override. */
+    /**
+     * Set the namespace and the trace settings. Constructors call this instead of the setters, which a subclass may
+     * override.
+     */
     @Internal
     protected final void initialise(final String newNamespace, final boolean isTraced, final String newTraceTopic)
     {
@@ -451,7 +457,7 @@ public class ClientConfig
         traceTopic = newTraceTopic;
     }
 
-    /** Log that a setter has no effect, where the application may rely on one. */
+    /** Log a warning that a setter has no effect, if the application has changed the value and so may rely on it. */
     @Internal
     protected static void warnIfIgnored(final String setter, final boolean isChanged)
     {
@@ -463,9 +469,9 @@ public class ClientConfig
     }
 
     /**
-     * The system property or default of a setting, as the default of a setter.
+     * Get the value of a setting from its system property, or else its default, as the initial value of a field.
      *
-     * @param ifInvalid makes the start report the setting.
+     * @param ifInvalid the value to return if the property is not valid, so that the start reports the error instead.
      */
     @Internal
     protected static <T> T configured(final Setting<T> setting, final T ifInvalid)

@@ -42,7 +42,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
- * What a client is connected with. What applications usually set has a method; everything else is set by
+ * The settings with which a client connects. Each common setting has a method of its own; the others are set by
  * {@link #set(Setting, Object)}.
  */
 public class ClientContext extends Settings<ClientContext>
@@ -94,7 +94,7 @@ public class ClientContext extends Settings<ClientContext>
     @Internal
     public static final Setting<Long> LONG_POLL =
         internal(SECONDS.toNanos(15)).formerly("perigee.client.hold");
-    /** Silence after which a keep-alive is sent. */
+    /** The time without traffic after which the client sends a keep-alive. */
     @Internal
     public static final Setting<Long> KEEP_ALIVE_INTERVAL =
         internal(MILLISECONDS.toNanos(300)).formerly("perigee.client.keepalive.interval");
@@ -114,20 +114,29 @@ public class ClientContext extends Settings<ClientContext>
     @Internal
     public static final Setting<Long> RECONNECT_MAX =
         internal(SECONDS.toNanos(2)).formerly("perigee.client.reconnect.max");
-    /** A search of an {@link Admin} is cut when the messages that it has read are this long together. */
+    /** A message search of an {@link Admin} stops early once the messages that it has read total this many bytes. */
     @Internal
     public static final Setting<Long> MAX_FOUND_BYTES = internal(Long.MAX_VALUE);
-    /** Whether brokers may pause between their polls for this client, which saves them a core. */
+    /**
+     * Whether this client tolerates that brokers pause between their polls of its connection, which saves each broker a
+     * CPU core.
+     */
     @Internal
     public static final Setting<Boolean> IS_PATIENT = internal(false);
-    /** False for a client whose owner reports all errors and slow calls itself, as the classic API does. */
+    /**
+     * Whether the client logs errors and slow calls. It is false if the client's owner reports them itself, as the
+     * RocketMQ-style producers and consumers do.
+     */
     @Internal
     public static final Setting<Boolean> LOGS_FAULTS = internal(true);
-    /** Of the topics and groups of a producer or consumer; empty for none. */
+    /** The namespace of the topics and groups of a producer or consumer; empty for none. */
     @Internal
     public static final Setting<String> NAMESPACE = internal("");
 
-    /** Thread-safe, and good enough for ids that no two clients may share. */
+    /**
+     * The name of the default random generator. It is thread-safe, and random enough for ids that must differ between
+     * all clients.
+     */
     private static final String ID_RANDOM = "SecureRandom";
     private static final int MAX_CLIENT_ID_LENGTH = 255;
 
@@ -148,9 +157,9 @@ public class ClientContext extends Settings<ClientContext>
     private Supplier<IdleStrategy> idleStrategy = () -> new BackoffIdleStrategy(100, 10, 1_000, 1_000_000);
 
     /**
-     * Create with system properties and defaults.
+     * Create a context whose settings come from the system properties, or else have their defaults.
      *
-     * @throws PerigeeException if the JVM lacks the flag that buffers need.
+     * @throws PerigeeException if the JVM was started without the module flag that the client's buffers need.
      */
     public ClientContext()
     {
@@ -202,7 +211,8 @@ public class ClientContext extends Settings<ClientContext>
         {
             aeron.set(AeronClientContext.CREDENTIALS, credentials.toAbsolutePath().toString());
         }
-        // Shared links have the Aeron settings of the first client, so they would ignore those of this one.
+        // Shared links use the Aeron settings of the first client in the process. A client with Aeron settings of its
+        // own therefore gets its own links by default.
         final ClientTransport launched = aeronLauncher.apply(
             aeron, LinkSharing.AUTO == get(LINKS) && null != aeronContext ? LinkSharing.OWN : get(LINKS));
         return LinkSharing.AUTO == get(LINKS) && launched instanceof AeronClientTransport ?
@@ -217,7 +227,7 @@ public class ClientContext extends Settings<ClientContext>
         }
     }
 
-    /** Supervises the objects that use the transport of this context. */
+    /** The monitor that supervises the publishers, subscribers and other objects that use this context's transport. */
     @Internal
     public ClientMonitor monitor()
     {
@@ -230,45 +240,50 @@ public class ClientContext extends Settings<ClientContext>
         return this;
     }
 
-    /** Bytes of the client's id in a frame. */
+    /** The length of the client id in UTF-8 bytes, as it is sent to brokers. */
     public int clientIdLength()
     {
         return clientIdLength;
     }
 
-    /** The NameServers, resolved; set once the context is concluded. */
+    /** The resolved addresses of the NameServers; available after {@code conclude()}. */
     public List<InetSocketAddress> nameServerAddresses()
     {
         return nameServerAddresses;
     }
 
-    /** NameServers, as HOST:PORT with ';' or ',' between them. Without any setting, NAMESRV_ADDR applies. */
+    /**
+     * Set the NameServers, as HOST:PORT entries separated by ';' or ','. If they are set nowhere, the environment
+     * variable NAMESRV_ADDR applies.
+     */
     public ClientContext nameServers(final String nameServers)
     {
         return set(NAMESERVERS, nameServers);
     }
 
-    /** NameServers, as they were set. */
+    /** The list of NameServers, in the text form in which it was set. */
     public String nameServers()
     {
         return get(NAMESERVERS);
     }
 
-    /** Name of this client in sessions, at most 255 bytes; made from the process id if it is not set. */
+    /**
+     * Set the name by which brokers know this client, of at most 255 bytes. By default it is made from the process id.
+     */
     public ClientContext clientId(final String clientId)
     {
         return set(CLIENT_ID, clientId);
     }
 
-    /** Name of this client in sessions; null until it is set or the context is concluded. */
+    /** The name by which brokers know this client; null until it is set or {@code conclude()} has made a default. */
     public String clientId()
     {
         return get(CLIENT_ID).isEmpty() ? null : get(CLIENT_ID);
     }
 
     /**
-     * The file from {@code perigee access issue}, with which every UDP link to a broker uses TLS. It is reread for
-     * each new link. A client that uses shared memory has all rights, whatever its credentials.
+     * Set the credentials file, written by {@code perigee access issue}, with which every UDP link to a broker uses
+     * TLS. It is reread for each new link. A client that uses shared memory has all rights, whatever its credentials.
      *
      * @param credentials null for the setting {@code perigee.client.credentials}.
      */
@@ -278,7 +293,7 @@ public class ClientContext extends Settings<ClientContext>
         return this;
     }
 
-    /** The file of {@link #credentials(Path)}; null if that was not called. */
+    /** The credentials file that was set by {@link #credentials(Path)}; null if that was not called. */
     public Path credentials()
     {
         return credentials;
@@ -296,7 +311,10 @@ public class ClientContext extends Settings<ClientContext>
         return get(MAX_IN_FLIGHT);
     }
 
-    /** Longest body, 1 KiB to 64 MiB; keys and properties are added to it. A broker may allow less. */
+    /**
+     * Set the largest length of a message body, from 1 KiB to 64 MiB. Keys and properties do not count against it. A
+     * broker may allow less.
+     */
     public ClientContext maxMessageLengthBytes(final int maxMessageLengthBytes)
     {
         return set(MAX_MESSAGE_LENGTH, maxMessageLengthBytes);
@@ -308,13 +326,13 @@ public class ClientContext extends Settings<ClientContext>
         return get(MAX_MESSAGE_LENGTH);
     }
 
-    /** Bytes of a queue that may be on their way to a subscriber, 4 KiB to 1 GiB. */
+    /** Set how many bytes of one queue may be in flight to a subscriber, from 4 KiB to 1 GiB. */
     public ClientContext creditBytes(final int creditBytes)
     {
         return set(CREDIT, creditBytes);
     }
 
-    /** Bytes of a queue that may be on their way to a subscriber. */
+    /** The number of bytes of one queue that may be in flight to a subscriber. */
     public int creditBytes()
     {
         return get(CREDIT);
@@ -326,13 +344,13 @@ public class ClientContext extends Settings<ClientContext>
         return get(LONG_POLL);
     }
 
-    /** Silence after which a keep-alive is sent. */
+    /** The time without traffic after which the client sends a keep-alive, in nanoseconds. */
     public long keepAliveIntervalNs()
     {
         return get(KEEP_ALIVE_INTERVAL);
     }
 
-    /** Silence of the broker after which a session ends. */
+    /** The time without any frame from the broker after which a session ends, in nanoseconds. */
     public long sessionTimeoutNs()
     {
         return get(SESSION_TIMEOUT);
@@ -387,13 +405,16 @@ public class ClientContext extends Settings<ClientContext>
         return this;
     }
 
-    /** The transport that connects to brokers; set once the context is concluded. */
+    /** The transport that connects to brokers; available after {@code conclude()}. */
     public ClientTransport transport()
     {
         return transport;
     }
 
-    /** Launches the transport if none is set, in the place of Aeron's. The client closes that transport. */
+    /**
+     * Set the supplier that launches the transport, instead of Aeron, if no transport is set. The client closes the
+     * launched transport.
+     */
     @Internal
     public ClientContext transportLauncher(final Supplier<ClientTransport> transportLauncher)
     {
@@ -401,7 +422,7 @@ public class ClientContext extends Settings<ClientContext>
         return this;
     }
 
-    /** Launches Aeron's transport, or joins that of the process. */
+    /** Set the function that launches an Aeron transport for this client, or joins the one that the process shares. */
     @Internal
     public ClientContext aeronLauncher(final BiFunction<AeronClientContext, LinkSharing, ClientTransport> launcher)
     {
@@ -423,7 +444,7 @@ public class ClientContext extends Settings<ClientContext>
         return this;
     }
 
-    /** The network that carries datagrams to NameServers; set once the context is concluded. */
+    /** The network that carries datagrams to NameServers; available after {@code conclude()}. */
     public DatagramTransport datagrams()
     {
         return datagrams;

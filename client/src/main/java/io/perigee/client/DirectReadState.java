@@ -1,8 +1,8 @@
 package io.perigee.client;
 
 /**
- * Whether a {@link Subscriber} reads the broker's log {@linkplain Subscription#directRead(boolean) directly}, and why
- * not. In every state but {@link #ACTIVE} the broker sends messages.
+ * Whether a {@link Subscriber} reads the broker's log {@linkplain Subscription#directRead(boolean) directly} from
+ * shared memory, and if not, why. In every state but {@link #ACTIVE} the broker sends the messages instead.
  */
 public enum DirectReadState
 {

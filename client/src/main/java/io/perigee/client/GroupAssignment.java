@@ -21,8 +21,9 @@ import java.util.stream.IntStream;
 
 /**
  * Divides the queues of a consumer group among its members. Every member computes the result for itself; all have the
- * same lists and the same strategy, so they agree. There is one object for each member, which its subscribers at all
- * brokers share; by it they also carry the start of the group from one broker to another. Belongs to one thread.
+ * same lists and the same strategy, so they agree. Each member has one instance, which its subscribers at all brokers
+ * share. Through it they also pass the point at which a new group starts reading from one broker to another. Belongs to
+ * one thread.
  */
 public final class GroupAssignment
 {
@@ -67,15 +68,20 @@ public final class GroupAssignment
     private final Strategy strategy;
     private final long memberId;
     private final TreeMap<String, Map<Long, String>> membersByBroker = new TreeMap<>();
-    /** Brokers that have answered this member, and whether they have accepted it. */
+    /**
+     * For each broker that has answered this member's request to join the group, whether it has accepted the member.
+     */
     private final TreeMap<String, Boolean> acceptanceByBroker = new TreeMap<>();
     private final Map<String, Map<String, int[]>> queuesByTopic = new HashMap<>();
-    /** Brokers whose queues only their own members get. */
+    /** The brokers whose queues are divided only among the members that have joined at that broker. */
     private final Set<String> separateBrokers = new TreeSet<>();
     private final Set<Queue> own = new HashSet<>();
     private final Map<String, TopicStart> starts = new HashMap<>();
     private ErrorCode refusal = ErrorCode.SUBSCRIPTION_DIFFERS;
-    /** The broker at which this member, which has no steps, has met members with steps; null if it has not. */
+    /**
+     * The broker that has refused this member because the group commits its offsets in atomic steps and this member
+     * does not; null if no broker has.
+     */
     private String barringBroker;
     private OrderlyLeases orderlyLeases;
     private long subscriptionHash;
@@ -117,28 +123,31 @@ public final class GroupAssignment
         onChanged();
     }
 
-    /** Identity of the member at all brokers, more than 0. */
+    /** The id that identifies this member at all brokers, greater than 0. */
     @Internal
     public long memberId()
     {
         return memberId;
     }
 
-    /** Equal for members that may share a group. */
+    /** A hash of the strategy name and the subscription. Members may share a group only if their hashes are equal. */
     @Internal
     public long subscriptionHash()
     {
         return subscriptionHash;
     }
 
-    /** Equal for members with the same tags, and not only the same hashes of them; more than 0. */
+    /**
+     * A hash of the subscribed tags, greater than 0. It is computed from their text, so it distinguishes tags that have
+     * the same hash code.
+     */
     @Internal
     public long tagsHash()
     {
         return tagsHash;
     }
 
-    /** The subscription as operators see it. */
+    /** The subscription as readable text, which is shown to operators. */
     @Internal
     public String subscriptionText()
     {
@@ -146,11 +155,11 @@ public final class GroupAssignment
     }
 
     /**
-     * The application expects the messages of a topic from now on. A new group that reads
-     * {@link Subscription#fromLatest() from the latest message} starts here at the latest, also if this member reaches
-     * its first broker later. Only the first call for a topic counts.
+     * Record that the application expects the messages of a topic from now on. A new group that reads
+     * {@link Subscription#fromLatest() from the latest message} starts no later than this moment, even if this member
+     * reaches its first broker later. Only the first call for a topic counts.
      *
-     * @param nowNs by the {@link ClientContext#nanoClock()} of the subscribers.
+     * @param nowNs the current time of the subscribers' {@link ClientContext#nanoClock()}.
      */
     @Internal
     public void onSubscribed(final String topic, final long nowNs)
@@ -158,28 +167,34 @@ public final class GroupAssignment
         start(topic).onExpected(nowNs, nowNs);
     }
 
-    /** The start of the group in a topic, for the subscribers of this member. */
+    /**
+     * The point at which the group starts reading a topic, as far as this member has learned it. All subscribers of the
+     * member share the result.
+     */
     @Internal
     public TopicStart start(final String topic)
     {
         return starts.computeIfAbsent(topic, (name) -> new TopicStart(memberId));
     }
 
-    /** Null unless the member has an orderly listener. */
+    /** The queue leases that this member holds for its orderly listener; null if it has no such listener. */
     @Internal
     public OrderlyLeases orderlyLeases()
     {
         return orderlyLeases;
     }
 
-    /** The member has an orderly listener. Called before its first subscriber is added. */
+    /**
+     * Set the queue leases of a member that has an orderly listener. Call this before the member's first subscriber is
+     * added.
+     */
     @Internal
     public void orderlyLeases(final OrderlyLeases leases)
     {
         orderlyLeases = leases;
     }
 
-    /** Rises when {@link #isOwn} may have another result. */
+    /** A counter that rises whenever {@link #isOwn} may give a different result. */
     @Internal
     public long version()
     {
@@ -194,7 +209,8 @@ public final class GroupAssignment
     }
 
     /**
-     * A broker has accepted this member, or has refused it because members with another subscription are there.
+     * Record a broker's answer to a join: it has accepted this member, or refused it because the group's members there
+     * have another subscription.
      */
     @Internal
     public void onJoinAnswered(final String broker, final boolean isAccepted)
@@ -206,7 +222,10 @@ public final class GroupAssignment
         }
     }
 
-    /** Whether an answer to a join means that the member does not fit the others. */
+    /**
+     * Whether an error code in the answer to a join means that this member is incompatible with the other members of
+     * the group.
+     */
     @Internal
     public static boolean isMismatch(final ErrorCode code)
     {
@@ -214,7 +233,10 @@ public final class GroupAssignment
             ErrorCode.GROUP_WITHOUT_STEPS == code;
     }
 
-    /** A broker has refused this member with a {@linkplain #isMismatch mismatch}. */
+    /**
+     * Record that a broker has refused this member because it is {@linkplain #isMismatch incompatible} with the other
+     * members.
+     */
     @Internal
     public void onMismatch(final String broker, final ErrorCode code)
     {
@@ -227,14 +249,17 @@ public final class GroupAssignment
         onJoinAnswered(broker, false);
     }
 
-    /** The reason of the {@link #refusingBroker()}. */
+    /** The error code with which the {@link #refusingBroker()} has refused this member. */
     @Internal
     public ErrorCode refusal()
     {
         return refusal;
     }
 
-    /** Whether the member never joins again: it would take all inputs whenever the members with steps reconnect. */
+    /**
+     * Whether this member must never join again, because the group commits its offsets in atomic steps and this member
+     * does not. It would otherwise take over all queues whenever the other members reconnect.
+     */
     @Internal
     public boolean isBarred()
     {
@@ -242,8 +267,9 @@ public final class GroupAssignment
     }
 
     /**
-     * The broker that keeps this member out of the whole group. The first broker by name that has answered decides, so
-     * that members with different subscriptions never divide the brokers among themselves.
+     * The broker that keeps this member out of the whole group. Among the brokers that have answered, the first in
+     * alphabetical order decides, so that members with different subscriptions never divide the brokers among
+     * themselves.
      *
      * @return null if this member may join at all brokers.
      */
@@ -255,7 +281,7 @@ public final class GroupAssignment
     }
 
     /**
-     * A broker has reported the members of the group.
+     * Record the members of the group as a broker has reported them.
      *
      * @param members names by id.
      */
@@ -269,7 +295,10 @@ public final class GroupAssignment
         }
     }
 
-    /** A broker is not connected: the members of the group are known from the others. */
+    /**
+     * Record that a broker is no longer connected. The members of the group are then taken from the reports of the
+     * other brokers.
+     */
     @Internal
     public void onBrokerLost(final String broker)
     {
@@ -282,7 +311,7 @@ public final class GroupAssignment
     }
 
     /**
-     * A topic has these queues at a broker.
+     * Record which queues a topic has at a broker.
      *
      * @param queueIds of the queues that the group reads; none if the broker does not have the topic any more.
      */
@@ -298,7 +327,8 @@ public final class GroupAssignment
     }
 
     /**
-     * NameServers have reported the brokers of a topic. Those that are connected have reported their queues themselves.
+     * Record the brokers of a topic as the NameServers have reported them. The queue counts apply only to brokers that
+     * are not connected, because connected brokers report their queues themselves.
      */
     @Internal
     public void onRoute(final String topic, final List<BrokerInfo> brokers)
@@ -334,7 +364,10 @@ public final class GroupAssignment
         return own.contains(new Queue(topic, broker, queueId));
     }
 
-    /** Whether all known members are members at a broker, too. Others could not read its queues yet. */
+    /**
+     * Whether all known members of the group have also joined at this broker. A member that has not could not read the
+     * broker's queues yet.
+     */
     @Internal
     public boolean isComplete(final String broker)
     {
@@ -342,7 +375,10 @@ public final class GroupAssignment
         return null != ofBroker && ofBroker.keySet().containsAll(members().keySet());
     }
 
-    /** Set whether only the members at a broker get its queues, because others do not reach it. */
+    /**
+     * Set whether a broker's queues are divided only among the members that have joined at that broker, because the
+     * other members cannot reach it.
+     */
     @Internal
     public void separate(final String broker, final boolean isSeparate)
     {
@@ -359,7 +395,10 @@ public final class GroupAssignment
         return share(member, queues, members);
     }
 
-    /** An equal share of consecutive queues for each member; the first members get what is left over. */
+    /**
+     * Compute one member's part of an even division into consecutive queues. If the queues do not divide evenly, the
+     * first members get one more each.
+     */
     @Internal
     public static <Q> List<Q> share(final String member, final List<Q> queues, final List<String> members)
     {
@@ -386,7 +425,8 @@ public final class GroupAssignment
         own.addAll(select(members()));
         for (final String broker : separateBrokers)
         {
-            // The queues of all brokers are divided, so that a member that reaches only this one has the same result.
+            // The queues of all brokers are divided first and then filtered, so that a member that reaches only this
+            // broker computes the same result.
             own.removeIf((queue) -> broker.equals(queue.broker()));
             select(membersByBroker.getOrDefault(broker, Map.of())).stream()
                 .filter((queue) -> broker.equals(queue.broker())).forEach(own::add);
@@ -418,7 +458,8 @@ public final class GroupAssignment
             });
             if (topic.equals(Subscription.RETRY_TOPIC_PREFIX + group))
             {
-                // No route lists these queues, so members that have met different brokers have different lists.
+                // The NameServers do not list retry queues, so members that have connected to different brokers have
+                // different lists of them. Each retry queue is therefore assigned by itself.
                 queues.forEach((queue) ->
                     selected.addAll(strategy.allocate(group, self, List.of(queue), new ArrayList<>(names))));
             }
@@ -431,7 +472,10 @@ public final class GroupAssignment
         return selected;
     }
 
-    /** The longest list: where members are still joining, the list of a broker is incomplete. */
+    /**
+     * The members of the group, taken from the broker with the longest list. A broker's list is incomplete while
+     * members are still joining there.
+     */
     private Map<Long, String> members()
     {
         Map<Long, String> longest = Map.of();
@@ -443,7 +487,10 @@ public final class GroupAssignment
         return longest;
     }
 
-    /** Clients may have equal names, which strategies could not tell apart. */
+    /**
+     * The name of a member, with its id appended if other members have the same name. A strategy could not distinguish
+     * them otherwise.
+     */
     private static String uniqueName(final long id, final String name, final Map<String, Integer> countByName)
     {
         return countByName.get(name) > 1 ? name + '#' + Long.toHexString(id) : name;

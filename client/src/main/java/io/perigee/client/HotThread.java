@@ -7,10 +7,11 @@ import io.perigee.transport.thread.PlacementSettings;
 import io.perigee.transport.thread.ThreadPlacement;
 
 /**
- * Places a thread that sends or polls on the hot cores, and keeps all other threads of the process off them: those of
- * the JVM and of the application, and later ones. The I/O threads of producers and consumers join the placed thread.
- * Give the broker on this host the same choice with {@code --cores}. Producers and consumers need no call: the system
- * property {@code perigee.cores} places their I/O threads.
+ * Pins a thread that sends or polls to the hot cores, which are the CPU cores reserved for latency-critical threads. It
+ * keeps all other threads of the process off them: those of the JVM and of the application, and later ones. The I/O
+ * threads of producers and consumers run on the same cores as the placed thread. Give the broker on this host the same
+ * choice with {@code --cores}. Producers and consumers need no call: the system property {@code perigee.cores} places
+ * their I/O threads.
  * <pre>{@code
  * HotThread.place();
  * while (isRunning)
@@ -23,11 +24,12 @@ import io.perigee.transport.thread.ThreadPlacement;
  * }</pre>
  * A placed thread may share its core with the broker, so it must yield instead of spinning. It needs Linux and the
  * program {@code taskset}, and must not be a virtual thread. When the last placed thread has ended or was closed, all
- * threads get the cores of the process back; after its end, running producers and consumers keep the placement.
+ * threads get the cores of the process back; if the thread has ended without a close, running producers and consumers
+ * keep the placement.
  */
 public final class HotThread implements AutoCloseable
 {
-    /** Null if the thread is not placed. */
+    /** The pinning of the thread to its CPU cores; null if the thread is not pinned. */
     private final ThreadPlacement placement;
 
     private HotThread(final ThreadPlacement placement)
@@ -36,8 +38,8 @@ public final class HotThread implements AutoCloseable
     }
 
     /**
-     * Place the calling thread as the system property {@code perigee.cores} says, and without it as {@code auto}.
-     * Takes some ten milliseconds.
+     * Pin the calling thread to the CPU cores that the system property {@code perigee.cores} selects; without that
+     * property, {@code auto} applies. Takes some ten milliseconds.
      *
      * @return the placement, which need not be closed.
      * @throws PerigeeException with the reason and the fix, if the property is not valid or names unusable cores.
@@ -55,7 +57,8 @@ public final class HotThread implements AutoCloseable
     }
 
     /**
-     * Place the calling thread. Takes some ten milliseconds.
+     * Pin the calling thread to CPU cores that the other threads of the process do not use. Takes some ten
+     * milliseconds.
      *
      * @param cores {@code auto}; a list of hot cores such as {@code 2-3}, whose highest is left to the broker unless it
      *              is the only one; or {@code off}, which changes nothing. Where no placement is possible, as on one
@@ -76,7 +79,7 @@ public final class HotThread implements AutoCloseable
     }
 
     /**
-     * The cores of the thread.
+     * The CPU cores to which the thread is pinned.
      *
      * @return a list such as {@code 4-6}; empty if the thread is not placed.
      */

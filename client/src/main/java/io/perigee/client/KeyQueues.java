@@ -5,8 +5,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * The mapping from a key to a queue. {@code SelectMessageQueueByHash}, {@code perigee pub} and sends to last-value
- * topics use it, and RocketMQ's selector computes the same. A key keeps its queue as long as the number of queues
- * stays.
+ * topics use it, and RocketMQ's selector computes the same. A key keeps its queue as long as the number of queues does
+ * not change.
  */
 public final class KeyQueues
 {
@@ -15,7 +15,7 @@ public final class KeyQueues
     }
 
     /**
-     * The queue of a key.
+     * Compute the queue that a key maps to.
      *
      * @param key        usually a String.
      * @param queueCount of all brokers that accept messages, at least 1.

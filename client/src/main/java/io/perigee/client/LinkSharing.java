@@ -1,15 +1,17 @@
 package io.perigee.client;
 
 /**
- * Whether the publishers, subscribers and admins of a {@link PerigeeClient} have links of their own to a broker.
+ * Whether the publishers, subscribers and admins of a {@link PerigeeClient} have their own links (transport
+ * connections) to a broker, or share them.
  */
 public enum LinkSharing
 {
     /**
-     * Shared links if there is less than 256 MiB of shared memory, as in a container by default, and the client has no
-     * {@link ClientContext#aeronContext}. Otherwise own links in shared memory. Over UDP, publishers and processors
-     * send on own links. A client has up to two further own links for each broker and lane, and its other sessions
-     * there share one link. Two clients do not share that link.
+     * The client chooses. It shares all links if there is less than 256 MiB of shared memory, as in a container by
+     * default, and it has no {@link ClientContext#aeronContext}. Otherwise each session in shared memory has its own
+     * link. Over UDP, publishers and processors send on their own links. A client has up to two further unshared links
+     * for each broker and lane (requests or deliveries), and its other sessions there share one link. Two clients do
+     * not share that link.
      */
     AUTO,
     /**

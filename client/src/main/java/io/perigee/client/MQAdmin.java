@@ -52,7 +52,7 @@ public interface MQAdmin
     long searchOffset(MessageQueue mq, long timestamp) throws MQClientException;
 
     /**
-     * Next offset to be written to a queue, as far as it may be read.
+     * The offset that follows the last readable message of a queue.
      *
      * @param mq the queue.
      * @return the offset.
@@ -68,7 +68,7 @@ public interface MQAdmin
     long minOffset(MessageQueue mq) throws MQClientException;
 
     /**
-     * When the first message that is still stored was stored.
+     * The store time of the oldest message that a queue still has.
      *
      * @param mq the queue.
      * @return milliseconds since the epoch; -1 if the queue has no message.
@@ -76,7 +76,7 @@ public interface MQAdmin
     long earliestMsgStoreTime(MessageQueue mq) throws MQClientException;
 
     /**
-     * Get the message of an offset message id.
+     * Get a message by its offset message id, which encodes where the message is stored.
      *
      * @param offsetMsgId broker address and log position, in hexadecimal.
      * @return the message.
@@ -111,7 +111,7 @@ public interface MQAdmin
     }
 
     /**
-     * Get the message of an id of either kind.
+     * Get a message by its offset message id, which encodes its location, or by the unique id from its producer.
      *
      * @param topic name of the topic.
      * @param msgId offset message id, or the unique id that the producer's client gave.

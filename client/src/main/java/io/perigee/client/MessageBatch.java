@@ -19,7 +19,7 @@ public final class MessageBatch
     /**
      * Create an empty batch.
      *
-     * @param capacityBytes for the messages and 24 bytes more for each of them.
+     * @param capacityBytes the size of the batch's buffer. Each message takes its own length plus 24 bytes.
      */
     public MessageBatch(final int capacityBytes)
     {
@@ -113,7 +113,7 @@ public final class MessageBatch
     }
 
     /**
-     * Length of the longest keys and properties of a message, in bytes.
+     * The largest length that the keys and properties of any one message in the batch have together, in bytes.
      */
     public long longestAttributesLength()
     {
@@ -121,7 +121,7 @@ public final class MessageBatch
     }
 
     /**
-     * Holds the batch from its first byte on.
+     * The buffer that holds the encoded batch, starting at offset 0.
      */
     @Internal
     public DirectBuffer buffer()

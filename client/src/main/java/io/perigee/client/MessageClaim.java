@@ -52,7 +52,7 @@ public final class MessageClaim
     }
 
     /**
-     * Hash that consumers filter by.
+     * Set the hash of the message's tag, by which consumers filter.
      *
      * @param tagHash the tag's {@link String#hashCode()}.
      * @return this.
@@ -65,7 +65,7 @@ public final class MessageClaim
     }
 
     /**
-     * Flag that consumers will see.
+     * Set the application-defined flag, which consumers receive with the message.
      *
      * @param userFlag of the message.
      * @return this.
@@ -89,7 +89,7 @@ public final class MessageClaim
     }
 
     /**
-     * Return the room; nothing is sent.
+     * Release the claimed space without sending anything.
      *
      * @throws IllegalStateException if the claim is not open.
      */
@@ -140,7 +140,7 @@ public final class MessageClaim
     }
 
     /**
-     * Ends the claims of a publisher.
+     * The publisher's side of a claim, which commits or aborts it.
      */
     @Internal
     public interface Owner
@@ -151,7 +151,7 @@ public final class MessageClaim
         long commitClaim(long sequence);
 
         /**
-         * Return the room of the claimed message.
+         * Release the space of the claimed message without sending it.
          */
         void abortClaim();
     }

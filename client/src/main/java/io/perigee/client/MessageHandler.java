@@ -9,8 +9,8 @@ import io.perigee.journal.record.RecordView;
 public interface MessageHandler
 {
     /**
-     * A message arrived. If the handler throws, the message counts as not delivered: the poll throws the same, and the
-     * next one delivers the message again.
+     * A message arrived. If the handler throws, the message counts as not delivered: the poll rethrows the exception,
+     * and the next poll delivers the message again.
      *
      * @param message in the transport's buffer; valid during the call only.
      */

@@ -12,7 +12,8 @@ package io.perigee.client;
 public record MessageLocation(int topicId, int queueId, long queueOffset, long position, long storeTimestampMs)
 {
     /**
-     * Whether there is a message, and not only an offset that the next message will have.
+     * Whether a stored message is at this location. If not, the location holds only the offset that the queue's next
+     * message will get.
      *
      * @return true if there is one.
      */

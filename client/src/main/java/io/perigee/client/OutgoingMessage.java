@@ -11,8 +11,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A message to be sent, with more than a body. Reusable: fill it, offer it, fill it again. It refers to the given bytes
- * and does not copy them; they must not change until the offer returns.
+ * A message to be sent, which can have keys, properties and other fields besides its body. Reusable: fill it, offer it,
+ * fill it again. It refers to the given bytes and does not copy them; they must not change until the offer returns.
  */
 public final class OutgoingMessage
 {
@@ -54,7 +54,7 @@ public final class OutgoingMessage
     }
 
     /**
-     * Topic to send to.
+     * Set the topic that the message is sent to.
      *
      * @param topic of the publisher that the message will be offered to; null for the publisher's own topic.
      * @return this.
@@ -76,7 +76,8 @@ public final class OutgoingMessage
     }
 
     /**
-     * Queue to send to, until {@link #clear()}. The default is queue 0, not {@link Publisher#queueId()}.
+     * Set the queue that the message is sent to; it applies until {@link #clear()}. The default is queue 0, not
+     * {@link Publisher#queueId()}.
      *
      * @param queueId from 0 to the topic's queue count less one.
      * @return this.
@@ -102,7 +103,7 @@ public final class OutgoingMessage
     /**
      * Send to {@linkplain KeyQueues the queue of the key} at the publisher's broker, until {@link #clear()} or
      * {@link #queueId(int)}. Each offer uses the keys that the message has then. In a topic with last values a key has
-     * one queue among those of all brokers, and the offer can be {@link Publisher#KEY_AT_OTHER_BROKER}.
+     * one queue among those of all brokers, so the offer can return {@link Publisher#KEY_AT_OTHER_BROKER}.
      *
      * @return this.
      */
@@ -112,7 +113,7 @@ public final class OutgoingMessage
         return this;
     }
 
-    /** False if the message goes to queue 0 by default. */
+    /** Whether a queue was chosen, by id or by key. If not, the message goes to queue 0. */
     @Internal
     public boolean namesQueue()
     {
@@ -127,7 +128,7 @@ public final class OutgoingMessage
     }
 
     /**
-     * Choose the queue for one offer, if the message goes by its key.
+     * Compute the queue from the message's key for the next offer, if the message is routed by key.
      *
      * @return 0, or a negative result of {@link Publisher}.
      */
@@ -158,7 +159,7 @@ public final class OutgoingMessage
     }
 
     /**
-     * Flag that consumers will see.
+     * Set the application-defined flag, which consumers receive with the message.
      *
      * @param userFlag of the message.
      * @return this.
@@ -170,7 +171,7 @@ public final class OutgoingMessage
     }
 
     /**
-     * Flag that consumers will see.
+     * The application-defined flag, which consumers receive with the message.
      *
      * @return the flag of the message.
      */
@@ -180,8 +181,8 @@ public final class OutgoingMessage
     }
 
     /**
-     * Tag that consumers filter by, as {@code Message.setTags}. It replaces the property {@code TAGS} and the hash, so
-     * call it after {@link #properties}. Allocates as {@link #property} does.
+     * Set the tag by which consumers filter, as {@code Message.setTags} does. It replaces the property {@code TAGS} and
+     * the hash, so call it after {@link #properties}. Allocates as {@link #property} does.
      *
      * @param tag null or empty for none.
      * @return this.
@@ -195,7 +196,7 @@ public final class OutgoingMessage
     }
 
     /**
-     * Hash that consumers filter by, in the place of that of the property {@code TAGS}.
+     * Set the tag hash by which consumers filter. It overrides the hash of the property {@code TAGS}.
      *
      * @param tagHash the tag's {@link String#hashCode()}, 0 without a tag.
      * @return this.
@@ -208,7 +209,7 @@ public final class OutgoingMessage
     }
 
     /**
-     * Hash that consumers filter by.
+     * The hash of the message's tag, by which consumers filter.
      *
      * @return 0 without a tag.
      */
@@ -223,7 +224,8 @@ public final class OutgoingMessage
 
     /**
      * Let consumers get the message only some time after the broker has stored it. Each of the three kinds of delay
-     * replaces the others, and stays until {@link #clear()}. The answer has the due time in place of the queue offset.
+     * replaces the others, and stays until {@link #clear()}. The acknowledgement holds the due time in place of the
+     * queue offset.
      *
      * @param delayMs not negative; the broker refuses more than 40 days with DELAY_TOO_LONG.
      * @return this.
@@ -253,7 +255,8 @@ public final class OutgoingMessage
     /**
      * {@linkplain #delayMs(long) Delay} the message by one of the broker's {@code perigee.broker.delay.levels}.
      *
-     * @param level from 1; one past the last level has the last delay. With 0 or less the message is not delayed.
+     * @param level counted from 1; any level past the last one has the last level's delay. With 0 or less the message
+     *              is not delayed.
      * @return this.
      */
     public OutgoingMessage delayLevel(final int level)
@@ -261,7 +264,7 @@ public final class OutgoingMessage
         return delay(level > 0 ? Delay.LEVEL : Delay.NONE, level);
     }
 
-    /** Set the fields of the frame, as in {@link Delay}. */
+    /** Set the kind of delay, which is a constant of {@link Delay}, and its value, as they are sent to the broker. */
     @Internal
     public OutgoingMessage delay(final int kind, final long value)
     {
@@ -277,14 +280,14 @@ public final class OutgoingMessage
         return Delay.NONE == delayKind || Delay.AT == delayKind && delay <= timeMs;
     }
 
-    /** As in {@link Delay}. */
+    /** The kind of the message's delay, which is a constant of {@link Delay}. */
     @Internal
     public int delayKind()
     {
         return delayKind;
     }
 
-    /** As in {@link Delay}. */
+    /** The value of the message's delay: a level, a duration or a time, depending on its {@link Delay} kind. */
     @Internal
     public long delay()
     {
@@ -292,7 +295,7 @@ public final class OutgoingMessage
     }
 
     /**
-     * Keys of the message.
+     * Set the keys of the message.
      *
      * @param buffer that holds the keys.
      * @param offset at which the keys start.
@@ -309,7 +312,7 @@ public final class OutgoingMessage
     }
 
     /**
-     * Properties of the message, encoded.
+     * Set the properties of the message from their encoded form.
      *
      * @param buffer that holds the properties.
      * @param offset at which the properties start.
@@ -364,7 +367,7 @@ public final class OutgoingMessage
     }
 
     /**
-     * Body of the message.
+     * Set the body of the message.
      *
      * @param buffer that holds the body.
      * @param offset at which the body starts.

@@ -3,8 +3,8 @@ package io.perigee.client;
 import org.agrona.DirectBuffer;
 
 /**
- * The effects of a {@link Service}, valid during its calls only. No method shows the role of the instance or
- * back-pressure, so all instances behave alike.
+ * The interface through which a {@link Service} sends messages and sets timers. It is valid only during a call of the
+ * service. No method reveals the role of the instance or back-pressure, so all instances behave alike.
  */
 public interface Outputs
 {
@@ -14,7 +14,7 @@ public interface Outputs
     /** The topic of the current message; null in {@link Service#onTime}. */
     String inputTopic();
 
-    /** Send a body to a queue at the broker of the inputs. It is copied. */
+    /** Send a message body to a queue at the broker that the service reads from. The body is copied. */
     void send(String topic, int queueId, DirectBuffer buffer, int offset, int length);
 
     /**

@@ -65,7 +65,10 @@ import java.util.random.RandomGenerator;
  */
 public final class PerigeeClient implements AutoCloseable
 {
-    /** Buffers only grow to the length of the messages that come. */
+    /**
+     * The message length limit of the auxiliary client for traces and replies. The high limit costs no memory, because
+     * buffers only grow to the length of the messages that arrive.
+     */
     private static final int LONGEST_MESSAGE_BYTES = 64 * 1024 * 1024;
 
     private final ClientContext context;
@@ -81,7 +84,7 @@ public final class PerigeeClient implements AutoCloseable
     /**
      * Create a client. Nothing is sent yet.
      *
-     * @param context with the settings; concluded here.
+     * @param context the settings, which this call validates and completes.
      * @return a client, to be closed after everything that it has opened.
      * @throws PerigeeException if a setting is not valid, the transport cannot be set up, or the JVM lacks a flag.
      */
@@ -124,7 +127,8 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Send to topics that {@link Publisher#addTopic(String)} names, at the first broker that is found.
+     * Open a publisher without a topic, at the first broker that is found. {@link Publisher#addTopic(String)} names its
+     * topics.
      *
      * @deprecated use {@link #addPublisher(String, String, int)} with an empty topic and the name of a broker.
      */
@@ -135,10 +139,11 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Send to a topic, at one of its brokers. Returns at once; {@link Publisher#poll()} connects.
+     * Open a publisher that sends to a topic at one of its brokers. Returns at once; {@link Publisher#poll()} connects.
      *
      * @param topic   to send to.
-     * @param queueId of offers and claims of a bare body. An {@link OutgoingMessage} names its own.
+     * @param queueId the queue for offers and claims that pass only a body. An {@link OutgoingMessage} names its own
+     *                queue.
      * @return the publisher, owned by the thread that uses it.
      * @throws PerigeeException if the topic's name is empty or much too long.
      */
@@ -148,11 +153,12 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Send to a topic at a given broker. Returns at once; {@link Publisher#poll()} connects.
+     * Open a publisher that sends to a topic at a given broker. Returns at once; {@link Publisher#poll()} connects.
      *
      * @param topic      to send to; empty if {@link Publisher#addTopic(String)} names the topics.
      * @param brokerName that has the queues.
-     * @param queueId    of offers and claims of a bare body. An {@link OutgoingMessage} names its own.
+     * @param queueId    the queue for offers and claims that pass only a body. An {@link OutgoingMessage} names its own
+     *                   queue.
      * @return the publisher, owned by the thread that uses it.
      * @throws PerigeeException if the topic's name is much too long.
      */
@@ -162,12 +168,13 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Send to a topic at a given broker, and store each message once although sessions are lost: see {@link Publisher}.
-     * Returns at once; {@link Publisher#poll()} connects.
+     * Open a publisher for a topic at a given broker, which stores each message once even if sessions are lost: see
+     * {@link Publisher}. Returns at once; {@link Publisher#poll()} connects.
      *
      * @param topic      to send to; empty if {@link Publisher#addTopic(String)} names the topics.
      * @param brokerName that has the queues; empty for the first one that is found.
-     * @param queueId    of offers and claims of a bare body. An {@link OutgoingMessage} names its own.
+     * @param queueId    the queue for offers and claims that pass only a body. An {@link OutgoingMessage} names its own
+     *                   queue.
      * @return the publisher, owned by the thread that uses it. It has at most 4096 sends in flight.
      * @throws PerigeeException if the topic's name is much too long.
      */
@@ -177,7 +184,8 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Read topics. Returns at once; {@link Subscriber#poll(MessageHandler, int)} connects.
+     * Open a subscriber that reads the topics of a subscription. Returns at once;
+     * {@link Subscriber#poll(MessageHandler, int)} connects.
      *
      * @return the subscriber, owned by the thread that uses it.
      */
@@ -187,8 +195,8 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Turn the messages of topics into other messages of their broker, exactly once. Returns at once;
-     * {@link Processor#poll} connects.
+     * Open a processor, which turns input messages into output messages at the same broker, exactly once. Returns at
+     * once; {@link Processor#poll} connects.
      *
      * @param subscription with a group.
      * @return the processor, owned by the thread that uses it.
@@ -199,7 +207,8 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Like {@link #addProcessor(Subscription)}, with a listener for the outcomes of its steps.
+     * Like {@link #addProcessor(Subscription)}, with a listener that is notified when outputs are stored or inputs are
+     * repeated.
      */
     public Processor addProcessor(final Subscription subscription, final ProcessorListener listener)
     {
@@ -217,7 +226,7 @@ public final class PerigeeClient implements AutoCloseable
         return processor;
     }
 
-    /** A processor whose outputs are computed by other threads. */
+    /** Open a processor whose outputs are computed by other threads than the one that polls it. */
     @Internal
     public StepSubscriber addStepSubscriber(final Subscription subscription)
     {
@@ -226,7 +235,8 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Send to a topic in transactions. Returns at once; {@link TransactionPublisher#poll()} connects.
+     * Open a publisher that sends to a topic in transactions. Returns at once; {@link TransactionPublisher#poll()}
+     * connects.
      *
      * @param brokerName that has the queues; empty for the first one that is found.
      * @param group      of producers, any of which can answer the check of a transaction.
@@ -243,7 +253,8 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Send requests to a topic, and receive their replies. Returns at once; {@link Requester#poll} connects.
+     * Open a requester, which sends requests to a topic and receives their replies. Returns at once;
+     * {@link Requester#poll} connects.
      *
      * @param brokerName that has the queues; empty for the first one that is found.
      * @param timeout    after which a request fails with NO_REPLY.
@@ -263,7 +274,7 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Read requests, and reply to them. Returns at once; {@link Responder#poll} connects.
+     * Open a responder, which reads requests and replies to them. Returns at once; {@link Responder#poll} connects.
      *
      * @return the responder, owned by the thread that uses it.
      */
@@ -284,8 +295,9 @@ public final class PerigeeClient implements AutoCloseable
      *
      * @param name    of 1 to 64 letters, digits, '-' and '_'. The topics NAME%progress, NAME%snapshots and NAME%ticks
      *                are created if they are missing.
-     * @param inputs  equal in all instances. It is set to {@linkplain Subscription#inLogOrder() log order}, and must
-     *                not change afterwards. Its start counts for a new service only, and its listener is not called.
+     * @param inputs  the subscription, which must be equal in all instances. It is set to
+     *                {@linkplain Subscription#inLogOrder() log order}, and must not change afterwards. Its start
+     *                position applies only to a new service, and its listener is not called.
      * @param service in its initial state, for this instance only.
      * @return the instance, owned by the thread that uses it.
      * @throws PerigeeException if the name is not valid, or the inputs cannot be read in log order.
@@ -321,7 +333,8 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * End the transactions of a producer group at a broker, and take their checks. Returns at once.
+     * Open a session that commits and rolls back the transactions of a producer group at a broker, and receives that
+     * broker's checks of undecided transactions. Returns at once.
      *
      * @return the session, owned by the thread that uses it.
      */
@@ -333,10 +346,10 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Get the last value of a key, and wait for it. It queries each broker of the topic, and keeps those sessions for
-     * a minute. Any thread may call it.
+     * Get the last message with a key from a topic that keeps last values. The call blocks: it queries each broker of
+     * the topic, and keeps those sessions for a minute. Any thread may call it.
      *
-     * @param key     the whole field of keys, of 1 to 1,024 bytes.
+     * @param key     the message's whole keys field, of 1 to 1,024 bytes.
      * @param timeout for each answer.
      * @return null if the key has no value; the newest one if several brokers have one.
      * @throws PerigeeException if the topic keeps no last values, or one of its brokers does not answer.
@@ -375,8 +388,8 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Open an admin, which describes and changes a given broker. While its master is away, a slave describes it.
-     * Returns at once.
+     * Open an admin, which describes and changes a given broker. While the broker's master is unavailable, a slave
+     * answers the queries. Returns at once.
      *
      * @return the admin, owned by the thread that uses it.
      */
@@ -397,7 +410,7 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * The settings.
+     * The settings with which this client was connected.
      *
      * @param <C> the class of the context that this client was connected with.
      * @return the concluded context.
@@ -409,8 +422,8 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * A client for the traces and replies of this one. It has the same transport and clocks, and takes messages of any
-     * length. It needs no close, and ends with this client.
+     * Create a second client, which carries the message traces and the replies for this one. It shares this client's
+     * transport and clocks, and accepts messages of any length. It ends with this client, and need not be closed.
      */
     @Internal
     public PerigeeClient auxiliary()
@@ -422,7 +435,7 @@ public final class PerigeeClient implements AutoCloseable
             .conclude());
     }
 
-    /** The one object of a class that belongs to this client. The first call creates it. */
+    /** Get this client's single instance of a class. The first call creates the instance with the factory. */
     @Internal
     public <T> T part(final Class<T> type, final Function<PerigeeClient, T> factory)
     {
@@ -445,9 +458,9 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * End all publishers, subscribers and other objects of this client, without their last commits, and release the
-     * transport. Any thread may call it. It waits up to {@code perigee.client.close.timeout} for their running calls;
-     * a longer call or an open claim releases the transport when it ends. Idempotent.
+     * End all publishers, subscribers and other objects of this client, without storing their pending offset commits,
+     * and release the transport. Any thread may call it. It waits up to {@code perigee.client.close.timeout} for their
+     * running calls; if a call takes longer or a claim is open, the transport is released when that ends. Idempotent.
      */
     @Override
     public void close()
@@ -468,7 +481,10 @@ public final class PerigeeClient implements AutoCloseable
         }
     }
 
-    /** Without a reporter, the object that it is a part of reports its errors. */
+    /**
+     * Create a publisher that has no error reporter yet. If it gets none, the object that contains it reports its
+     * errors.
+     */
     private BrokerPublisher newPublisher(
         final String topic, final String brokerName, final int queueId, final boolean isIdempotent)
     {

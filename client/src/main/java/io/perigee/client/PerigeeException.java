@@ -5,17 +5,17 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
 
 /**
- * A request failed. The code has a hint for the operator.
+ * Reports a failed operation of the client. Its error code includes a hint on how to fix the cause.
  */
 public class PerigeeException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;
 
-    /** The code. */
+    /** The error code of the failure. */
     private final ErrorCode code;
 
     /**
-     * Create an exception whose message is the code's sentence, followed by a detail.
+     * Create an exception whose message is the standard text of the error code, followed by a detail.
      *
      * @param code   of the failure.
      * @param detail may be empty.
@@ -35,7 +35,8 @@ public class PerigeeException extends RuntimeException
      */
     public PerigeeException(final ErrorCode code, final String detail, final Throwable cause)
     {
-        // The transport reports a bad credentials file in a whole sentence.
+        // The transport's message about a bad credentials file is a whole sentence, so the error code's standard text
+        // is not put before it.
         super(cause instanceof TransportException && AccessRefusals.contains(code) ? detail : message(code, detail),
             cause);
         this.code = code;
@@ -51,7 +52,7 @@ public class PerigeeException extends RuntimeException
         return code;
     }
 
-    /** The message, followed by the fix and the code. */
+    /** The exception's message, followed by the hint on how to fix the cause, and by the label of the error code. */
     public String describe()
     {
         return code.withHint(getMessage()) + " (" + code.label() + ")";
@@ -64,7 +65,7 @@ public class PerigeeException extends RuntimeException
         return getClass().getName() + ": " + describe();
     }
 
-    /** Whether trying again after an error cannot help. */
+    /** Whether an error is permanent, so that a retry cannot help. */
     public static boolean isFinal(final ErrorCode code)
     {
         return switch (code)

@@ -19,28 +19,30 @@ import java.util.List;
 public interface Processor extends AutoCloseable
 {
     /**
-     * Name a topic for outputs. It must exist at the broker of the inputs; until then no input is handed out. If a
-     * handler adds a topic that is missing, only the inputs with outputs for it wait.
+     * Add a topic to which the handler can send outputs. The topic must exist at the broker of the inputs; until it
+     * does, the handler gets no input. If the handler itself adds a missing topic, only the inputs with outputs for
+     * that topic wait.
      *
      * @return the topic, the same for the same name.
      */
     PublishedTopic addTopic(String name);
 
     /**
-     * Hand out inputs, send their step, receive answers, keep the sessions alive, connect. Never waits: under back
-     * pressure it hands out fewer inputs, or none. A slow handler gets fewer inputs too. Must be called regularly.
+     * Pass inputs to the handler, and send their outputs and offsets as one atomic step. The call also receives
+     * answers, keeps the sessions alive, and connects. It never waits: under back pressure, or if the handler is slow,
+     * it passes fewer inputs or none. It must be called regularly.
      *
      * @param limit largest number of inputs.
      * @return number of inputs that were handed out.
-     * @throws PerigeeException      if outputs are refused, and time alone cannot help: they are too large, or their
-     *                               queue or the right to write it is missing. The message names the input, which
-     *                               is one of the {@link #failedInputs()}.
+     * @throws PerigeeException      if outputs are refused, and waiting cannot help: they are too large, or their queue
+     *                               or the right to write it is missing. The message names the input, which is one of
+     *                               the {@link #failedInputs()}.
      * @throws IllegalStateException if a handler calls it.
      */
     int poll(StepHandler handler, int limit);
 
     /**
-     * Whether the queues of this member are read, and all topics for outputs are resolved.
+     * Whether the processor is reading all queues that are assigned to it, and has looked up all its output topics.
      */
     boolean isConnected();
 
@@ -50,7 +52,7 @@ public interface Processor extends AutoCloseable
     boolean isClosed();
 
     /**
-     * The last error. That of a waiting input stays until the input is stored.
+     * The last error. The error of a failed input remains until that input is processed and stored.
      *
      * @return OK while none is known.
      */
@@ -62,8 +64,8 @@ public interface Processor extends AutoCloseable
     String faultDetail();
 
     /**
-     * The inputs at which queues wait. Each is tried again after a pause, while the other queues continue. Allocates
-     * unless the result is empty.
+     * The inputs that have failed, and so block their queues. Each is retried after a pause, while the other queues
+     * continue. The call allocates unless the result is empty.
      */
     default List<FailedInput> failedInputs()
     {
@@ -71,8 +73,8 @@ public interface Processor extends AutoCloseable
     }
 
     /**
-     * Pass a failed input without outputs. If the processor or its broker ends before that is stored, the input comes
-     * again.
+     * Skip a failed input, so that its offset is committed without outputs. If the processor or its broker ends before
+     * that commit is stored, the input is delivered again.
      *
      * @return false if it is not one of the {@link #failedInputs()} any more.
      */
@@ -82,8 +84,9 @@ public interface Processor extends AutoCloseable
     }
 
     /**
-     * Copy a failed input to the dead letters of the group, and {@link #skip} it once the copy is stored. Otherwise it
-     * becomes a failed input again. The copy is not part of a step, and can be stored twice.
+     * Copy a failed input to the dead letters of the group, and {@link #skip} it once the copy is stored. If the copy
+     * fails, the input becomes a failed input again. The copy is not atomic with the offset commit, so it can be stored
+     * twice.
      *
      * @return false if it is not one of the {@link #failedInputs()} any more, or the request cannot be sent now.
      * @throws IllegalStateException if a handler calls it.
@@ -104,7 +107,7 @@ public interface Processor extends AutoCloseable
     String topic(int topicId);
 
     /**
-     * Number of steps that wait to be sent or answered in this session.
+     * The number of steps (atomic sends of outputs and input offsets) that wait to be sent or answered in this session.
      */
     int inFlight();
 
@@ -117,14 +120,16 @@ public interface Processor extends AutoCloseable
     void awaitConnected(Duration timeout);
 
     /**
-     * Poll, without taking inputs, until there is a session in which no step is {@linkplain #inFlight() in flight}.
+     * Poll, without taking inputs, until the processor has a session and no outputs or offsets are
+     * {@linkplain #inFlight() in flight}.
      *
      * @return false after the timeout, or if a step was refused or has lost its session during the wait.
      */
     boolean awaitStored(Duration timeout);
 
     /**
-     * Wait for the answers to all steps, at most for the close timeout of the context, and leave the group. Idempotent.
+     * Wait until the broker has answered all outputs in flight, at most for the client's close timeout, and leave the
+     * group. Calling it again has no effect.
      *
      * @throws IllegalStateException if a handler calls it.
      */

@@ -3,9 +3,10 @@ package io.perigee.client;
 import io.perigee.protocol.ErrorCode;
 
 /**
- * Receives the outcomes of a {@link Processor}'s steps, for handlers with state or with effects outside the log. Called
- * by its poll only; it must not throw. After {@link SubscriptionListener#onQueueLost} no outcome of that queue follows.
- * Other members may have processed inputs before each {@link SubscriptionListener#onQueueAcquired}.
+ * Receives the outcomes of a {@link Processor}'s steps, for handlers with state or with effects outside the log. A step
+ * is an atomic send of outputs and input offsets. Only the processor's poll calls the listener, which must not throw.
+ * After {@link SubscriptionListener#onQueueLost} no outcome of that queue follows. Other members may have processed
+ * inputs before each {@link SubscriptionListener#onQueueAcquired}.
  */
 public interface ProcessorListener
 {
@@ -15,7 +16,8 @@ public interface ProcessorListener
     };
 
     /**
-     * The outputs of all inputs of a queue before an offset are stored, at the level that the broker promises.
+     * Called when the outputs of all inputs of a queue before an offset are stored, as durably as the broker's
+     * acknowledgement level promises.
      *
      * @param nextOffset of the group in that queue.
      */
@@ -24,12 +26,12 @@ public interface ProcessorListener
     }
 
     /**
-     * The inputs of a queue come again from an offset on. Undo their changes to the handler's state. Called before the
-     * next input of that queue.
+     * Called when the inputs of a queue will be delivered again from an offset on, before the first of them. The
+     * application should undo the changes that these inputs have made to the handler's state.
      *
      * @param queueOffset of the next input; -1 if the group has no offset, and starts as a new one does.
-     * @param reason      why a step was refused or its session was lost. After OFFSETS_RESET the offset can be any, and
-     *                    the earlier outputs stay stored.
+     * @param reason      why a step was refused or its session was lost. After OFFSETS_RESET the offset can have any
+     *                    value, and the earlier outputs stay stored.
      */
     default void onRewind(final String topic, final int queueId, final long queueOffset, final ErrorCode reason)
     {

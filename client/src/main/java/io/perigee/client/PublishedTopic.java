@@ -20,7 +20,7 @@ public interface PublishedTopic
     boolean isResolved();
 
     /**
-     * Number of queues to send to, 0 as long as it was never known, and when the topic was deleted.
+     * The number of queues that messages can be sent to; 0 before the first lookup, and after the topic was deleted.
      */
     int queueCount();
 
@@ -40,8 +40,8 @@ public interface PublishedTopic
     }
 
     /**
-     * Why the topic is not resolved: {@link ErrorCode#TOPIC_NOT_FOUND} for instance. The publisher asks again from time
-     * to time.
+     * The reason why the lookup of the topic has not succeeded, such as {@link ErrorCode#TOPIC_NOT_FOUND}. The
+     * publisher repeats the lookup from time to time.
      *
      * @return {@link ErrorCode#OK} while no error is known.
      */
@@ -65,7 +65,8 @@ public interface PublishedTopic
     }
 
     /**
-     * The cause of a {@link #refusal()}, or of such a status of an acknowledgement: the missing right, for instance.
+     * Explain an access error, which is a {@link #refusal()} or the status of an acknowledgement. The text names the
+     * missing right, for instance.
      */
     default String explanation(final ErrorCode refusal)
     {
@@ -73,7 +74,7 @@ public interface PublishedTopic
     }
 
     /**
-     * Look the topic up again, because it has changed. Until the answer, offers to further queues are
+     * Look the topic up again, because it has changed. Until the answer, offers to queues that are not known yet return
      * {@link Publisher#NOT_CONNECTED}.
      */
     default void refresh()
@@ -81,7 +82,8 @@ public interface PublishedTopic
     }
 
     /**
-     * The broker does not have the topic's id: take no offers until it is looked up again, as it may be recreated.
+     * Discard the topic's id, because the broker no longer has it. Offers are not accepted until the topic is looked up
+     * again, as it may have been recreated.
      *
      * @return whether a lookup follows.
      */
@@ -91,21 +93,21 @@ public interface PublishedTopic
         return false;
     }
 
-    /** The longest message or step of the topic's client. A broker's limit can be lower. */
+    /** The client's limit for the length of a message or step, in bytes. A broker's limit can be lower. */
     @Internal
     default int maxLengthBytes()
     {
         return Integer.MAX_VALUE;
     }
 
-    /** The time of the topic's client, in milliseconds since the epoch. */
+    /** The current time of the client's wall clock, in milliseconds since the epoch. */
     @Internal
     default long timeMs()
     {
         return 0;
     }
 
-    /** The queue of a key at this broker, or a negative result of {@link Publisher}. */
+    /** The id of the queue that a key maps to at the publisher's broker, or a negative result of {@link Publisher}. */
     @Internal
     default int queueOfKey(final DirectBuffer key, final int offset, final int length)
     {

@@ -35,29 +35,40 @@ public interface Publisher extends AutoCloseable
     long QUEUE_NOT_FOUND = -11;
     /** The broker has no such topic. The publisher asks for it again from time to time. */
     long TOPIC_NOT_FOUND = -12;
-    /** The broker is of a version without delayed messages. */
+    /** The broker's version does not support delayed messages. */
     long DELAY_UNSUPPORTED = -13;
-    /** The broker is of a version without transactions; a result of {@link TransactionPublisher} only. */
+    /** The broker's version does not support transactions. Only {@link TransactionPublisher} returns this result. */
     long TRANSACTIONS_UNSUPPORTED = -14;
-    /** Access control refuses the session or the topic: see {@link PublishedTopic#refusal()}. Polls try again. */
+    /**
+     * Access control refuses the session or the topic: see {@link PublishedTopic#refusal()}. Later polls request access
+     * again.
+     */
     long REFUSED = -15;
-    /** The broker is of a version without steps. */
+    /** The broker's version does not support steps, which are atomic sends of several messages. */
     long STEPS_UNSUPPORTED = -16;
-    /** A step has failed, and no further step is taken before {@link #rewind()}. */
+    /**
+     * A step (an atomic multi-message send) has failed. The publisher accepts no further step until {@link #rewind()}
+     * is called.
+     */
     long REWIND_NEEDED = -17;
-    /** The topic keeps last values, and the queue of the key is at another broker: offer it to a publisher there. */
+    /**
+     * The topic keeps last values, and the message's key maps to a queue at another broker. Offer the message to a
+     * publisher for that broker.
+     */
     long KEY_AT_OTHER_BROKER = -18;
 
     /**
-     * Set the receiver of the results.
+     * Set the handler that receives the results of the sends.
      *
-     * @param ackHandler called by {@link #poll()}; null for none, which logs each cause of a failed send once.
+     * @param ackHandler called by {@link #poll()}. With null, the publisher instead logs each cause of a failed send
+     *                   once.
      * @return this.
      */
     Publisher ackHandler(AckHandler ackHandler);
 
     /**
-     * Send to a further topic in the same session. Messages can be sent once polling has resolved it.
+     * Add another topic that this publisher can send to in the same session. Messages can be sent to it once a poll has
+     * looked it up at the broker.
      *
      * @return the topic, the same for the same name.
      */
@@ -71,7 +82,7 @@ public interface Publisher extends AutoCloseable
     PublishedTopic topic();
 
     /**
-     * The queue of offers and claims of a bare body. An {@link OutgoingMessage} names its own.
+     * The queue for offers and claims that pass only a body. An {@link OutgoingMessage} names its own queue.
      */
     int queueId();
 
@@ -93,8 +104,8 @@ public interface Publisher extends AutoCloseable
     long offer(int toQueueId, DirectBuffer buffer, int offset, int length);
 
     /**
-     * Send a message. One that is longer than a frame is copied and goes out in parts, by this and further polls;
-     * meanwhile other offers are back-pressured.
+     * Send a message. A message that is longer than a transport frame is copied, and sent in parts by this call and
+     * later polls; meanwhile other offers are back-pressured.
      *
      * @param message can be reused when this returns.
      * @return the sequence of the send, or a negative result.
@@ -106,8 +117,8 @@ public interface Publisher extends AutoCloseable
      * position of its first message.
      * <p>
      * Further steps can follow without waiting. They may depend on this one, so if its status is neither OK nor
-     * SLAVE_NOT_AVAILABLE, those in flight are refused too, and new ones until {@link #rewind()}. Other sends are not
-     * affected.
+     * SLAVE_NOT_AVAILABLE, the steps in flight are refused too, and new steps are refused until {@link #rewind()}.
+     * Other sends are not affected.
      *
      * @param step can be reused when this returns.
      * @return the sequence of the send, or a negative result: {@link #TOPIC_NOT_FOUND} also for a topic that only other
@@ -120,8 +131,9 @@ public interface Publisher extends AutoCloseable
     }
 
     /**
-     * Confirm that the next step does not depend on the one that has failed, nor on those that were offered after it.
-     * Has no effect unless a step has failed since the last rewind. The ack handler may call it.
+     * Accept steps (atomic multi-message sends) again after one has failed. The caller thereby confirms that its next
+     * step depends neither on the failed step nor on those offered after it. Has no effect unless a step has failed
+     * since the last rewind. The ack handler may call it.
      */
     default void rewind()
     {
@@ -149,8 +161,8 @@ public interface Publisher extends AutoCloseable
     long offerBatch(PublishedTopic target, int toQueueId, MessageBatch batch);
 
     /**
-     * Reserve room for a message without keys and properties, to write its body where it is sent from. It must fit one
-     * frame.
+     * Reserve space in the transport's buffer for a message without keys and properties, so that the caller can write
+     * the body there without a copy. The message must fit one frame.
      *
      * @param toQueueId queue of the publisher's topic.
      * @param length    of the body in bytes, at most {@link #maxClaimLengthBytes()}.
@@ -185,8 +197,8 @@ public interface Publisher extends AutoCloseable
     }
 
     /**
-     * As {@link #recall(long, long)}, for a message of another topic than the publisher's own. Under a policy a recall
-     * needs the right to write the topic of its message.
+     * As {@link #recall(long, long)}, for a message of another topic than the publisher's own. Under an access policy,
+     * a recall needs the right to write the topic of its message.
      */
     default long recall(final PublishedTopic topic, final long dueTime, final long position)
     {
@@ -194,8 +206,8 @@ public interface Publisher extends AutoCloseable
     }
 
     /**
-     * Do not send a message again that is still unanswered when its session is lost. It may be stored all the same. Of
-     * use for idempotent publishers only.
+     * Exclude a send from being repeated if its session is lost before the answer arrives. The broker may store the
+     * message nevertheless. This matters only for idempotent publishers, which repeat such sends.
      *
      * @param sequence that the offer returned.
      */
@@ -228,8 +240,8 @@ public interface Publisher extends AutoCloseable
     ErrorCode fault();
 
     /**
-     * Why the last session was lost: first as this client saw it, then, once it is connected again, as the broker
-     * explains it, such as SESSION_EXPIRED after this process was stopped for a while.
+     * The reason why the last session was lost. At first it is the reason that this client has observed. After the
+     * reconnect it is the broker's reason, such as SESSION_EXPIRED if this process was paused for a while.
      *
      * @return OK if no session was lost yet.
      */
@@ -249,8 +261,8 @@ public interface Publisher extends AutoCloseable
     AckLevel ackLevel();
 
     /**
-     * The born time of the messages of the last successful offer or claim, for their
-     * {@linkplain io.perigee.protocol.OffsetMessageId offset message ids}.
+     * The born time (the client's send timestamp) of the messages of the last successful offer or claim. It is needed
+     * to compute their {@linkplain io.perigee.protocol.OffsetMessageId offset message ids}.
      *
      * @return milliseconds since the epoch; 0 before the first offer.
      */
@@ -287,8 +299,8 @@ public interface Publisher extends AutoCloseable
     /**
      * Poll until messages can be sent. It also waits for the lookups of added topics, but does not throw for them.
      *
-     * @throws PerigeeException      with the reason, after the timeout or earlier if more time cannot help. Also if the
-     *                               thread is interrupted, which stays so.
+     * @throws PerigeeException      with the reason, after the timeout or earlier if more time cannot help. It is also
+     *                               thrown if the thread is interrupted; the interrupt flag stays set.
      * @throws IllegalStateException if the publisher is closed.
      */
     void awaitConnected(Duration timeout);

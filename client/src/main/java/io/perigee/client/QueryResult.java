@@ -25,7 +25,7 @@ public class QueryResult
     }
 
     /**
-     * Store time of the newest message: the index is always complete up to there.
+     * The store time of the newest message in the result. The key index is always complete up to that time.
      *
      * @return milliseconds since the epoch.
      */

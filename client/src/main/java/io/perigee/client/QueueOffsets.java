@@ -10,7 +10,7 @@ package io.perigee.client;
  */
 public record QueueOffsets(String topic, int queueId, long minOffset, long maxOffset)
 {
-    /** The offset from the minimum to the maximum that is nearest to a given one. */
+    /** Clamp an offset to the range from the queue's minimum offset to its maximum offset. */
     public long nearest(final long queueOffset)
     {
         return Math.max(minOffset, Math.min(maxOffset, queueOffset));

@@ -9,7 +9,8 @@ import java.util.List;
  *
  * @param rows               the first matches.
  * @param matchCount         number of all matching keys, in a list of last values.
- * @param nextDueTimestampMs where a search of delayed messages has stopped, or {@link RecordSearch#COMPLETE}.
+ * @param nextDueTimestampMs the due time at which a search of delayed messages has stopped, or
+ *                           {@link RecordSearch#COMPLETE}.
  */
 public record RecordList(List<Row> rows, int matchCount, long nextDueTimestampMs)
 {

@@ -4,8 +4,8 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 
 /**
- * Receives one outcome for each request. Called by {@link Requester#poll(ReplyHandler, int)} only. It may send
- * requests; it must not throw.
+ * Receives one outcome for each request. Called by {@link Requester#poll(ReplyHandler, int)} only. The handler may send
+ * requests, but must not throw.
  */
 public interface ReplyHandler
 {

@@ -6,8 +6,8 @@ import org.agrona.DirectBuffer;
 import java.time.Duration;
 
 /**
- * Sends requests to a topic at one broker, and receives their replies: an idempotent {@link Publisher} and a
- * {@link Subscriber}, in the caller's thread, without allocation and without waiting. Belongs to one thread.
+ * Sends requests to a topic at one broker, and receives their replies. It combines an idempotent {@link Publisher} and
+ * a {@link Subscriber}, and runs in the caller's thread without allocation and without waiting. Belongs to one thread.
  */
 public interface Requester extends AutoCloseable
 {
@@ -23,7 +23,7 @@ public interface Requester extends AutoCloseable
     long request(int queueId, DirectBuffer buffer, int offset, int length);
 
     /**
-     * Send a request with more than a body.
+     * Send a request that has keys, properties or other fields besides its body.
      *
      * @param message without a topic; can be reused when this returns.
      * @return as {@link #request(int, DirectBuffer, int, int)}.
@@ -31,7 +31,7 @@ public interface Requester extends AutoCloseable
     long request(OutgoingMessage message);
 
     /**
-     * Hand out replies and failures, keep the sessions alive, connect. Never waits.
+     * Pass replies and failures to the handler, keep the sessions alive, and connect if necessary. Never waits.
      *
      * @param limit largest number of replies.
      * @return how much was done; 0 if nothing.
@@ -44,10 +44,10 @@ public interface Requester extends AutoCloseable
     /** Number of queues of the topic; 0 as long as it is not known. */
     int queueCount();
 
-    /** Number of requests without an outcome. */
+    /** The number of requests that have neither received a reply nor failed yet. */
     int pending();
 
-    /** Number of replies that were dropped, because their requests had an outcome already. */
+    /** The number of replies that were dropped because their requests had already been answered or had failed. */
     long droppedReplies();
 
     /** Whether requests can be sent and replies received. */

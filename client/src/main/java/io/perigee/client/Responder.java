@@ -6,19 +6,19 @@ import org.agrona.DirectBuffer;
 import java.time.Duration;
 
 /**
- * Reads requests at one broker, and stores their replies there: a {@link Subscriber} and an idempotent
- * {@link Publisher}, in the caller's thread, without allocation and without waiting. Belongs to one thread.
+ * Reads requests at one broker, and stores their replies there. It combines a {@link Subscriber} and an idempotent
+ * {@link Publisher}, and runs in the caller's thread without allocation and without waiting. Belongs to one thread.
  */
 public interface Responder extends AutoCloseable
 {
-    /** Result of a reply that is sent, or that a later poll sends. */
+    /** The result of {@code reply} if the reply was sent, or will be sent by a later poll. */
     long ACCEPTED = 1;
-    /** Result of a reply to a message that no requester has sent. */
+    /** The result of {@code reply} if the message to answer is not a request. */
     long NOT_A_REQUEST = -20;
 
     /**
-     * Hand out messages, keep the sessions alive, connect. Never waits. Messages are held back while replies cannot be
-     * sent, so a handler that replies once to its message meets no back-pressure.
+     * Pass requests to the handler, keep the sessions alive, and connect if necessary. Never waits. Messages are held
+     * back while replies cannot be sent, so a handler that replies once to its message meets no back-pressure.
      *
      * @param limit largest number of messages.
      * @return number of messages that were handed out.
@@ -26,7 +26,7 @@ public interface Responder extends AutoCloseable
     int poll(MessageHandler handler, int limit);
 
     /**
-     * Reply with a body.
+     * Send a reply that has only a body.
      *
      * @param request as the handler has got it, or a view of a copy.
      * @return {@link #ACCEPTED}, {@link #NOT_A_REQUEST}, or a negative result of {@link Publisher}.
@@ -34,14 +34,16 @@ public interface Responder extends AutoCloseable
     long reply(RecordView request, DirectBuffer buffer, int offset, int length);
 
     /**
-     * Reply with more than a body.
+     * Send a reply that has keys, properties or other fields besides its body.
      *
      * @param message whose topic, queue and tag are replaced; can be reused when this returns.
      * @return as {@link #reply(RecordView, DirectBuffer, int, int)}.
      */
     long reply(RecordView request, OutgoingMessage message);
 
-    /** Number of replies that the broker has not answered yet. Poll until it is 0 before a close. */
+    /**
+     * The number of replies that the broker has not acknowledged yet. Poll until it is 0 before closing the responder.
+     */
     int pending();
 
     /** Whether this responder or its client was closed. */
@@ -54,7 +56,7 @@ public interface Responder extends AutoCloseable
     Subscriber subscriber();
 
     /**
-     * The publisher of the replies, for its ack handler.
+     * The publisher that sends the replies, so that the application can set its ack handler.
      *
      * @return null until the subscriber has connected.
      */

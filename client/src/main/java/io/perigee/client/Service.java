@@ -22,7 +22,8 @@ public interface Service
     void onMessage(RecordView message, Outputs out);
 
     /**
-     * One or more times of {@link Outputs#wakeAt} are reached. Called before the first input that is not older.
+     * Called when the service's time has reached one or more of the times passed to {@link Outputs#wakeAt}. The call
+     * precedes the first input that was stored at that time or later.
      *
      * @param timeMs the same as {@link Outputs#timeMs()}.
      */
@@ -33,6 +34,9 @@ public interface Service
     /** Write the whole state, without changing it. Start with a version number if later builds may differ. */
     void save(OutputStream state) throws IOException;
 
-    /** Replace the whole state by a saved one. Called before the first input, and again if inputs were taken back. */
+    /**
+     * Replace the whole state by a saved one. Called before the first input, and again if the broker has lost inputs
+     * that the service had applied.
+     */
     void load(InputStream state) throws IOException;
 }

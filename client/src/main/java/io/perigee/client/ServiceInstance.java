@@ -6,7 +6,8 @@ import java.time.Duration;
 
 /**
  * Runs a {@link Service} in the caller's thread, without allocation for a message. Of the instances with one name, one
- * publishes the outputs. The others check them, and take over when it is silent. Belongs to one thread.
+ * is active and publishes the outputs. The others compare these with their own outputs, and take over when the active
+ * one stops publishing. Belongs to one thread.
  */
 public interface ServiceInstance extends AutoCloseable
 {
@@ -20,8 +21,8 @@ public interface ServiceInstance extends AutoCloseable
          */
         STANDBY,
         /**
-         * The instance has stored the last outputs, according to its last poll. This is no lock: two can report it at
-         * once.
+         * The instance is the one that has stored the most recent outputs, according to its last poll. This role is not
+         * a lock: two instances can report it at the same time.
          */
         ACTIVE,
         /** The instance has failed, or is closed. */
@@ -44,11 +45,12 @@ public interface ServiceInstance extends AutoCloseable
     /** Position in the log of the last input that the state includes; 0 before the first one. */
     long position();
 
-    /** Whether the instance is ready, and the outputs of all inputs that it has applied are stored. */
+    /** Whether the instance has finished starting, and the outputs of all inputs that it has applied are stored. */
     boolean isConfirmed();
 
     /**
-     * Position from which a restart would read the log. Retention must not pass it.
+     * The log position from which the service would replay its inputs after a restart. Retention must not delete the
+     * log past this position.
      *
      * @return -1 while no snapshot is loaded.
      */
@@ -57,7 +59,7 @@ public interface ServiceInstance extends AutoCloseable
     /** Number of damaged snapshots that were passed over for older ones. */
     int damagedSnapshots();
 
-    /** Why the instance has failed or is waiting; OK while no error is known. A lasting reason is logged. */
+    /** Why the instance has failed or is waiting; OK while no error is known. A reason that persists is also logged. */
     ErrorCode fault();
 
     /**

@@ -14,12 +14,15 @@ public final class StageLatency
 
     private final String stage;
     private final long[] latenciesNs;
-    /** For each bucket, its samples and those of all lower buckets. */
+    /** For each histogram bucket, the cumulative number of samples in that bucket and all lower ones. */
     private final long[] totals;
 
     /**
+     * Create the latency histogram of one stage.
+     *
      * @param stage as {@link #stage()}.
-     * @param pairs for each bucket with samples its latency in ns and then their number, the lowest latency first.
+     * @param pairs two numbers for each bucket with samples: its latency in ns, and its number of samples. The lowest
+     *              latency comes first.
      */
     public StageLatency(final String stage, final long... pairs)
     {
@@ -42,7 +45,7 @@ public final class StageLatency
         return stage;
     }
 
-    /** A new map with the numbers of samples by their latency in ns, which is exact to 1 %. */
+    /** A new map from each latency in ns, accurate to 1 %, to its number of samples. */
     public SortedMap<Long, Long> buckets()
     {
         final SortedMap<Long, Long> buckets = new TreeMap<>();
@@ -61,14 +64,14 @@ public final class StageLatency
     }
 
     /**
-     * The latency that a part of the samples does not exceed.
+     * The latency that the given percentage of the samples does not exceed.
      *
      * @param percent from 0 to 100.
      * @return ns; 0 without samples.
      */
     public long valueAtPercentile(final double percent)
     {
-        // Math.nextDown: 99.9 % of 1,000 must not be rounded up to 1,000.
+        // Math.nextDown offsets a floating-point error, by which 99.9 % of 1,000 samples would be rounded up to 1,000.
         final int found = Arrays.binarySearch(totals, (long)Math.ceil(Math.nextDown(percent) / ALL * count()));
 
         return 0 == totals.length ? 0 : latenciesNs[Math.min(found < 0 ? -found - 1 : found, totals.length - 1)];
@@ -92,7 +95,10 @@ public final class StageLatency
         return stage + " " + buckets();
     }
 
-    /** Returns this if a bucket would have fewer than no samples. */
+    /**
+     * Add the samples of another histogram (sign 1) or subtract them (sign -1). Returns this histogram unchanged if a
+     * bucket's count would become negative.
+     */
     private StageLatency merge(final StageLatency other, final int sign)
     {
         final long[] theirsNs = other.latenciesNs;

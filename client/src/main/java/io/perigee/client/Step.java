@@ -13,15 +13,16 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * Messages for any queues of one broker, and conditions. The broker stores all messages or none.
+ * An atomic send of messages to any queues of one broker, with optional conditions. The broker stores all messages or
+ * none.
  * <pre>
  *     publisher.offer(step.clear().expectEnd(ledger, 0, 4711).send(ledger, 0, entry).send(audit, 0, note));
  * </pre>
  * A step copies its messages. It is reusable, and allocates only when it is longer than ever before. Its topics are
  * resolved by the offer, so it can be filled without a session. Belongs to one thread.
  * <p>
- * Past {@code perigee.client.max.message.length} a step only counts its messages, and its offer is refused. The step of
- * a processor throws a {@link PerigeeException} there.
+ * Once a step exceeds {@code perigee.client.max.message.length}, it counts further messages without copying them, and
+ * its offer is refused. The step of a processor throws a {@link PerigeeException} instead.
  *
  * @see Publisher#offer(Step)
  */
@@ -32,17 +33,19 @@ public final class Step
     /** Largest number of conditions in a step. A condition requires that a queue ends at a given offset. */
     public static final int MAX_CONDITIONS = StepLayout.MAX_CONDITIONS;
 
-    /** No broker accepts more. */
+    /** The upper bound for the length of a step, in bytes. No broker accepts a longer one. */
     private static final int MAX_CAPACITY = 1 << 30;
 
-    /** Checks the queue of a message or condition. */
+    /** Looks up the topic id for a message or condition of a step, and checks its queue. */
     @Internal
     public interface Resolver
     {
         /** Returns the id of the topic, or a negative result of {@link Publisher}. */
         long topicId(PublishedTopic topic, int queueId, int attributesLength);
 
-        /** A topic has no queue for a key. Returns the negative result. */
+        /**
+         * Report that a message's key maps to no usable queue of its topic. Returns the negative result for the offer.
+         */
         long refuse(PublishedTopic topic, long result);
     }
 
@@ -54,7 +57,7 @@ public final class Step
     private long term;
     private boolean isOfProcessor;
 
-    /** A step that collects the outputs of several inputs, so that no handler may clear it. */
+    /** Create the step of a processor. It collects the outputs of several inputs, so a handler may not clear it. */
     @Internal
     public static Step ofProcessor()
     {
@@ -97,7 +100,7 @@ public final class Step
     /**
      * Add a message. Its own topic and queue are ignored.
      *
-     * @throws IllegalArgumentException if it is not due yet.
+     * @throws IllegalArgumentException if the message is delayed and not due yet.
      */
     public Step send(final PublishedTopic topic, final int queueId, final OutgoingMessage message)
     {
@@ -108,7 +111,7 @@ public final class Step
      * Add a message for its {@linkplain OutgoingMessage#queueId(int) own queue}, or for the
      * {@linkplain OutgoingMessage#queueByKey() queue of its key}.
      *
-     * @throws IllegalArgumentException if it is not due yet.
+     * @throws IllegalArgumentException if the message is delayed and not due yet.
      */
     public Step send(final PublishedTopic topic, final OutgoingMessage message)
     {
@@ -136,8 +139,9 @@ public final class Step
     }
 
     /**
-     * Store the step only in this log and term of the broker; otherwise the answer is LOG_CHANGED or TERM_CHANGED. No
-     * message is lost within a term, so a step that expects the term in which its inputs were read cannot outlive them.
+     * Store the step only if the broker has this log id and term; otherwise the answer is LOG_CHANGED or TERM_CHANGED.
+     * No message is lost within a term. So if a step expects the term in which its inputs were read, its outputs cannot
+     * survive a loss of these inputs.
      *
      * @param expectedLogId 0 for any.
      * @param expectedTerm  0 for any.
@@ -170,7 +174,10 @@ public final class Step
         return messages.length + messages.excessLength + conditions.length + conditions.excessLength + inputs.length;
     }
 
-    /** Whether the step is too long for its client, and lacks messages or conditions. */
+    /**
+     * Whether the step has exceeded the client's length limit, so that some messages or conditions were counted but not
+     * copied.
+     */
     @Internal
     public boolean isOverfull()
     {
@@ -178,7 +185,7 @@ public final class Step
     }
 
     /**
-     * Move the offset of a group with the step.
+     * Add an input queue, in which the consumer group's offset advances atomically with the step.
      *
      * @param expectedOffset that the group has now; -1 for none.
      */
@@ -199,7 +206,7 @@ public final class Step
         return this;
     }
 
-    /** Remove the inputs. */
+    /** Remove the input queues, so that the step commits no group offsets. */
     @Internal
     public Step clearInputs()
     {
@@ -207,14 +214,14 @@ public final class Step
         return this;
     }
 
-    /** Number of input queues. */
+    /** The number of queues in which the step commits a consumer group's offset. */
     @Internal
     public int inputCount()
     {
         return inputs.count;
     }
 
-    /** Keep only the first messages and conditions. */
+    /** Keep only the given numbers of messages and conditions, and remove those that were added later. */
     @Internal
     public Step truncate(final int messageCount, final int conditionCount)
     {
@@ -223,14 +230,14 @@ public final class Step
         return this;
     }
 
-    /** As in {@link #expectTerm}. */
+    /** The log id that {@link #expectTerm} has set; 0 if the step accepts any log. */
     @Internal
     public long logId()
     {
         return logId;
     }
 
-    /** As in {@link #expectTerm}. */
+    /** The term that {@link #expectTerm} has set; 0 if the step accepts any term. */
     @Internal
     public long term()
     {
@@ -238,7 +245,8 @@ public final class Step
     }
 
     /**
-     * Write the ids of the messages and conditions from these indexes on.
+     * Look up the topic and queue ids of the messages and conditions from these indexes on, and write them into the
+     * encoded step.
      *
      * @return 0, or the first negative result of the resolver.
      */
@@ -258,7 +266,10 @@ public final class Step
         return Math.min(0, result);
     }
 
-    /** The payload of the frame of a resolved step, from offset 0. Valid until the step changes. */
+    /**
+     * The encoded step as it is sent to the broker, starting at offset 0. The ids must have been resolved. The buffer
+     * is valid until the step changes.
+     */
     @Internal
     public DirectBuffer payload()
     {
@@ -291,7 +302,10 @@ public final class Step
         return this;
     }
 
-    /** Returns false for a row that is only counted, so that a step without end takes no more memory. */
+    /**
+     * Whether another message or condition fits the client's length limit. One that does not fit is only counted, so
+     * that an ever-growing step takes no more memory.
+     */
     private boolean admit(final Rows rows, final PublishedTopic topic, final int rowLength)
     {
         final int maxLength = Math.min(MAX_CAPACITY, Objects.requireNonNull(topic, "topic").maxLengthBytes());
@@ -318,7 +332,10 @@ public final class Step
         return false;
     }
 
-    /** Rows of one kind, as {@link StepLayout} describes them, with their topics. */
+    /**
+     * The encoded messages, conditions or inputs of a step, one row each as {@link StepLayout} describes, with their
+     * topics.
+     */
     private static final class Rows
     {
         private static final int INITIAL_COUNT = 8;
@@ -328,7 +345,10 @@ public final class Step
         int[] offsets = new int[INITIAL_COUNT];
         int count;
         int length;
-        /** The number and length of the rows after these, which were not copied. */
+        /**
+         * The number and total length of the rows that exceeded the step's length limit, and so were counted but not
+         * copied.
+         */
         int excessCount;
         int excessLength;
         private PublishedTopic[] topics = new PublishedTopic[INITIAL_COUNT];
@@ -344,7 +364,7 @@ public final class Step
             return length;
         }
 
-        /** The reserved row is complete. */
+        /** Add the row that the caller has written into the reserved space. */
         void add(final PublishedTopic topic, final boolean isByKey, final int rowLength)
         {
             if (count == offsets.length)

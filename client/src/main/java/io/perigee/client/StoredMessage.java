@@ -48,7 +48,7 @@ public final class StoredMessage
     }
 
     /**
-     * A copy of the body as it was before its producer compressed it, if it did.
+     * A copy of the message body, decompressed if its producer has compressed it.
      *
      * @throws PerigeeException if it cannot be restored.
      */
@@ -81,7 +81,7 @@ public final class StoredMessage
     }
 
     /**
-     * Id that the producer's client gave.
+     * The unique id that the producer's client has given the message.
      *
      * @return null if there is none.
      */

@@ -16,18 +16,19 @@ import java.time.Duration;
 public interface Subscriber extends AutoCloseable
 {
     /**
-     * An offset of a queue, with what it needs to be valid after a restart of the subscriber and the broker.
+     * A queue offset together with the log id and term, which keep it valid across restarts of the subscriber and the
+     * broker.
      *
      * @param queueOffset of the next message.
      * @param logId       log of the broker that the offset belongs to; 0 for the log of the session.
-     * @param term        of the broker when it has named or confirmed the offset.
+     * @param term        of the broker when it reported or confirmed the offset.
      */
     record Position(long queueOffset, long logId, long term)
     {
     }
 
     /**
-     * Hand out messages, keep the sessions alive, commit, connect. Never waits.
+     * Pass messages to the handler, keep the sessions alive, send commits, and connect if necessary. Never waits.
      *
      * @param limit largest number of messages.
      * @return number of messages that were handed out.
@@ -36,13 +37,13 @@ public interface Subscriber extends AutoCloseable
     int poll(MessageHandler handler, int limit);
 
     /**
-     * Whether all queues are read, in a group those of this member: from the end of the look-ups until a session is
-     * lost.
+     * Whether the subscriber is reading all its queues; in a group, these are the queues assigned to this member. It is
+     * true from the end of the topic lookups until a session is lost.
      */
     boolean isConnected();
 
     /**
-     * Whether the subscriber is connected, and has had the snapshot of each queue that it reads
+     * Whether the subscriber is connected, and has received the complete snapshot of each queue that it reads
      * {@linkplain Subscription#fromLastValues() from its last values}.
      */
     default boolean isSnapshotComplete()
@@ -52,9 +53,9 @@ public interface Subscriber extends AutoCloseable
 
     /**
      * Add patterns to the {@linkplain Subscription#keys watch list} of a topic. If the topic is read from its last
-     * values, each added key brings its value and then its changes; other keys are not delivered again. The next poll
-     * sends the change, and a later one calls {@link SubscriptionListener#onWatching} for each pattern. A handler or
-     * listener may call it, and the subscriber need not be connected.
+     * values, the handler gets the current value of each added key and then its changes; other keys are not delivered
+     * again. The next poll sends the change, and a later one calls {@link SubscriptionListener#onWatching} for each
+     * pattern. A handler or listener may call it, and the subscriber need not be connected.
      *
      * @throws PerigeeException if a pattern is malformed, the list would be too long, the topic has no list, or the
      *                          subscriber has a group. The list is then unchanged.
@@ -76,7 +77,8 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Whether the subscriber is connected, has a pattern on its list, and has had its last values if it reads any.
+     * Whether a key pattern is in effect: the subscriber is connected, the pattern is on the topic's watch list, and,
+     * if the topic is read from its last values, the values of the matching keys have been delivered.
      */
     default boolean isWatching(final String topic, final String pattern)
     {
@@ -84,8 +86,9 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Whether the queues that this member of a group reads are certainly still its own. While they are not, because the
-     * broker was not reached for the session timeout, no message of them may be consumed. Any thread.
+     * Whether this group member certainly still owns the queues that it reads. The result is false once the broker has
+     * been unreachable for the session timeout, and no message of these queues may be consumed then. Any thread may
+     * call this.
      *
      * @return true without a group.
      */
@@ -97,15 +100,16 @@ public interface Subscriber extends AutoCloseable
     boolean isClosed();
 
     /**
-     * The last error. While connected, why a queue cannot be read: see {@link SubscriptionListener#onQueueRefused}.
+     * The last error. While the subscriber is connected, it is the reason why a queue cannot be read: see
+     * {@link SubscriptionListener#onQueueRefused}.
      *
      * @return OK while none is known.
      */
     ErrorCode fault();
 
     /**
-     * Why access control keeps the subscriber from a topic: it refuses the session, the group, or that topic. Polls
-     * read the other topics, and try again.
+     * The reason why access control keeps the subscriber from reading a topic: the broker refuses the session, the
+     * group, or that topic. Polls continue to read the other topics, and retry the refused one.
      *
      * @return null if no refusal is known.
      */
@@ -125,15 +129,16 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Why the last session was lost: first as this client saw it, then, once it is connected again, as the broker
-     * explains it, such as SESSION_EXPIRED after this process was stopped for a while.
+     * The reason why the last session was lost. At first it is the reason that this client has observed. After the
+     * reconnect it is the broker's reason, such as SESSION_EXPIRED if this process was paused for a while.
      *
      * @return OK if no session was lost yet.
      */
     ErrorCode lastSessionEnd();
 
     /**
-     * Whether messages are {@linkplain Subscription#directRead(boolean) read directly} now, and why not.
+     * Whether messages are {@linkplain Subscription#directRead(boolean) read directly} from the broker's mapped log
+     * now, and if not, why.
      */
     default DirectReadState directReadState()
     {
@@ -141,7 +146,8 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Number of messages that were read directly and handed out.
+     * The number of delivered messages that were read directly from the broker's mapped log, instead of being sent by
+     * the broker.
      */
     default long directMessages()
     {
@@ -177,15 +183,16 @@ public interface Subscriber extends AutoCloseable
     int queueCount(String topic);
 
     /**
-     * Commit in a queue of the first topic: see {@link #commit(int, int, long)}.
+     * Commit an offset in a queue of the subscription's first topic: see {@link #commit(int, int, long)}.
      *
      * @return false if there is no group, the subscriber does not read that queue, or is closed.
      */
     boolean commit(int queueId, long nextOffset);
 
     /**
-     * Commit, for the group, all messages before an offset. A later poll sends it; after a crash in between they come
-     * again. An offset past the end of the queue is refused, and a later poll throws that.
+     * Commit all messages of a queue before an offset, for the group. A later poll sends the commit; after a crash
+     * before that, the messages are delivered again. The broker refuses an offset past the end of the queue, and a
+     * later poll throws that error.
      *
      * @param nextOffset where the group goes on.
      * @return false if there is no group, the subscriber does not read that queue, or is closed.
@@ -193,17 +200,17 @@ public interface Subscriber extends AutoCloseable
     boolean commit(int topicId, int queueId, long nextOffset);
 
     /**
-     * Have all commits stored, without waiting for it: poll until {@link #areCommitsStored()}.
+     * Request that the broker stores all commits now. The call does not wait: poll until {@link #areCommitsStored()}.
      */
     void flushCommits();
 
     /**
-     * Whether all commits are stored, at the level that the broker promises.
+     * Whether the broker has stored all commits, as durably as its acknowledgement level promises.
      */
     boolean areCommitsStored();
 
     /**
-     * Go on elsewhere in a queue.
+     * Continue reading a queue at another offset.
      *
      * @param queueOffset of the next message to be handed out, 0 or more.
      * @return false if the subscriber does not read that queue.
@@ -214,8 +221,9 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Go on at a position that was stored outside of the broker. If a crash or a restore has taken back messages before
-     * it, the queue goes on at the first message that was not read, and the listener is told.
+     * Continue reading a queue at a position that the application has stored outside the broker. If the broker has lost
+     * messages before that position in a crash or a restore, reading continues at the first message that was not read,
+     * and the listener is notified.
      *
      * @return false if the subscriber does not read that queue.
      */
@@ -229,8 +237,8 @@ public interface Subscriber extends AutoCloseable
     Position position(int topicId, int queueId);
 
     /**
-     * How far the subscriber has read {@linkplain Subscription#inLogOrder() in log order}. In a handler this includes
-     * the current message. Between messages it moves past the records of other topics. Allocates.
+     * The point up to which the subscriber has read {@linkplain Subscription#inLogOrder() in log order}. In a handler
+     * this includes the current message. Between messages it moves past the records of other topics. Allocates.
      *
      * @return null without log order, and until the start is known.
      */
@@ -260,7 +268,8 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Bytes of the log, of all topics, that a subscriber in log order has still to read, as the broker last reported.
+     * The number of bytes of the broker's log, including other topics, that a subscriber in log order has yet to read,
+     * as the broker last reported.
      *
      * @return 0 if it has caught up; -1 without log order, or while it is not connected.
      */
@@ -269,7 +278,10 @@ public interface Subscriber extends AutoCloseable
         return -1;
     }
 
-    /** Term in which a master or leader has accepted the bookmark; 0 while the subscriber does not read from one. */
+    /**
+     * The term in which a master or leader has accepted this subscriber's bookmark (its position in the log); 0 while
+     * the subscriber does not read from a master or leader.
+     */
     @Internal
     default long confirmedTerm()
     {
@@ -278,8 +290,8 @@ public interface Subscriber extends AutoCloseable
 
     /**
      * Send a message back that this member has failed on, so that its group gets it again later: see
-     * {@link Subscription#retries()}. {@link SubscriptionListener#onSentBack} reports that the broker has stored it.
-     * Commit an offset after the message only then.
+     * {@link Subscription#retries()}. {@link SubscriptionListener#onSentBack} reports when the broker has stored it. Do
+     * not commit an offset past the message before that.
      *
      * @param position          {@code message.position()}.
      * @param delayLevel        1 for the shortest delay of the broker, 0 for one that rises with each retry, -1 to
@@ -290,16 +302,17 @@ public interface Subscriber extends AutoCloseable
     boolean sendBack(int topicId, int queueId, long position, int delayLevel, int maxReconsumeCount);
 
     /**
-     * Make room for more messages of a queue, if the subscription {@link Subscription#returnsCredit(boolean) says} that
-     * this call makes it.
+     * Report that the application has finished with a message, so that the broker may send that many more bytes of its
+     * queue. This is needed only if the subscription has set {@link Subscription#returnsCredit(boolean)}.
      *
      * @param recordLengthBytes {@code message.length()} of a message that is done.
      */
     void returnCredit(int topicId, int queueId, int recordLengthBytes);
 
     /**
-     * Called by a handler that passes its message to another thread, so that the stage {@code handled} of
-     * {@link Admin#stageLatencies()} includes the work of that thread. Allocates for a sampled message only.
+     * Delay the end of the latency measurement for a message. A handler calls this if it passes the message to another
+     * thread, so that the stage {@code handled} of {@link Admin#stageLatencies()} includes the work of that thread.
+     * Allocates for a sampled message only.
      *
      * @param position {@code message.position()}.
      * @return to be run once, by any thread, when the message is done; null if the message is not sampled.
@@ -341,16 +354,17 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Poll, without taking messages, until all queues are read.
+     * Poll, without taking messages, until the subscriber is connected and reading all its queues.
      *
-     * @throws PerigeeException      with the reason, after the timeout or earlier if more time cannot help. Also if the
-     *                               thread is interrupted, which stays so.
+     * @throws PerigeeException      with the reason, after the timeout or earlier if more time cannot help. It is also
+     *                               thrown if the thread is interrupted; the interrupt flag stays set.
      * @throws IllegalStateException if the subscriber is closed.
      */
     void awaitConnected(Duration timeout);
 
     /**
-     * Poll, without taking messages, until all commits are stored; if there is no session, also until the next one.
+     * Poll, without taking messages, until all commits are stored. If there is no session, the call also waits for the
+     * next session.
      *
      * @return false if a commit is not known to be stored after the timeout.
      */
@@ -368,14 +382,20 @@ public interface Subscriber extends AutoCloseable
         return false;
     }
 
-    /** After {@link #leaveGroup()}: release the queues that are done, and return whether the broker has confirmed. */
+    /**
+     * Release the queues whose messages are finished, after {@link #leaveGroup()}. Returns whether the broker has
+     * confirmed the release.
+     */
     @Internal
     default boolean tryRelease()
     {
         return true;
     }
 
-    /** Like {@link #closeNow()}, but the leases stay until their timeout, as those of a member that is cut off. */
+    /**
+     * Close like {@link #closeNow()}, but keep the leases on the queues until they time out, as if this member had lost
+     * its connection.
+     */
     @Internal
     default void closeKeepingLeases()
     {
@@ -383,9 +403,10 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * End both sessions. Commits are stored first, also if that means to wait for a broker that is starting, but no
-     * longer than the close timeout of the context. Messages whose commit could not be stored come again. An interrupt
-     * does not shorten this, and stays set. Idempotent.
+     * End the subscriber's request and delivery sessions. The call first waits until the commits are stored, even for a
+     * broker that is still starting, but no longer than the client's close timeout. Messages whose commit could not be
+     * stored are delivered again. An interrupt does not shorten the wait, and its flag stays set. Calling it again has
+     * no effect.
      *
      * @throws IllegalStateException if a message handler calls it.
      */
@@ -393,8 +414,8 @@ public interface Subscriber extends AutoCloseable
     void close();
 
     /**
-     * End both sessions without waiting for commits. A thread that must not wait calls {@link #flushCommits()}, polls
-     * until {@link #areCommitsStored()}, and then calls this. Idempotent.
+     * End the subscriber's sessions without waiting for commits. A thread that must not wait calls
+     * {@link #flushCommits()}, polls until {@link #areCommitsStored()}, and then calls this. Idempotent.
      *
      * @throws IllegalStateException if a message handler calls it.
      */

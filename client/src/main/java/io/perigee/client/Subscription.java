@@ -37,7 +37,7 @@ public final class Subscription implements Cloneable
     private boolean returnsCredit;
     private boolean tracksMinOffsets;
     private boolean directRead;
-    /** Null for the default of the reader. */
+    /** Whether compressed bodies are decompressed for the handler; null for the default of the kind of reader. */
     private Boolean decompress;
     private boolean isInLogOrder;
     private Bookmark bookmark;
@@ -101,8 +101,9 @@ public final class Subscription implements Cloneable
 
     /**
      * Start at the first message that is stored after the subscriber has connected, unless the group has committed an
-     * offset. For a group the first connect of its first member counts: the brokers store that moment, and members
-     * carry it to the brokers that they meet later with the same {@link #assignment(GroupAssignment) assignment}.
+     * offset. A group starts at the moment when its first member first connects. The brokers store that moment, and
+     * members pass it on to the brokers that they connect to later with the same
+     * {@link #assignment(GroupAssignment) assignment}.
      *
      * @return this.
      */
@@ -113,9 +114,11 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Like {@link #fromLatest()}, but a queue that the subscriber gets late loses no messages of the time in between.
+     * Like {@link #fromLatest()}, but a queue that the subscriber starts to read only later also delivers the messages
+     * that were stored since a given time.
      *
-     * @param sinceMs since when the application expects messages, in milliseconds since the epoch; 0 until it does.
+     * @param sinceMs supplies the time since which the application expects messages, in milliseconds since the epoch; 0
+     *                while it expects none yet.
      * @return this.
      */
     public Subscription fromLatest(final LongSupplier sinceMs)
@@ -214,7 +217,7 @@ public final class Subscription implements Cloneable
     /**
      * Like {@link #fromLastValues()}, but a subscriber that falls behind gets the newest value of each changed key
      * instead of a backlog. The values of one key arrive in order; those of different keys may not. At most 4 KiB of
-     * records are on their way, and less to a slow subscriber.
+     * records are in flight from the broker, and less if the subscriber is slow.
      *
      * @return this.
      */
@@ -224,8 +227,9 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Like {@link #conflate()}, with another credit. More credit gives more throughput over a long distance. A value
-     * that is on its way is not replaced, so the credit shrinks while values wait for a slow subscriber.
+     * Like {@link #conflate()}, but with a given credit, which limits the bytes in flight. More credit gives more
+     * throughput over a long distance. A value in flight cannot be replaced by a newer one, so the credit shrinks while
+     * values wait for a slow subscriber.
      *
      * @param creditBytes of records that may be on their way, for all queues of the topic together; 1 or more. Each
      *                    queue may always have one record on its way.
@@ -275,9 +279,9 @@ public final class Subscription implements Cloneable
 
     /**
      * Read only messages whose properties meet a condition in SQL, such as {@code region = 'EU' AND qty > 100}. The
-     * broker checks and evaluates it: after an error in it the subscriber does not connect, and its fault has the
-     * position. {@link Subscriber#nextOffset} moves past the messages that are left out, and with
-     * {@link #commitsDelivered(boolean)} so does the offset of the group. The topic is never read directly.
+     * broker checks and evaluates it: if the condition has an error, the subscriber does not connect, and its fault
+     * names the place of the error. {@link Subscriber#nextOffset} moves past the messages that are left out, and with
+     * {@link #commitsDelivered(boolean)} so does the offset of the group. Direct read is never used for the topic.
      *
      * @param condition of at most 16 KiB; it replaces an earlier one, and applies together with tags.
      * @return this.
@@ -302,9 +306,9 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Read also the messages that members of the group, which must be set before, have
-     * {@linkplain Subscriber#sendBack sent back}. Their topic is {@code %RETRY%GROUP}; the property {@code RETRY_TOPIC}
-     * has the topic that they were sent to.
+     * Also read the messages that members of the group have {@linkplain Subscriber#sendBack sent back} for a retry. The
+     * group must be set first. Their topic is {@code %RETRY%GROUP}; the property {@code RETRY_TOPIC} has the topic that
+     * they were sent to.
      *
      * @return this.
      */
@@ -341,11 +345,11 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Let {@link Subscriber#returnCredit(int, int, int)} make room for more messages. Otherwise every message makes
-     * room as soon as the handler returns; that is the default. So the credit bounds the messages that an application
-     * keeps.
+     * Set whether only {@link Subscriber#returnCredit(int, int, int)} returns the credit of a message, which lets the
+     * broker send more bytes. The credit then bounds the messages that the application keeps. By default a message's
+     * credit is returned as soon as the handler returns.
      *
-     * @param returnsCredit true to make room by that call alone.
+     * @param returnsCredit true to return credit by that call only.
      * @return this.
      */
     public Subscription returnsCredit(final boolean returnsCredit)
@@ -355,8 +359,8 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Keep {@link Subscriber#minOffset(int, int)} current, with a query for each queue in each session and then in each
-     * {@link ClientContext#ROUTE_INTERVAL}. The default is not to.
+     * Set whether {@link Subscriber#minOffset(int, int)} is kept current. That takes a query for each queue at the
+     * start of each session, and then once per {@link ClientContext#ROUTE_INTERVAL}. It is off by default.
      *
      * @return this.
      */
@@ -368,8 +372,8 @@ public final class Subscription implements Cloneable
 
     /**
      * Read new messages from the broker's mapped log, if this process runs on the broker's host as its user. Otherwise,
-     * and while the subscriber is behind, the broker sends them: see {@link Subscriber#directReadState()}. The default
-     * is not to.
+     * and while the subscriber is behind, the broker sends them: see {@link Subscriber#directReadState()}. Direct read
+     * is off by default.
      *
      * @return this.
      */
@@ -388,10 +392,11 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Set whether the handler gets the original of a body that its producer has compressed, which allocates. By default
-     * processors, services and responders do. A {@link Subscriber} gets the stored bytes, and logs a warning unless
-     * this is set. A poll throws MESSAGE_UNDECODABLE if a library is missing. A body that does not fit its mark is a
-     * failed input of a processor; other readers get it as stored, with the mark and a warning.
+     * Set whether compressed bodies are decompressed for the handler, which allocates. By default they are for
+     * processors, services and responders. A {@link Subscriber} gets the stored bytes by default, and logs a warning
+     * unless this method was called. A poll throws MESSAGE_UNDECODABLE if a compression library is missing. A body that
+     * does not match its compression property is a failed input for a processor; other readers get it as stored, with
+     * that property and a warning.
      *
      * @return this.
      */
@@ -401,7 +406,10 @@ public final class Subscription implements Cloneable
         return this;
     }
 
-    /** As set by {@link #decompress}, or else the default of a reader. */
+    /**
+     * Whether compressed bodies are decompressed: the value set by {@link #decompress}, or the given default if none
+     * was set.
+     */
     @Internal
     public boolean decompressesOr(final boolean byDefault)
     {
@@ -409,7 +417,7 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Replace the file system for direct read.
+     * Set the mapper through which direct read opens the broker's log, in place of the file system.
      *
      * @return this.
      */
@@ -421,7 +429,7 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Null for the file system.
+     * The mapper through which direct read opens the broker's log; null if it uses the file system.
      */
     @Internal
     public WindowMapper windowMapper()
@@ -430,8 +438,8 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Divide the queues of several brokers among the members of the group together. Otherwise they divide those of each
-     * broker by themselves.
+     * Set an assignment that divides the queues of all brokers together among the members of the group. Without one,
+     * the queues of each broker are divided separately.
      *
      * @param assignment of this member, shared by its subscribers at all brokers.
      * @return this.
@@ -491,7 +499,8 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * How queues of several brokers are divided; null if those of each broker are divided by themselves.
+     * The assignment that divides the queues of all brokers together among the group's members; null if the queues of
+     * each broker are divided separately.
      */
     public GroupAssignment assignment()
     {
@@ -523,7 +532,8 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Whether only {@link Subscriber#returnCredit(int, int, int)} makes room for more messages.
+     * Whether the application must call {@link Subscriber#returnCredit(int, int, int)} for its messages before the
+     * broker sends more.
      */
     public boolean returnsCredit()
     {
@@ -546,7 +556,10 @@ public final class Subscription implements Cloneable
         return listener;
     }
 
-    /** What is read: equal for equal topics, queues, hashes of tags and SQL filters, in any order. */
+    /**
+     * A canonical text of what this subscription reads. It is equal for subscriptions with equal topics, queues, tag
+     * hashes, SQL filters and key patterns, in any order.
+     */
     String selection()
     {
         return topics.stream()
@@ -556,7 +569,10 @@ public final class Subscription implements Cloneable
             .collect(Collectors.joining(" "));
     }
 
-    /** Equal for equal tags of equal topics, in any order. */
+    /**
+     * A canonical text of the subscribed tags. It is equal for subscriptions with the same tags for the same topics, in
+     * any order.
+     */
     String tagSelection()
     {
         return topics.stream()
@@ -589,7 +605,7 @@ public final class Subscription implements Cloneable
         }
     }
 
-    /** An equal subscription, which shares the filters of the topics with this one. */
+    /** Create a shallow copy of this subscription, which shares the topic filters with the original. */
     @Internal
     public Subscription copy()
     {

@@ -3,8 +3,8 @@ package io.perigee.client;
 import io.perigee.protocol.ErrorCode;
 
 /**
- * Receives the events of a {@link Subscriber} besides messages. Called by its poll only; it must not throw. An
- * error whose method is not overridden is logged, once for each cause.
+ * Receives the events of a {@link Subscriber} besides messages. Only the subscriber's poll calls the listener, which
+ * must not throw. If the method for an error is not overridden, that error is logged, once for each cause.
  */
 public interface SubscriptionListener
 {
@@ -14,8 +14,8 @@ public interface SubscriptionListener
     };
 
     /**
-     * A queue goes on at another offset than the one after the last message: messages were removed, or taken back by
-     * a crash, the broker has another log, or the offsets of the group were reset.
+     * Called when reading of a queue continues at another offset than the one after the last message. Messages were
+     * removed or lost in a crash, the broker has another log, or the offsets of the group were reset.
      *
      * @param topic      of the queue.
      * @param queueId    of the queue.
@@ -55,17 +55,18 @@ public interface SubscriptionListener
     }
 
     /**
-     * A snapshot of the {@linkplain Subscription#fromLastValues() last values} of a queue starts. It leaves out deleted
-     * keys, so forget the values of that queue. Called for each queue that the subscriber starts or acquires, and
-     * again if it may have missed a change: after {@link #onOffsetMoved} or {@link #onMessageDamaged}, or if the broker
-     * has dropped a deletion marker that it has not read.
+     * A snapshot of the {@linkplain Subscription#fromLastValues() last values} of a queue starts. The snapshot omits
+     * deleted keys, so the application should discard the values that it holds for that queue. Called for each queue
+     * that the subscriber starts or acquires, and again if it may have missed a change: after {@link #onOffsetMoved} or
+     * {@link #onMessageDamaged}, or if the broker has dropped a deletion marker that it has not read.
      */
     default void onSnapshotStart(final String topic, final int queueId)
     {
     }
 
     /**
-     * The snapshot of a queue is complete: each key has had its value, and the following messages are changes.
+     * Called when the last-value snapshot of a queue is complete: the value of each key has been delivered, and the
+     * following messages are changes.
      *
      * @param queueOffset from which the changes follow. Without conflation the snapshot is exactly the state before it.
      */
@@ -93,14 +94,15 @@ public interface SubscriptionListener
     }
 
     /**
-     * This member of the group reads a queue from now on. Also called for each queue if the group has no other member.
+     * Called when this member of the group starts to read a queue. It is called for each queue even if the group has no
+     * other member.
      */
     default void onQueueAcquired(final String topic, final int queueId)
     {
     }
 
     /**
-     * The group has no offset in a queue, and starts here.
+     * Called when the group has no committed offset in a queue, and so starts reading it at the given offset.
      *
      * @param queueOffset of the first message that it will get.
      * @param olderCount  number of stored messages before that.
@@ -111,8 +113,8 @@ public interface SubscriptionListener
     }
 
     /**
-     * Another member of the group is to read a queue. No more messages of it are handed out. Commit what is done, in
-     * this call; the other member continues there.
+     * Called when a queue is to move to another member of the group. No more messages of that queue are delivered.
+     * Commit the finished messages in this call; the other member continues at that offset.
      *
      * @return false to be called again by a later poll, because messages of the queue are still being consumed.
      */
@@ -130,12 +132,12 @@ public interface SubscriptionListener
     }
 
     /**
-     * A queue is gone. Before this call a reader of its last values gets an empty snapshot; after it the owner in a
-     * group gets {@link #onQueueLost}.
+     * Called when a queue no longer exists. Before this call, a subscriber that reads its last values gets an empty
+     * snapshot. After it, the group member that owned the queue gets {@link #onQueueLost}.
      *
      * @param code TOPIC_NOT_FOUND: the topic was deleted, so forget its offsets; a new topic of that name is read from
-     *             its first message. QUEUE_NOT_FOUND: the topic has fewer queues. If this one returns, it continues
-     *             where it was; in a group, at the committed offset.
+     *             its first message. QUEUE_NOT_FOUND: the topic has fewer queues. If the queue is added again, reading
+     *             continues where it stopped; in a group, at the committed offset.
      */
     default void onQueueEnded(final String topic, final int queueId, final ErrorCode code)
     {
@@ -145,8 +147,9 @@ public interface SubscriptionListener
      * The broker has answered {@link Subscriber#sendBack}.
      *
      * @param position of the message.
-     * @param code     OK: it is stored, and comes again later. MESSAGE_NOT_FOUND: the broker does not have it any more.
-     *                 Others: it does not come again by itself; OUTCOME_UNKNOWN: perhaps.
+     * @param code     OK if the message is stored and will be delivered again. MESSAGE_NOT_FOUND if the broker no
+     *                 longer has it. OUTCOME_UNKNOWN if it may or may not be delivered again. With any other code, no
+     *                 retry is scheduled.
      */
     default void onSentBack(final long position, final ErrorCode code)
     {
@@ -163,7 +166,8 @@ public interface SubscriptionListener
     }
 
     /**
-     * All queues are read, in a group those of this member: after the first connect and after each reconnect.
+     * Called when the subscriber is reading all its queues, after the first connect and after each reconnect. In a
+     * group, these are the queues assigned to this member.
      */
     default void onConnected()
     {

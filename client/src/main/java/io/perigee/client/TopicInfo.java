@@ -7,13 +7,16 @@ import io.perigee.protocol.Permission;
  *
  * @param name            of the topic.
  * @param topicId         as messages carry it.
- * @param readQueueCount  queues that consumers read: their ids are 0 to this less one.
+ * @param readQueueCount  the number of queues that consumers read; their ids count from 0.
  * @param writeQueueCount queues that producers send to.
  * @param permission      what clients may do now: bits of {@link Permission}. A drained broker allows no writes.
  */
 public record TopicInfo(String name, int topicId, int readQueueCount, int writeQueueCount, int permission)
 {
-    /** A topic that was never altered. */
+    /**
+     * Create the description of a readable and writable topic that has the same number of queues for reading and
+     * writing.
+     */
     public TopicInfo(final String name, final int topicId, final int queueCount)
     {
         this(name, topicId, queueCount, queueCount, Permission.READ_WRITE);

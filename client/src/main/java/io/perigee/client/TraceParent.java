@@ -67,7 +67,8 @@ public final class TraceParent
     }
 
     /**
-     * Take the fields of a property or an HTTP header. Of a later version than 00, the fields of version 00 count.
+     * Set the fields from the text of a message property or an HTTP header. If the text has a later version than 00,
+     * only the fields of version 00 are read.
      *
      * @param header may be null.
      * @return false if it is not valid; nothing has changed then.
@@ -92,7 +93,7 @@ public final class TraceParent
     }
 
     /**
-     * Take the fields of a received message.
+     * Set the fields from the {@code traceparent} property of a received message.
      *
      * @return false if it has no valid property; nothing has changed then.
      */

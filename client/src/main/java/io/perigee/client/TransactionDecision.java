@@ -1,6 +1,6 @@
 package io.perigee.client;
 
-/** What a {@link TransactionHandler} says about a transaction. */
+/** The decision of a {@link TransactionHandler} about a transaction. */
 public enum TransactionDecision
 {
     /** The local transaction is committed: deliver the message. */

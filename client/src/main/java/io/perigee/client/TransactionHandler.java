@@ -10,7 +10,8 @@ import io.perigee.protocol.ErrorCode;
 public interface TransactionHandler
 {
     /**
-     * A half message is stored: make the local transaction now, or later in another thread.
+     * Called when the broker has stored the half message, which consumers get only after a commit. Run the local
+     * transaction now, or later in another thread.
      *
      * @param sequence      that {@link TransactionPublisher#prepare} has returned.
      * @param transactionId for {@link TransactionPublisher#commit} and {@link TransactionPublisher#rollback}.
@@ -18,8 +19,8 @@ public interface TransactionHandler
     TransactionDecision onPrepared(long sequence, long transactionId);
 
     /**
-     * A half message was refused: do not make the local transaction. With OUTCOME_UNKNOWN the broker may have it all
-     * the same, and checks it later.
+     * Called when the broker has refused the half message that opens a transaction. Do not run the local transaction.
+     * With OUTCOME_UNKNOWN the broker may have stored the message nevertheless, and then requests its outcome later.
      */
     void onFailure(long sequence, ErrorCode status);
 

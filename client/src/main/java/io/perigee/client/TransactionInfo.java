@@ -8,7 +8,8 @@ package io.perigee.client;
  * @param topic      that gets its message at a commit.
  * @param queueId    in that topic.
  * @param ageMs      time since its half message was stored.
- * @param checkCount checks that producers have taken since the broker started or became the leader.
+ * @param checkCount how often producers have been requested to report its outcome since the broker started or became
+ *                   the leader.
  */
 public record TransactionInfo(long id, String group, String topic, int queueId, long ageMs, int checkCount)
 {

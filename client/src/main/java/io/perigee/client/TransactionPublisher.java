@@ -6,15 +6,16 @@ import org.agrona.DirectBuffer;
 import java.time.Duration;
 
 /**
- * Sends messages in transactions to a topic at one broker, and answers that broker's checks for its producer group: in
- * the caller's thread, without waiting, and without allocation except for checks. Half messages and ends are sent again
- * after a lost session, and take effect once. Belongs to one thread.
+ * Sends messages in transactions to a topic at one broker, and answers that broker's checks of the producer group's
+ * undecided transactions. It runs in the caller's thread without waiting, and allocates only for checks. Half messages
+ * (which wait for their commit), commits and rollbacks are resent after a lost session, and take effect once. Belongs
+ * to one thread.
  */
 public interface TransactionPublisher extends AutoCloseable
 {
     /**
-     * Largest number of commits and rollbacks that can wait for their answers. From half of this number on, the
-     * publisher takes no half messages and no checks.
+     * Largest number of commits and rollbacks that can wait for their answers. Once half as many wait, the publisher
+     * starts no new transactions and accepts no checks from the broker.
      */
     int MAX_PENDING_ENDS = 8192;
 
@@ -26,8 +27,8 @@ public interface TransactionPublisher extends AutoCloseable
     long prepare(int queueId, DirectBuffer buffer, int offset, int length);
 
     /**
-     * Send a half message with more than a body. Its property {@code CHECK_IMMUNITY_TIME_IN_SECONDS} sets the time of
-     * the first check.
+     * Open a transaction with a message that has keys or properties besides its body. Its property
+     * {@code CHECK_IMMUNITY_TIME_IN_SECONDS} sets when the broker first checks the outcome.
      *
      * @param message without a topic and a delay; can be reused when this returns.
      * @return as {@link #prepare(int, DirectBuffer, int, int)}.
@@ -46,7 +47,8 @@ public interface TransactionPublisher extends AutoCloseable
     boolean rollback(long transactionId);
 
     /**
-     * Call the handler, send ends, keep the sessions alive, connect. Never waits. A handler must not call it.
+     * Call the handler, send commits and rollbacks, keep the sessions alive, and connect if necessary. Never waits. A
+     * handler must not call it.
      *
      * @return how much was done; 0 if nothing.
      */
@@ -80,10 +82,16 @@ public interface TransactionPublisher extends AutoCloseable
      */
     void awaitConnected(Duration timeout);
 
-    /** Poll until nothing is in flight; false after the timeout. */
+    /**
+     * Poll until the broker has answered all messages, commits and rollbacks. Returns false if the timeout expires
+     * first.
+     */
     boolean awaitAnswers(Duration timeout);
 
-    /** End the sessions. What is in flight gets OUTCOME_UNKNOWN. Idempotent. A handler must not call it. */
+    /**
+     * End the sessions. Unanswered messages, commits and rollbacks are reported as OUTCOME_UNKNOWN. Calling it again
+     * has no effect. A handler must not call it.
+     */
     @Override
     void close();
 }

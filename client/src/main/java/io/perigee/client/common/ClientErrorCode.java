@@ -17,7 +17,7 @@ public class ClientErrorCode
     public static final int NOT_FOUND_TOPIC_EXCEPTION = 10005;
     /** A request was not answered in time. */
     public static final int REQUEST_TIMEOUT_EXCEPTION = 10006;
-    /** A reply was to be made for a message that is no request. */
+    /** The application has tried to create a reply to a message that is not a request. */
     public static final int CREATE_REPLY_MESSAGE_EXCEPTION = 10007;
 
     /** Create an instance, which has no state: all members are static. */

@@ -39,8 +39,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * What producers and consumers have in common: the methods of {@link MQAdmin}, and a low-latency client made from their
- * settings. Not meant for applications.
+ * The base class of the RocketMQ-style producers and consumers. It implements the methods of {@link MQAdmin}, and
+ * creates a low-latency client from their settings. Not meant for applications.
  */
 @Internal
 public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
@@ -165,7 +165,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     }
 
     /**
-     * Get the message of an offset message id.
+     * Get a message by its offset message id, which encodes where the message is stored.
      *
      * @param offsetMsgId log and position, in hexadecimal.
      * @throws PerigeeException if the id is not valid, there is no such message (any more), or no answer.
@@ -186,7 +186,9 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     }
 
     /**
-     * Search by an offset message id, and then by a unique id, which can look like a position that is denied.
+     * Find messages by an id: first as an offset message id, which encodes a log position, and then as a producer's
+     * unique id. The second search also follows an access denial, because a unique id can look like a position that the
+     * client may not read.
      *
      * @param topic null for any; then only an offset message id is found.
      */
@@ -213,7 +215,8 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     }
 
     /**
-     * RocketMQ's exception for ours, with the code's sentence, hint and label.
+     * Convert a Perigee exception into RocketMQ's exception type. The message includes the error code's text, hint and
+     * label.
      */
     @Internal
     public static MQClientException failure(final PerigeeException ex)
@@ -239,9 +242,9 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     protected abstract PerigeeClient client() throws MQClientException;
 
     /**
-     * Make a client. Nothing is sent yet.
+     * Create the low-latency client for this producer or consumer. Nothing is sent yet.
      *
-     * @param settings of a context, besides the NameServers and the client id.
+     * @param settings applies further settings to the client's context, besides the NameServers and the client id.
      * @throws MQClientException if a setting is not valid, the transport cannot be set up, or the JVM lacks a flag.
      */
     protected final PerigeeClient connect(final UnaryOperator<ClientContext> settings) throws MQClientException
@@ -279,7 +282,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     }
 
     /**
-     * The namespace of the settings.
+     * Check the configured namespace, and return it.
      *
      * @throws MQClientException if its name is not valid.
      */
@@ -311,7 +314,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         }
     }
 
-    /** This producer or consumer has started to use a client. */
+    /** Notify the client observers that this producer or consumer has started to use a client. */
     protected final void onConnected(final PerigeeClient client)
     {
         ClientObserver.ALL.forEach((observer) -> observer.onStarted(this, client.context(), this::isRunning));
@@ -345,7 +348,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     }
 
     /**
-     * Ask a broker.
+     * Run an admin request at a broker, and wait for the result.
      *
      * @param brokerName null or empty for any.
      */
@@ -391,7 +394,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         }
     }
 
-    /** Asks the NameServers only, so it needs no session. */
+    /** List the brokers of a topic. Only the NameServers are queried, so no session with a broker is needed. */
     private List<BrokerInfo> brokers(final String topic) throws MQClientException
     {
         try (Admin admin = client().admin())
@@ -407,7 +410,8 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     /**
      * Ask the brokers of a topic in turn, until enough messages are found.
      *
-     * @throws MQClientException if nothing was found and a broker has failed; "no such message" only if all said that.
+     * @throws MQClientException if nothing was found and a broker has failed. It reports "no such message" only if
+     *     every failed broker has reported that.
      */
     private List<MessageExt> search(
         final String topic, final int enough, final Function<Admin, List<StoredMessage>> question)
@@ -454,7 +458,10 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
             (stored) -> reader.read(stored.record(), stored.topic(), stored.broker())).toList();
     }
 
-    /** This is no warning, because the setting may be meant for low-latency clients of the same process. */
+    /**
+     * Log that a configured setting does not apply to this API, and name the setter that replaces it. The level is
+     * INFO, because the setting may be meant for low-latency clients of the same process.
+     */
     private static void noteReplaced(final Setting<?> setting, final String setter)
     {
         if (setting.isConfigured())

@@ -1,4 +1,4 @@
 /**
- * What the producers and consumers of RocketMQ's shape share: error codes, and the methods of {@code MQAdmin}.
+ * The parts that the RocketMQ-style producers and consumers share: error codes, and the methods of {@code MQAdmin}.
  */
 package io.perigee.client.common;

@@ -11,7 +11,7 @@ import java.util.List;
 public interface AllocateMessageQueueStrategy
 {
     /**
-     * Select queues.
+     * Select the queues that one member of the group reads.
      *
      * @param consumerGroup name of the group.
      * @param currentCID    id of the member that the queues are for.
@@ -23,7 +23,7 @@ public interface AllocateMessageQueueStrategy
         String consumerGroup, String currentCID, List<MessageQueue> mqAll, List<String> cidAll);
 
     /**
-     * Name of the strategy, equal for members that may share a group.
+     * The name of the strategy, which must be equal for all members of a group.
      */
     String getName();
 }

@@ -38,12 +38,15 @@ import java.util.function.Supplier;
  */
 abstract class ConsumerSettings extends MQAdminMethods
 {
-    /** Group of a consumer that was not given one; it cannot be started. */
+    /** The group name of a consumer that was not given one. A consumer cannot be started with this name. */
     public static final String DEFAULT_CONSUMER_GROUP = "DEFAULT_CONSUMER";
 
     private static final long MIN_COMMIT_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int KIB = 1024;
-    /** The longest that a client can send. Buffers only grow to the length of the messages that come. */
+    /**
+     * The length of the longest message that any client can send, so a consumer accepts it. Buffers only grow to the
+     * length of the messages that arrive.
+     */
     private static final int MAX_MESSAGE_BYTES = 64 * KIB * KIB;
     private static final long DEFAULT_CONSUME_AGE_MS = 30 * 60 * 1000;
     private static final DateTimeFormatter TIMESTAMP_FORMAT = DateTimeFormatter.ofPattern("yyyyMMddHHmmss");
@@ -111,8 +114,8 @@ abstract class ConsumerSettings extends MQAdminMethods
     }
 
     /**
-     * Set where the group starts in a queue that it has no offset of. This is exact: a new group that starts at the
-     * last offset gets no older messages, however young the topic is.
+     * Set where the group starts in a queue for which it has no committed offset. The setting is applied strictly: a
+     * new group that starts at the last offset gets no older messages, even in a newly created topic.
      */
     public void setConsumeFromWhere(final ConsumeFromWhere consumeFromWhere)
     {
@@ -120,7 +123,10 @@ abstract class ConsumerSettings extends MQAdminMethods
         isStartSet = true;
     }
 
-    /** Whether offsets are stored in steps. Only the first message is the same start for all members and brokers. */
+    /**
+     * Whether the consumer commits its offsets atomically with its outputs, in steps. Such a consumer starts at the
+     * first message by default, because only that start is the same for all members and brokers.
+     */
     boolean hasSteps()
     {
         return false;
@@ -180,8 +186,8 @@ abstract class ConsumerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the largest number of cached messages of a queue. The broker sends records ahead, which wait as they are
-     * stored: 1 KiB for each message of this number, but at least 64 KiB.
+     * Set the largest number of cached messages of a queue. In addition, the broker sends records in advance, which
+     * wait in their stored form. The limit for these is 1 KiB times this number, but at least 64 KiB.
      *
      * @param pullThresholdForQueue 1 to 65,535.
      */
@@ -211,7 +217,8 @@ abstract class ConsumerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the number of messages of a pull: of a poll, of a pull interval, and between two commits of a push consumer.
+     * Set the number of messages in a pull batch. It limits the messages of one poll, of one pull interval, and between
+     * two commits of a push consumer.
      *
      * @param pullBatchSize 1 to 1,024.
      */
@@ -226,8 +233,8 @@ abstract class ConsumerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the time that a shutdown, or another member that gets a queue, waits for messages that are being consumed;
-     * those that are not finished then come again.
+     * Set how long a shutdown, or the hand-over of a queue to another member, waits for messages that are being
+     * consumed. Messages that are not finished by then are delivered again.
      *
      * @param awaitTerminationMillisWhenShutdown milliseconds.
      */
@@ -242,7 +249,7 @@ abstract class ConsumerSettings extends MQAdminMethods
         hooks.updateAndGet((current) -> current.with(hook));
     }
 
-    /** Start the trace, if it is enabled. */
+    /** Prepare the consume hooks, and start the message trace if it is enabled. */
     final void startHooks(final PerigeeClient client)
     {
         epochClock = client.context().epochClock();
@@ -250,7 +257,7 @@ abstract class ConsumerSettings extends MQAdminMethods
         hooks.updateAndGet((current) -> current.withTrace(trace));
     }
 
-    /** Called before the client is closed. */
+    /** Close the message trace, if there is one. This must happen before the client is closed. */
     final void closeTrace()
     {
         if (null != trace)
@@ -264,7 +271,7 @@ abstract class ConsumerSettings extends MQAdminMethods
         return ConsumeHooks.NONE != hooks.get();
     }
 
-    /** See {@link ConsumeHooks#around}. */
+    /** Call the listener with the registered hooks before and after it; see {@link ConsumeHooks#around}. */
     final <S extends Enum<S>> S callWithHooks(
         final MessageQueue queue,
         final List<MessageExt> messages,
@@ -308,7 +315,7 @@ abstract class ConsumerSettings extends MQAdminMethods
         this.watchListener = watchListener;
     }
 
-    /** What the machinery reads of this consumer. */
+    /** The view of this consumer's settings that the internal classes read. */
     abstract ConsumerOptions options();
 
     final boolean isBroadcasting()
@@ -316,7 +323,10 @@ abstract class ConsumerSettings extends MQAdminMethods
         return MessageModel.BROADCASTING == messageModel;
     }
 
-    /** Make a client. The id of a broadcasting one stays the same, because its offsets are stored with it. */
+    /**
+     * Create the consumer's client. A broadcasting consumer keeps the same client id across restarts, because its
+     * offsets are stored under that id.
+     */
     final PerigeeClient connect() throws MQClientException
     {
         if (!isBroadcasting())
@@ -364,7 +374,10 @@ abstract class ConsumerSettings extends MQAdminMethods
         checkRange("persistConsumerOffsetInterval", getPersistConsumerOffsetInterval(), 1, 3_600_000);
     }
 
-    /** Keeps the accessors that only the machinery needs out of the API. */
+    /**
+     * Gives the internal classes access to the consumer's settings, so that their accessors need not be part of the
+     * public API.
+     */
     class Options implements ConsumerOptions
     {
         @Override

@@ -29,9 +29,10 @@ import java.util.stream.Collectors;
  * Returns messages when the application polls. {@link #subscribe(String) Subscribe} to topics, whose queues are divided
  * among the members of the group, or {@link #assign(Collection) assign} queues.
  * <p>
- * A message is consumed at least once. Each {@link #poll()} allows to commit the messages of the polls before, and
- * {@link #commit()} those of the last poll, too; without {@link #setAutoCommit(boolean) auto commit} only the latter
- * does. Messages that are not committed come again after a crash or a shutdown, and if another member gets their queue.
+ * A message is consumed at least once. With {@link #setAutoCommit(boolean) auto commit}, each {@link #poll()} lets the
+ * messages of earlier polls be committed. {@link #commit()} includes those of the last poll, and is the only way to
+ * commit without auto commit. Messages that are not committed come again after a crash or a shutdown, and if another
+ * member gets their queue.
  * <p>
  * One thread may poll at a time; the other methods may be called by any.
  */
@@ -50,7 +51,7 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
     private boolean isShutDown;
 
     /**
-     * A consumer whose group must be set before the start.
+     * Create a consumer whose group must be set before the start.
      */
     public DefaultLitePullConsumer()
     {
@@ -79,7 +80,7 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
         consumer.every(getTopicMetadataCheckIntervalMillis(), () -> monitor.check(checks));
         select(consumer);
         startHooks(consumer.client());
-        // Listeners may use it before the start is over.
+        // The field is set first, because listeners may use the consumer before start() has returned.
         running = consumer;
         try
         {
@@ -151,8 +152,8 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
 
     /**
      * Add patterns to the {@linkplain MessageSelector#byKeys watch list} of a broadcasting consumer. Returns at once;
-     * the {@link WatchListener} gets the result. With last values, each added key brings its value and then its
-     * changes, and other keys are not delivered again.
+     * the {@link WatchListener} gets the result. If the topic is read from its last values, the consumer gets the
+     * current value of each added key and then its changes, and other keys are not delivered again.
      *
      * @throws MQClientException if a pattern is malformed, the list would be too long, the topic has no list, or the
      *                           consumer is not broadcasting. The list is then unchanged.
@@ -397,7 +398,7 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
         ConsumerWatches.change(running, isBroadcasting(), topic, subscription.get(topic), isAdded, patterns);
     }
 
-    /** Consume what is subscribed or assigned now. */
+    /** Pass the current subscriptions, or the assigned queues, to the running consumer. */
     private void select(final RunningConsumer consumer)
     {
         if (assigned.isEmpty())
@@ -448,13 +449,13 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
         }
         catch (final MQClientException ignored)
         {
-            // Whatever the end is, no message is committed that was not polled.
+            // The end of the queue is unknown. That is safe, because a message is never committed before it was polled.
         }
         LOGGER.log(System.Logger.Level.WARNING, "group " + getConsumerGroup() + " commits offset " + offset + " of " +
             queue + " only when it has polled that far: seek() skips messages");
     }
 
-    /** A copy, which the application cannot change. */
+    /** Validate a queue, and return a copy of it that the application cannot change. */
     private static MessageQueue checked(final MessageQueue queue)
     {
         if (null == queue || null == queue.getBrokerName() || queue.getQueueId() < 0)

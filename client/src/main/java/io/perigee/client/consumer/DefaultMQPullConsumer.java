@@ -40,7 +40,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
 
     private final PollDispatcher messages = new PollDispatcher();
     private final Map<MessageQueue, PulledQueue> queues = new ConcurrentHashMap<>();
-    /** By topic; guarded by the map of queues. */
+    /** The broker-side filter of each topic. Access is guarded by the lock of the map {@code queues}. */
     private final Map<String, BrokerFilter> filters = new HashMap<>();
     private long brokerSuspendMaxTimeMillis = 20_000;
     private long consumerPullTimeoutMillis = 10_000;
@@ -50,7 +50,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
     private boolean isShutDown;
 
     /**
-     * A consumer whose group must be set before the start.
+     * Create a consumer whose group must be set before the start.
      */
     public DefaultMQPullConsumer()
     {
@@ -209,7 +209,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
     }
 
     /**
-     * Set how long a broker may take to send messages that are stored.
+     * Set how long a pull waits for the broker to deliver messages that are already stored.
      *
      * @param consumerPullTimeoutMillis milliseconds.
      */
@@ -363,7 +363,8 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         final PulledQueue pulled = queues.computeIfAbsent(queue, (key) -> new PulledQueue());
         synchronized (pulled)
         {
-            // Another member may have had the queue since the last pull.
+            // The position is compared at each pull, because another member may have owned the queue since the last
+            // pull.
             if (null == pulled.stored || filter != pulled.filter || offset != running().position(queue))
             {
                 checkTopic(queue);
@@ -397,7 +398,10 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         }
     }
 
-    /** The next offset is the position of the queue, which is past the messages that the broker has left out. */
+    /**
+     * Pull with a SQL filter. The result's next offset is the consumer's position in the queue, which is past the
+     * messages that the broker has filtered out.
+     */
     private PullResult pullBySql(
         final MessageQueue queue,
         final PulledQueue pulled,
@@ -422,7 +426,10 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             nextOffset > offset ? PullStatus.NO_MATCHED_MSG : PullStatus.NO_NEW_MSG, nextOffset, found);
     }
 
-    /** A refused filter is withdrawn, because it would stop the other topics of its broker. */
+    /**
+     * Whether the queue's broker has accepted the SQL filter. A refused filter is removed, because it would stop the
+     * consumer's other topics at that broker.
+     */
     private boolean hasAccepted(final MessageQueue queue, final BrokerFilter filter, final long offset)
         throws MQClientException
     {
@@ -442,7 +449,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         }
     }
 
-    /** Read all queues that were pulled, and this one from an offset on. */
+    /** Assign all queues that were pulled so far to the consumer, and continue the given queue at an offset. */
     private void seek(final MessageQueue queue, final long offset) throws MQClientException
     {
         synchronized (queues)
@@ -461,7 +468,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         }
     }
 
-    /** Wait for the messages before an offset, if some are not read yet. */
+    /** Wait for messages of a queue, unless the consumer has already read up to the given end offset. */
     private List<MessageExt> awaitStored(
         final MessageQueue queue, final long endOffset, final int maxCount, final long timeoutMs)
         throws MQClientException, InterruptedException
@@ -491,7 +498,10 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         return found.isEmpty() ? take(queue, maxCount, waitNs) : found;
     }
 
-    /** Wait for messages, but not after a refusal. */
+    /**
+     * Take messages of a queue, and wait for them up to the given time. The wait ends with an exception if the broker
+     * denies access.
+     */
     private List<MessageExt> take(final MessageQueue queue, final int maxCount, final long waitNs)
         throws MQClientException, InterruptedException
     {
@@ -527,7 +537,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         return ask(queue.getBrokerName(), (admin) -> admin.queueOffsets(queue.getTopic(), queue.getQueueId()));
     }
 
-    /** A topic can also be recreated while no subscriber reads it. */
+    /** Look up the topic's current id, to detect that the topic was recreated while no subscriber was reading it. */
     private void checkTopic(final MessageQueue queue) throws MQClientException
     {
         messages.onTopic(queue, ask(queue.getBrokerName(), (admin) -> admin.describeTopic(queue.getTopic())).topicId());
@@ -539,13 +549,16 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
     }
 
     /**
-     * What the brokers leave out of a topic, from one change of the SQL filter to the next.
+     * The filter that the brokers apply to one topic. A new instance replaces it whenever the SQL filter changes.
      */
     private static final class BrokerFilter
     {
         private final SubscriptionExpression expression;
         private final AtomicInteger pullCount = new AtomicInteger();
-        /** Why it was withdrawn; null if it was not. It fails the pulls of other threads too. */
+        /**
+         * The error with which a broker has refused this filter; null if none has. The pulls of other threads fail with
+         * it too.
+         */
         private volatile MQClientException refusal;
 
         private BrokerFilter(final SubscriptionExpression expression)
@@ -555,12 +568,13 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
     }
 
     /**
-     * Guards the pulls of a queue, and has the offsets that the broker has reported last; null before that.
+     * The state of one pulled queue, and the lock for its pulls. It holds the offsets that the broker has last
+     * reported, which are null before the first report.
      */
     private static final class PulledQueue
     {
         private volatile QueueOffsets stored;
-        /** With which the messages were fetched ahead. */
+        /** The filter that applied when the queue's cached messages were prefetched. */
         private BrokerFilter filter;
 
         private PullResult result(final PullStatus status, final long nextOffset, final List<MessageExt> found)

@@ -57,7 +57,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     private volatile boolean isSuspended;
 
     /**
-     * A consumer whose group must be set before the start.
+     * Create a consumer whose group must be set before the start.
      */
     public DefaultMQPushConsumer()
     {
@@ -82,9 +82,9 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     }
 
     /**
-     * A consumer with a strategy, as programs for RocketMQ create it.
+     * Create a consumer with a strategy that divides the queues. The signature matches RocketMQ's constructor.
      *
-     * @param rpcHook must be null: there are no hooks for frames.
+     * @param rpcHook must be null, because Perigee has no RPC hooks.
      */
     public DefaultMQPushConsumer(
         final String consumerGroup,
@@ -95,7 +95,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     }
 
     /**
-     * A consumer with a {@link #setEnableTrace(boolean) message trace}.
+     * Create a consumer with a {@link #setEnableTrace(boolean) message trace}.
      *
      * @param customizedTraceTopic null for the default.
      */
@@ -136,7 +136,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         }
     }
 
-    /** Everything but the I/O thread. */
+    /** Set up the consumer's dispatcher, hooks and subscription, without starting it on the I/O thread. */
     RunningConsumer prepare(final PerigeeClient client, final ConsumeThreads listenerThreads) throws MQClientException
     {
         threads = listenerThreads;
@@ -155,7 +155,8 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         synchronized (this)
         {
             consumer = running;
-            // Another shutdown waits for this listener.
+            // Return if the consumer was never started, or if a listener calls this while another shutdown waits for
+            // that listener.
             if (isShutDown ? threads.isListenerThread() : null == consumer)
             {
                 return;
@@ -235,8 +236,8 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
 
     /**
      * Add patterns to the {@linkplain MessageSelector#byKeys watch list} of a broadcasting consumer. Returns at once;
-     * the {@link WatchListener} gets the result. With last values, each added key brings its value and then its
-     * changes, and other keys are not delivered again.
+     * the {@link WatchListener} gets the result. If the topic is read from its last values, the consumer gets the
+     * current value of each added key and then its changes, and other keys are not delivered again.
      *
      * @throws MQClientException if a pattern is malformed, the list would be too long, the topic has no list, or the
      *                           consumer is not broadcasting. The list is then unchanged.
@@ -279,7 +280,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     }
 
     /**
-     * Expressions of the consumed topics.
+     * The subscription expression, such as the tags, of each topic that is consumed.
      *
      * @return expressions by topic; a copy.
      */
@@ -291,7 +292,8 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     }
 
     /**
-     * Consume these topics instead of those of the last call. Topics of {@link #subscribe(String, String)} stay.
+     * Replace the subscriptions that the previous call of this method has set. Topics that were added by
+     * {@link #subscribe(String, String)} stay subscribed.
      *
      * @param expressions by topic.
      * @throws IllegalArgumentException if a topic or an expression is not valid; nothing changes then.
@@ -356,7 +358,10 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         return running().client();
     }
 
-    /** Listeners can use it until a shutdown has awaited them. */
+    /**
+     * Get the running consumer, or throw if there is none. It stays available to listeners until a shutdown has waited
+     * for them to finish.
+     */
     private RunningConsumer running() throws MQClientException
     {
         final RunningConsumer current = running;

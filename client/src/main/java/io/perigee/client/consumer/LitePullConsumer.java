@@ -15,7 +15,7 @@ import java.util.Set;
 public interface LitePullConsumer
 {
     /**
-     * Start to consume. Waits until all queues of this member are read, up to the request timeout. Servers that
+     * Start to consume. Waits until this member is reading all its queues, up to the request timeout. Servers that
      * cannot be reached and topics that do not exist are logged, and consumed from as soon as they are there.
      *
      * @throws MQClientException if a setting is not valid, or the brokers refuse the consumer.
@@ -23,7 +23,7 @@ public interface LitePullConsumer
     void start() throws MQClientException;
 
     /**
-     * Store the offsets, and end.
+     * Store the committed offsets, and stop the consumer.
      */
     void shutdown();
 
@@ -74,7 +74,8 @@ public interface LitePullConsumer
     void unsubscribe(String topic);
 
     /**
-     * The queues that this consumer reads now, or was assigned; none of a subscription while it does not run.
+     * The queues that this consumer reads now, or that were assigned to it. For a consumer that subscribes to topics,
+     * the set is empty while it is not running.
      */
     Set<MessageQueue> assignment() throws MQClientException;
 
@@ -87,7 +88,7 @@ public interface LitePullConsumer
     void assign(Collection<MessageQueue> messageQueues);
 
     /**
-     * Select messages of assigned queues. Must be called before the start.
+     * Set the tag filter for the assigned queues of a topic. Must be called before the start.
      *
      * @param subExpression tags separated by {@code ||}.
      */
@@ -109,7 +110,8 @@ public interface LitePullConsumer
     List<MessageExt> poll(long timeout);
 
     /**
-     * Continue at another offset. The next poll returns no other messages of the queue.
+     * Continue reading a queue at another offset. The next poll returns no messages of the queue from the previous
+     * position.
      *
      * @throws MQClientException if the consumer does not read the queue, or the queue does not have the offset.
      */
@@ -140,12 +142,12 @@ public interface LitePullConsumer
     void resume(Collection<MessageQueue> messageQueues);
 
     /**
-     * Whether a poll commits the messages of the polls before.
+     * Whether each poll automatically commits the messages that earlier polls have returned.
      */
     boolean isAutoCommit();
 
     /**
-     * Set whether a poll commits the messages of the polls before.
+     * Set whether each poll automatically commits the messages that earlier polls have returned.
      */
     void setAutoCommit(boolean autoCommit);
 
@@ -189,8 +191,8 @@ public interface LitePullConsumer
     /**
      * Commit offsets. Does not wait.
      *
-     * @param offsetMap of the next message to consume in each queue; -1 leaves a queue out. A message that was not
-     *                  polled is not committed before it is, and the log has a warning.
+     * @param offsetMap of the next message to consume in each queue; -1 leaves a queue out. An offset past the polled
+     *                  messages is committed only once they are polled, and a warning is logged.
      * @param persist   whether the broker is to store them at once, instead of from time to time.
      * @throws IllegalStateException if a queue is not in {@link #assignment()}; the others are committed.
      * @throws IllegalArgumentException if an offset is below -1, or past the end of its queue; nothing is committed.
@@ -215,7 +217,7 @@ public interface LitePullConsumer
     /**
      * Call a listener when the queues of a topic have changed.
      *
-     * @param listener in the place of the one before.
+     * @param listener which replaces the topic's previous listener.
      */
     void registerTopicMessageQueueChangeListener(String topic, TopicMessageQueueChangeListener listener)
         throws MQClientException;

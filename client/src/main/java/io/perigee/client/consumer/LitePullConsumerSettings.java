@@ -44,8 +44,7 @@ abstract class LitePullConsumerSettings extends ConsumerSettings
     }
 
     /**
-     * Set the time between two stores of offsets that may be committed; another name for
-     * {@link #setPersistConsumerOffsetInterval(int)}.
+     * Set how often the committed offsets are stored; another name for {@link #setPersistConsumerOffsetInterval(int)}.
      *
      * @param autoCommitIntervalMillis milliseconds, 1 to 3,600,000.
      */
@@ -60,7 +59,7 @@ abstract class LitePullConsumerSettings extends ConsumerSettings
     }
 
     /**
-     * Set the largest number of cached messages of all queues. They have equal shares, of at least one message.
+     * Set the largest number of cached messages of all queues. The queues have equal shares, of at least one message.
      *
      * @param pullThresholdForAll 1 or more.
      */
@@ -91,8 +90,8 @@ abstract class LitePullConsumerSettings extends ConsumerSettings
     }
 
     /**
-     * Set the largest distance of the first and the last cached message of a queue. One batch of
-     * {@link #getPullBatchSize()} messages may be longer.
+     * Set the largest difference between the offsets of the first and the last cached message of a queue. One batch of
+     * {@link #getPullBatchSize()} messages may exceed it.
      *
      * @param consumeMaxSpan messages.
      */

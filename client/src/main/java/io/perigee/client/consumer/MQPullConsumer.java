@@ -18,7 +18,7 @@ public interface MQPullConsumer extends MQConsumer
     void start() throws MQClientException;
 
     /**
-     * Store the offsets, and end.
+     * Store the committed offsets, and stop the consumer.
      */
     void shutdown();
 
@@ -94,7 +94,7 @@ public interface MQPullConsumer extends MQConsumer
     /**
      * Commit an offset for the group, in a queue that this consumer pulls. It is stored from time to time.
      *
-     * @param offset of the next message to consume, wherever this consumer pulls.
+     * @param offset of the next message to consume; it is independent of the offset at which this consumer pulls.
      * @throws MQClientException if this consumer does not pull the queue, or the offset is past its end.
      */
     void updateConsumeOffset(MessageQueue mq, long offset) throws MQClientException;

@@ -10,7 +10,7 @@ import io.perigee.client.exception.MQClientException;
 public interface MQPushConsumer extends MQConsumer
 {
     /**
-     * Start to consume. Waits until all queues of this member are read, up to the request timeout. Servers that
+     * Start to consume. Waits until this member is reading all its queues, up to the request timeout. Servers that
      * cannot be reached and topics that do not exist are logged, and consumed from as soon as they are there.
      *
      * @throws MQClientException if a setting is not valid, or the brokers refuse the consumer.
@@ -39,9 +39,9 @@ public interface MQPushConsumer extends MQConsumer
     void registerMessageListener(MessageListenerOrderly messageListener);
 
     /**
-     * Consume a topic. All members of a group need the same subscription: a running consumer leaves its group, and
-     * joins it again. While others have the subscription of before, they get its queues, and it waits until they have
-     * changed theirs or have left.
+     * Consume a topic. All members of a group need the same subscription: a running consumer therefore leaves its group
+     * and rejoins it. While other members still have the old subscription, they get its queues, and it waits until they
+     * have changed their subscription or have left.
      *
      * @param topic         name of the topic.
      * @param subExpression tags separated by {@code ||}; null or {@code *} for all messages.
@@ -59,8 +59,8 @@ public interface MQPushConsumer extends MQConsumer
     void subscribe(String topic, MessageSelector selector) throws MQClientException;
 
     /**
-     * Do not consume a topic any more, as no member of the group may: see {@link #subscribe(String, String)}. The group
-     * keeps its offsets there.
+     * Stop consuming a topic. All members of the group must do the same: see {@link #subscribe(String, String)}. The
+     * group keeps its offsets in that topic.
      */
     void unsubscribe(String topic);
 

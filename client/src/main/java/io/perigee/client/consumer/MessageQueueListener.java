@@ -5,8 +5,8 @@ import io.perigee.common.message.MessageQueue;
 import java.util.Set;
 
 /**
- * Receives the queues of a topic that a member of a group reads, whenever they have changed. A consumer calls it once
- * at a time, shortly after the change, in another thread than those that consume messages.
+ * Receives the queues of a topic that a member of a group reads, whenever they have changed. A consumer calls the
+ * listener shortly after the change, never concurrently, and not in a thread that consumes messages.
  */
 public interface MessageQueueListener
 {

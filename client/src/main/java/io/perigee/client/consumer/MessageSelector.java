@@ -40,9 +40,10 @@ public final class MessageSelector
     }
 
     /**
-     * Select by a watch list, which a broadcasting consumer can {@linkplain DefaultMQPushConsumer#watch change}.
+     * Select messages by a watch list of key patterns, which a broadcasting consumer can
+     * {@linkplain DefaultMQPushConsumer#watch change}.
      *
-     * @param patterns with which it starts, perhaps none. Each is the whole keys field of a message, such as
+     * @param patterns the initial patterns, which may be none. Each is the whole keys field of a message, such as
      *                 {@code fx.EURUSD}, or a prefix that ends at a dot, such as {@code eq.XNAS.>}.
      */
     public static MessageSelector byKeys(final String... patterns)
@@ -53,9 +54,9 @@ public final class MessageSelector
     }
 
     /**
-     * The same selection, but each queue starts with the last value of each key, whatever the group has committed. The
-     * topic must keep last values. A message with an empty body deletes its key. Only an orderly listener gets the
-     * values of a key in order.
+     * Create a copy of this selector with which each queue starts with the last value of each key, whatever the group
+     * has committed. The topic must keep last values. A message with an empty body deletes its key. Only an orderly
+     * listener gets the values of a key in order.
      *
      * @see SnapshotListener
      */

@@ -51,7 +51,7 @@ public class PullResult
     }
 
     /**
-     * Offset of the first message that was stored at the last check.
+     * The offset of the queue's oldest stored message, as of the consumer's last query.
      */
     public long getMinOffset()
     {

@@ -7,10 +7,10 @@ public enum PullStatus
 {
     /** There are messages. */
     FOUND,
-    /** The queue ends at the offset. */
+    /** The queue has no message at the requested offset yet. */
     NO_NEW_MSG,
-    /** The messages from the offset on have other tags. */
+    /** The queue has messages from the requested offset on, but those that were examined do not match the filter. */
     NO_MATCHED_MSG,
-    /** The queue does not have the offset. */
+    /** The requested offset is outside the range that the queue has. */
     OFFSET_ILLEGAL
 }

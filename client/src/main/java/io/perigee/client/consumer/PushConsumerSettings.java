@@ -71,9 +71,10 @@ abstract class PushConsumerSettings extends ConsumerSettings
     }
 
     /**
-     * Let the thread that polls the brokers run the listener, which saves a hand-over. That thread takes a core until
-     * there was no message for 20 ms. A listener may block, send or shut down: after 60 ms at most, other threads poll
-     * and run the other calls. It counts when the consumer is started. RocketMQ has no such setting.
+     * Set whether the thread that polls the brokers also runs the listener, which saves a hand-over between threads.
+     * That thread occupies a CPU core until no message has arrived for 20 ms. A listener may block, send or shut down:
+     * after at most 60 ms, other threads take over the polling and the other calls. The setting is read when the
+     * consumer starts. RocketMQ has no such setting.
      *
      * @param listenerOnPollingThread false by default, unless {@code perigee.cores} places threads.
      */
@@ -134,8 +135,8 @@ abstract class PushConsumerSettings extends ConsumerSettings
     }
 
     /**
-     * Set the largest distance of the first unfinished and the last cached message of a queue, for a concurrent
-     * listener. One batch of {@link #getPullBatchSize()} messages may be longer.
+     * Set the largest difference between the offsets of the first unfinished and the last cached message of a queue,
+     * for a concurrent listener. One batch of {@link #getPullBatchSize()} messages may exceed it.
      *
      * @param consumeConcurrentlyMaxSpan 1 to 65,535.
      */
@@ -211,7 +212,8 @@ abstract class PushConsumerSettings extends ConsumerSettings
     }
 
     /**
-     * Throttle the consumer: in this time each queue passes at most {@link #getPullBatchSize()} messages.
+     * Throttle the consumer: in each interval of this length, each queue delivers at most {@link #getPullBatchSize()}
+     * messages.
      *
      * @param pullInterval milliseconds; 0 for no limit.
      */
@@ -226,8 +228,8 @@ abstract class PushConsumerSettings extends ConsumerSettings
     }
 
     /**
-     * Set the length of the messages that a queue passes in one {@link #setPullInterval(long) pull interval}. The first
-     * message always passes.
+     * Set how many bytes of messages a queue may deliver in one {@link #setPullInterval(long) pull interval}. The first
+     * message is always delivered.
      *
      * @param pullBatchSizeInBytes bytes.
      */

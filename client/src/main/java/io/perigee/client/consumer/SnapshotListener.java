@@ -11,14 +11,16 @@ import io.perigee.common.message.MessageQueue;
 public interface SnapshotListener
 {
     /**
-     * A snapshot of a queue starts: forget the values of that queue, because it leaves out deleted keys.
+     * Called when the last-value snapshot of a queue starts. The snapshot omits deleted keys, so the application should
+     * discard the values that it holds for that queue.
      */
     default void onSnapshotStart(final MessageQueue queue)
     {
     }
 
     /**
-     * Each key of the queue has had its value, and the following messages are changes.
+     * Called when the last-value snapshot of a queue is complete: the value of each key has been delivered, and the
+     * following messages are changes.
      */
     void onSnapshotEnd(MessageQueue queue);
 }

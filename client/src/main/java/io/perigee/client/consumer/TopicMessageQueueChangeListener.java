@@ -11,7 +11,7 @@ import java.util.Set;
 public interface TopicMessageQueueChangeListener
 {
     /**
-     * A topic has other queues, or is at other brokers.
+     * Called when the queues of a topic, or the brokers that have them, have changed.
      *
      * @param messageQueues all that can be consumed now.
      */

@@ -4,12 +4,13 @@ import io.perigee.client.exception.MQClientException;
 
 /**
  * Receives the result for each pattern that a consumer adds to a {@linkplain MessageSelector#byKeys watch list}. One
- * thread of the consumer calls it, beside those of the message listener.
+ * thread of the consumer calls it, concurrently with the threads of the message listener.
  */
 public interface WatchListener
 {
     /**
-     * A pattern applies at all brokers of its topic. With last values, those of its keys are consumed.
+     * Called when a key pattern has taken effect at all brokers of its topic. If the topic is read from its last
+     * values, the values of the matching keys have been consumed by then.
      */
     void onWatching(String topic, String pattern);
 

@@ -12,7 +12,7 @@ public class MQBrokerException extends Exception
     private final String brokerAddr;
 
     /**
-     * A refusal of a broker that is not named.
+     * Create an exception for a refusal, without naming the broker.
      *
      * @param responseCode one of {@code ResponseCode}.
      * @param errorMessage what happened, and the fix.

@@ -11,7 +11,7 @@ public class MQClientException extends Exception
     private String errorMessage;
 
     /**
-     * A failure without a code.
+     * Create an exception without a response code.
      *
      * @param errorMessage what happened, and the fix.
      */
@@ -23,7 +23,7 @@ public class MQClientException extends Exception
     }
 
     /**
-     * A failure with a code.
+     * Create an exception with a response code.
      *
      * @param responseCode one of {@code ResponseCode} or {@code ClientErrorCode}.
      * @param errorMessage what happened, and the fix.

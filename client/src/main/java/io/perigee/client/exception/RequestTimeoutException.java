@@ -9,7 +9,7 @@ public class RequestTimeoutException extends Exception
 
     /** A code of {@code ClientErrorCode}; -1 for none. */
     private int responseCode;
-    /** The text without the code. */
+    /** The text of the error, without the response code. */
     private String errorMessage;
 
     /** Create an exception without a response code. */

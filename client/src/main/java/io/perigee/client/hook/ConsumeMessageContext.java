@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One call of a listener, as a {@link ConsumeMessageHook} gets it. The setters do not change the call.
+ * One call of a listener, as a {@link ConsumeMessageHook} gets it. The setters change only this context, not the call.
  */
 public class ConsumeMessageContext
 {
@@ -21,7 +21,7 @@ public class ConsumeMessageContext
     private Map<String, String> props = new HashMap<>();
     private String namespace;
 
-    /** An empty context. */
+    /** Create an empty context. */
     public ConsumeMessageContext()
     {
     }
@@ -67,7 +67,7 @@ public class ConsumeMessageContext
         this.success = success;
     }
 
-    /** The name of the listener's status; null before its call. */
+    /** The name of the status that the listener has returned; null before the listener is called. */
     public String getStatus()
     {
         return status;
@@ -79,8 +79,8 @@ public class ConsumeMessageContext
     }
 
     /**
-     * The object that a hook has stored in its first call for its second call. All hooks of the client share this
-     * field.
+     * The object that a hook has stored before the listener ran, for use after the listener. All hooks of the client
+     * share this field.
      */
     public Object getMqTraceContext()
     {

@@ -1,8 +1,9 @@
 package io.perigee.client.hook;
 
 /**
- * Runs around each call of a listener, in its thread. For a pull or poll with messages, both methods run before that
- * returns. A failure of a hook is logged, and does not change the outcome. Several threads may call a hook at once.
+ * Runs around each call of a listener, in its thread. For a pull or poll with messages, both methods run before the
+ * pull or poll returns. A failure of a hook is logged, and does not change the outcome. Several threads may call a hook
+ * at once.
  */
 public interface ConsumeMessageHook
 {

@@ -4,7 +4,8 @@ import io.perigee.client.producer.LocalTransactionState;
 import io.perigee.common.message.Message;
 
 /**
- * One answer for a transaction, as an {@link EndTransactionHook} gets it. The setters do not change the answer.
+ * A producer's decision about one transaction, as an {@link EndTransactionHook} gets it. The setters change only this
+ * context, not the decision.
  */
 public class EndTransactionContext
 {
@@ -37,7 +38,10 @@ public class EndTransactionContext
         this.message = message;
     }
 
-    /** HOST:PORT of the broker that has the half message; null if the route no longer has that broker. */
+    /**
+     * HOST:PORT of the broker that holds the transaction's message; null if the topic's route no longer lists that
+     * broker.
+     */
     public String getBrokerAddr()
     {
         return brokerAddr;
@@ -68,7 +72,7 @@ public class EndTransactionContext
         this.transactionId = transactionId;
     }
 
-    /** The answer of this producer. The broker keeps the first commit or rollback that it gets. */
+    /** This producer's decision about the transaction. The broker keeps the first commit or rollback that it gets. */
     public LocalTransactionState getTransactionState()
     {
         return transactionState;

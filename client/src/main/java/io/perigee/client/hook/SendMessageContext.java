@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * One send, as a {@link SendMessageHook} gets it. The setters do not change the send.
+ * One send, as a {@link SendMessageHook} gets it. The setters change only this context, not the send.
  */
 public class SendMessageContext
 {
@@ -27,7 +27,7 @@ public class SendMessageContext
     private Map<String, String> props = new HashMap<>();
     private String namespace;
 
-    /** An empty context. */
+    /** Create an empty context. */
     public SendMessageContext()
     {
     }
@@ -131,7 +131,7 @@ public class SendMessageContext
     }
 
     /**
-     * The object that a hook has stored in its first call for its second call. All hooks of the client share this
+     * The object that a hook has stored before the send, for use after the send. All hooks of the client share this
      * field.
      */
     public Object getMqTraceContext()

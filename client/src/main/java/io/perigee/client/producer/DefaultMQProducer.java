@@ -50,11 +50,14 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
     private SendHooks hooks = SendHooks.NONE;
     private boolean isShutDown;
     private volatile MessageSender sender;
-    /** Set once, before {@link #sender}, whose write publishes it. */
+    /**
+     * The sender of requests. It is set once, before the volatile field {@link #sender}, whose write makes it visible
+     * to other threads.
+     */
     private RequestSender requests;
 
     /**
-     * A producer of the default group.
+     * Create a producer of the default group.
      */
     public DefaultMQProducer()
     {
@@ -72,7 +75,7 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
     }
 
     /**
-     * A producer in a {@link #setNamespaceV2(String) namespace}.
+     * Create a producer in a {@link #setNamespaceV2(String) namespace}.
      */
     public DefaultMQProducer(final String namespace, final String producerGroup)
     {
@@ -81,7 +84,7 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
     }
 
     /**
-     * A producer with a {@link #setEnableTrace(boolean) message trace}.
+     * Create a producer with a {@link #setEnableTrace(boolean) message trace}.
      *
      * @param customizedTraceTopic null for the default.
      */
@@ -143,7 +146,10 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
         useHooks(hooks.with(hook));
     }
 
-    /** Run a hook after each answer for a transaction from now on. Only a {@link TransactionMQProducer} has some. */
+    /**
+     * Run a hook after each decision about a transaction from now on. Only a {@link TransactionMQProducer} has
+     * transactions.
+     */
     public synchronized void registerEndTransactionHook(final EndTransactionHook hook)
     {
         useHooks(hooks.with(hook));

@@ -7,6 +7,6 @@ public enum LocalTransactionState
     COMMIT_MESSAGE,
     /** The local transaction is not committed, and never will be. */
     ROLLBACK_MESSAGE,
-    /** The broker asks again later. (RocketMQ's spelling.) */
+    /** The outcome is not known yet, so the broker checks the transaction again later. The spelling is RocketMQ's. */
     UNKNOW
 }

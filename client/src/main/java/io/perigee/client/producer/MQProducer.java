@@ -30,7 +30,7 @@ public interface MQProducer extends MQAdmin
     void start() throws MQClientException;
 
     /**
-     * Wait for the sends in flight, up to the send timeout, and end.
+     * Wait for the sends in flight, up to the send timeout, and stop the producer.
      */
     void shutdown();
 
@@ -53,7 +53,7 @@ public interface MQProducer extends MQAdmin
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException;
 
     /**
-     * Send to a queue that the producer chooses, and call back.
+     * Send asynchronously to a queue that the producer chooses, and pass the outcome to the callback.
      */
     void send(Message msg, SendCallback sendCallback)
         throws MQClientException, RemotingException, InterruptedException;
@@ -133,8 +133,8 @@ public interface MQProducer extends MQAdmin
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException;
 
     /**
-     * Send a request, and wait for its first reply.
-     * The defaults of these methods throw: they only keep older implementations of this interface compiling.
+     * Send a request, and wait for its first reply. The default implementations of the request methods throw; they
+     * exist only so that older implementations of this interface still compile.
      */
     default Message request(final Message msg, final long timeout)
         throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException
@@ -143,8 +143,8 @@ public interface MQProducer extends MQAdmin
     }
 
     /**
-     * Send a request, and call back.
-     * It waits only for the route, for the first subscription to replies, and for room.
+     * Send a request, and pass its outcome to the callback. The call blocks only until the topic's route is known,
+     * replies are subscribed to for the first time, and the limit of sends in flight allows another one.
      */
     default void request(final Message msg, final RequestCallback requestCallback, final long timeout)
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException
@@ -162,7 +162,7 @@ public interface MQProducer extends MQAdmin
     }
 
     /**
-     * Send a request to this queue, and call back.
+     * Send a request to this queue, and pass its outcome to the callback.
      */
     default void request(
         final Message msg, final MessageQueue mq, final RequestCallback requestCallback, final long timeout)
@@ -182,7 +182,7 @@ public interface MQProducer extends MQAdmin
     }
 
     /**
-     * Send a request to the queue that the selector chooses, and call back.
+     * Send a request to the queue that the selector chooses, and pass its outcome to the callback.
      */
     default void request(
         final Message msg,
@@ -196,7 +196,7 @@ public interface MQProducer extends MQAdmin
     }
 
     /**
-     * Recall a delayed message. If this returns, the message is never delivered. It may be repeated.
+     * Recall a delayed message. If this returns, the message is never delivered. The call may be repeated.
      *
      * @param recallHandle of the message's {@link SendResult}, from any producer.
      * @return the id of the message.
@@ -209,7 +209,8 @@ public interface MQProducer extends MQAdmin
     }
 
     /**
-     * Send a half message, make the local transaction, and commit or roll back as it says.
+     * Send a message in a transaction. The broker stores it as a half message, which consumers do not get yet. The
+     * listener then runs the local transaction, whose result commits the message or rolls it back.
      *
      * @param arg for {@link TransactionListener#executeLocalTransaction}.
      * @throws MQClientException             if the half message has failed; the local transaction is not made then.

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 
 /**
- * Settings of a producer, with RocketMQ's names and defaults. They count when the producer is started.
+ * Settings of a producer, with RocketMQ's names and defaults. They are read when the producer is started.
  */
 abstract class ProducerSettings extends MQAdminMethods
 {
@@ -82,9 +82,9 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the time after which a try ends whose message was not sent yet: it goes to another broker, if one is
-     * connected, tries are left, and its queue was neither given nor selected. A message that was sent stays with its
-     * broker, because it may be stored there.
+     * Set how long one attempt may wait before its message has been transmitted. The message then goes to another
+     * broker, if one is connected, attempts are left, and its queue was neither given nor selected. A transmitted
+     * message stays with its broker, because it may be stored there.
      *
      * @param sendMsgMaxTimeoutPerRequest milliseconds; -1, the default, for no limit but the timeout of the send.
      */
@@ -99,7 +99,7 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the count of further tries of a send that waits.
+     * Set how often a failed synchronous send is retried.
      *
      * @param retryTimesWhenSendFailed 0 or more.
      */
@@ -114,7 +114,7 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the count of further tries of a send that does not wait.
+     * Set how often a failed asynchronous send is retried.
      *
      * @param retryTimesWhenSendAsyncFailed 0 or more.
      */
@@ -124,7 +124,7 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * The response codes that were added to the temporary refusals, which are always tried again.
+     * The additional response codes after which a send is retried. Temporary refusals are always retried.
      *
      * @return the live set.
      */
@@ -134,7 +134,8 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Try a send to any queue again after a refusal with this code, too. A send whose outcome is unknown never is.
+     * Add a response code after which a send is retried, if the producer chooses its queue. A send whose outcome is
+     * unknown is never retried in this way.
      *
      * @param responseCode of {@link io.perigee.remoting.protocol.ResponseCode}.
      */
@@ -179,7 +180,7 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the length of all messages that may be under way; further ones wait.
+     * Set the total length of the messages that may be in flight; further sends wait.
      *
      * @param backPressureForAsyncSendSize bytes.
      */
@@ -194,10 +195,10 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Let the thread that polls the brokers run the callbacks of asynchronous sends, which saves a hand-over. That
-     * thread takes a core until there was no answer for 20 ms. A callback may block, send or shut down: after 60 ms at
-     * most, other threads poll and run the other callbacks. Has no effect with a callback executor. RocketMQ has no
-     * such setting.
+     * Set whether the thread that polls the brokers also runs the callbacks of asynchronous sends, which saves a
+     * hand-over between threads. That thread occupies a CPU core until no answer has arrived for 20 ms. A callback may
+     * block, send or shut down: after at most 60 ms, other threads take over the polling and the other callbacks. The
+     * setting has no effect with a callback executor. RocketMQ has no such setting.
      *
      * @param callbackOnPollingThread false by default, unless {@code perigee.cores} places threads.
      */
@@ -212,10 +213,10 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the length from which on bodies are compressed. By default none is, unlike in RocketMQ: only
-     * {@code DefaultMQPushConsumer} and the methods of {@code MQAdmin} restore bodies, while a low-latency
-     * {@code Subscriber} and {@code perigee sub} show them as they are stored. Batches are not compressed, and neither
-     * are bodies that would not become shorter.
+     * Set the length at which bodies start to be compressed. By default no body is compressed, unlike in RocketMQ. The
+     * push and pull consumers and the methods of {@code MQAdmin} decompress bodies, but a low-latency
+     * {@code Subscriber} gets them as they are stored unless its subscription requests decompression. Batches are not
+     * compressed, and neither are bodies that would not become shorter.
      *
      * @param compressMsgBodyOverHowmuch bytes.
      */
@@ -230,7 +231,7 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the effort to make compressed bodies shorter.
+     * Set the compression level. A higher level takes more time, and gives shorter bodies.
      *
      * @param compressLevel 1 to 9 for ZLIB, 1 to 22 for ZSTD; of no use for LZ4.
      */
@@ -258,7 +259,7 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Set whether a broker is avoided for some time after it was slow, or its outcome unknown.
+     * Set whether a broker is avoided for some time after a send to it was slow, or had an unknown outcome.
      */
     public void setSendLatencyFaultEnable(final boolean isEnabled)
     {
@@ -271,7 +272,7 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the latencies from which on a broker is avoided.
+     * Set the thresholds of send latency at which the producer starts to avoid a broker.
      *
      * @param latencyMax milliseconds, in ascending order: one for each {@link #setNotAvailableDuration duration}.
      */
@@ -354,7 +355,10 @@ abstract class ProducerSettings extends MQAdminMethods
         isAutoBatch = isEnabled;
     }
 
-    /** Name the client after the process, so that its producers share their connections, unless it has a name. */
+    /**
+     * Use the process id as the instance name, unless a name was set, so that the producers of a process share their
+     * connections.
+     */
     @Override
     public void changeInstanceNameToPID()
     {
@@ -369,7 +373,7 @@ abstract class ProducerSettings extends MQAdminMethods
         return connect((context) -> context.maxMessageLengthBytes(Math.max(1024, maxMessageSize)));
     }
 
-    /** Producers for which these are equal share a {@link ClientInstance}. */
+    /** The settings that must be equal for producers to share a {@link ClientInstance}. */
     final List<Object> sharedSettings()
     {
         return Arrays.asList(getNamesrvAddr(), SharedTransport.identityKey(getCredentials()),

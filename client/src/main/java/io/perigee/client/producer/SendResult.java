@@ -50,7 +50,7 @@ public class SendResult
         this.queueOffset = queueOffset;
     }
 
-    /** A stored message, whose offset message id is made only if it is wanted. */
+    /** Create the result for a stored message. Its offset message id is computed only on demand. */
     @Internal
     public SendResult(
         final SendStatus sendStatus,
@@ -155,7 +155,7 @@ public class SendResult
         this.recallHandle = recallHandle;
     }
 
-    /** The message id of a message in a transaction; otherwise null. */
+    /** The id of the transaction, which equals the message id; null if the message was not sent in a transaction. */
     public String getTransactionId()
     {
         return transactionId;

@@ -3,7 +3,7 @@ package io.perigee.client.producer;
 import io.perigee.common.message.MessageExt;
 
 /**
- * Answers the checks of a producer, in the place of its {@link TransactionListener}.
+ * Answers the broker's checks of undecided transactions, in place of the producer's {@link TransactionListener}.
  *
  * @deprecated as in RocketMQ: use {@link TransactionListener#checkLocalTransaction(MessageExt)}.
  */

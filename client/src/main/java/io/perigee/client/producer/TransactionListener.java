@@ -3,11 +3,15 @@ package io.perigee.client.producer;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
 
-/** Makes and checks the local transactions of a {@link TransactionMQProducer}. Null or an exception means UNKNOW. */
+/**
+ * Runs the local transactions of a {@link TransactionMQProducer}, and reports their outcomes when the broker checks
+ * them. A result of null, or an exception, counts as UNKNOW.
+ */
 public interface TransactionListener
 {
     /**
-     * The half message is stored: make the local transaction. Called by the thread that sends.
+     * Run the local transaction, after the broker has stored the message as a half message, which consumers do not get
+     * yet. Called by the sending thread.
      *
      * @param msg with its {@linkplain Message#getTransactionId() transaction id}.
      * @param arg of the call that sends.
@@ -15,7 +19,8 @@ public interface TransactionListener
     LocalTransactionState executeLocalTransaction(Message msg, Object arg);
 
     /**
-     * The broker has got no outcome in time. Called by a thread for checks, at any producer of the group.
+     * Report the outcome of a local transaction for which the broker has received no commit or rollback in time. Any
+     * producer of the group may get this call, in one of its threads for checks.
      *
      * @param msg the half message, with the same transaction id.
      */

@@ -9,7 +9,8 @@ import java.util.concurrent.ExecutorService;
 
 /**
  * A producer whose messages are delivered if, and only if, a local transaction is committed. While it runs it answers
- * the checks of all brokers for its group, so all producers of a group must see the same local transactions.
+ * all brokers' queries about the undecided transactions of its group, so all producers of a group must see the same
+ * local transactions.
  */
 public class TransactionMQProducer extends DefaultMQProducer
 {
@@ -32,7 +33,9 @@ public class TransactionMQProducer extends DefaultMQProducer
     }
 
     /**
-     * @param topics have no effect, because checks come for all topics.
+     * Create a producer of a group, with the signature of RocketMQ's constructor.
+     *
+     * @param topics has no effect, because the producer answers the checks of transactions in all topics.
      */
     public TransactionMQProducer(final String producerGroup, final List<String> topics)
     {
@@ -45,9 +48,9 @@ public class TransactionMQProducer extends DefaultMQProducer
     }
 
     /**
-     * A producer with a {@link #setEnableTrace(boolean) message trace}.
+     * Create a producer with a {@link #setEnableTrace(boolean) message trace}.
      *
-     * @param rpcHook              must be null: there are no hooks for frames.
+     * @param rpcHook              must be null, because Perigee has no RPC hooks.
      * @param customizedTraceTopic null for the default.
      */
     public TransactionMQProducer(
@@ -111,6 +114,8 @@ public class TransactionMQProducer extends DefaultMQProducer
     }
 
     /**
+     * The listener that answers the broker's checks of undecided transactions; null if none was set.
+     *
      * @deprecated as in RocketMQ: use {@link #getTransactionListener()}.
      */
     @Deprecated
@@ -120,7 +125,8 @@ public class TransactionMQProducer extends DefaultMQProducer
     }
 
     /**
-     * Answer checks with this listener, also if there is a {@link TransactionListener}. Sends still need the latter.
+     * Set a listener that answers the broker's checks of undecided transactions, even if a {@link TransactionListener}
+     * is set. Sends still need the transaction listener.
      *
      * @deprecated as in RocketMQ: use {@link #setTransactionListener(TransactionListener)}.
      */
@@ -136,8 +142,8 @@ public class TransactionMQProducer extends DefaultMQProducer
     }
 
     /**
-     * Set an executor that runs the checks in place of the producer's own threads. Set it before the start; the
-     * shutdown ends it.
+     * Set an executor that answers the broker's checks of undecided transactions, in place of the producer's own
+     * threads. Set it before the start; the shutdown ends it.
      */
     public void setExecutorService(final ExecutorService executorService)
     {
@@ -149,7 +155,7 @@ public class TransactionMQProducer extends DefaultMQProducer
         return checkThreadPoolMinSize;
     }
 
-    /** Has no effect: threads start on demand. */
+    /** This setter has no effect, because the threads that check transactions start on demand. */
     public void setCheckThreadPoolMinSize(final int checkThreadPoolMinSize)
     {
         this.checkThreadPoolMinSize = checkThreadPoolMinSize;
@@ -160,7 +166,10 @@ public class TransactionMQProducer extends DefaultMQProducer
         return checkThreadPoolMaxSize;
     }
 
-    /** Set the largest number of threads for checks, 1 by default. Set it before the start. */
+    /**
+     * Set the largest number of threads that answer the broker's checks of undecided transactions, 1 by default. Set it
+     * before the start.
+     */
     public void setCheckThreadPoolMaxSize(final int checkThreadPoolMaxSize)
     {
         this.checkThreadPoolMaxSize = checkThreadPoolMaxSize;
@@ -171,7 +180,10 @@ public class TransactionMQProducer extends DefaultMQProducer
         return checkRequestHoldMax;
     }
 
-    /** Set how many checks may wait for a thread, 2000 by default; further ones wait at the broker. */
+    /**
+     * Set how many of the broker's checks of undecided transactions may wait for a thread, 2000 by default; further
+     * ones wait at the broker.
+     */
     public void setCheckRequestHoldMax(final int checkRequestHoldMax)
     {
         this.checkRequestHoldMax = checkRequestHoldMax;

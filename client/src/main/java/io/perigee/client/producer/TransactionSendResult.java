@@ -1,6 +1,9 @@
 package io.perigee.client.producer;
 
-/** The result of a half message and of its local transaction. The queue offset is -1: a commit assigns it. */
+/**
+ * The result of a send in a transaction, with the outcome of its local transaction. The queue offset is -1, because the
+ * message gets its offset only at the commit.
+ */
 public class TransactionSendResult extends SendResult
 {
     private LocalTransactionState localTransactionState;

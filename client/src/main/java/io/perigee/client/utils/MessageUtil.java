@@ -13,7 +13,7 @@ import io.perigee.common.message.MessageExt;
 import java.util.List;
 
 /**
- * Makes replies.
+ * Creates the reply messages for requests that a consumer has received.
  */
 public final class MessageUtil
 {
@@ -26,8 +26,9 @@ public final class MessageUtil
     }
 
     /**
-     * A reply, for a send of any producer that names no queue. It goes to the broker of the request, and its tag is the
-     * address of the requester. It has the request's W3C trace context.
+     * Create the reply to a request. Any producer can send it, with a send method that names no queue. The reply goes
+     * to the broker of the request, and its tag is the address of the requester. It has the request's W3C trace
+     * context.
      *
      * @param requestMessage as a consumer has got it.
      * @throws MQClientException if that is no request.

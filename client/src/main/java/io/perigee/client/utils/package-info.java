@@ -1,4 +1,4 @@
 /**
- * Makes replies.
+ * Utilities that create the reply messages for requests.
  */
 package io.perigee.client.utils;

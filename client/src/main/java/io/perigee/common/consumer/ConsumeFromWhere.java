@@ -1,7 +1,7 @@
 package io.perigee.common.consumer;
 
 /**
- * Start of a queue for a group that has no offset.
+ * The place in a queue at which a consumer group starts if it has no committed offset.
  */
 public enum ConsumeFromWhere
 {

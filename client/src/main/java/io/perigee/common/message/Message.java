@@ -22,14 +22,14 @@ public class Message implements Serializable
     private String transactionId;
 
     /**
-     * A message without topic and body.
+     * Create a message without topic and body.
      */
     public Message()
     {
     }
 
     /**
-     * A message without tag and keys.
+     * Create a message without tag and keys.
      *
      * @param body  what is sent.
      */
@@ -39,7 +39,7 @@ public class Message implements Serializable
     }
 
     /**
-     * A message with a tag.
+     * Create a message with a tag.
      *
      * @param tags  its tag; may be null or empty.
      * @param body  what is sent.
@@ -50,7 +50,7 @@ public class Message implements Serializable
     }
 
     /**
-     * A message with tag and keys.
+     * Create a message with a tag and keys.
      *
      * @param tags  its tag; may be null or empty.
      * @param keys  its keys, separated by blanks; may be null or empty.
@@ -62,7 +62,7 @@ public class Message implements Serializable
     }
 
     /**
-     * A message.
+     * Create a message with a tag, keys and a flag.
      *
      * @param tags           its tag; may be null or empty.
      * @param keys           its keys, separated by blanks; may be null or empty.
@@ -93,7 +93,7 @@ public class Message implements Serializable
     }
 
     /**
-     * A message that deletes the last value of a key. Its body is empty.
+     * Create a message that deletes the value of a key in a topic that keeps last values. Its body is empty.
      *
      * @param tags the tag of the key's values, so that their consumers get it; may be null or empty.
      */
@@ -126,7 +126,7 @@ public class Message implements Serializable
     }
 
     /**
-     * A property of the application's own.
+     * Get a property that the application has set.
      *
      * @param name of the property.
      * @return its value, null if there is none.
@@ -219,7 +219,8 @@ public class Message implements Serializable
     }
 
     /**
-     * Whether the sender waits until the message is safe.
+     * RocketMQ's flag for whether the sender waits until the message is stored safely. Perigee carries the flag as a
+     * property, but acknowledges every message at the broker's own level.
      *
      * @return true unless it was set to false.
      */
@@ -235,10 +236,11 @@ public class Message implements Serializable
     }
 
     /**
-     * Delay the message by one of the broker's levels, by default 1 s, 5 s, 10 s, 30 s, 1 to 10 min, 20 min, 30 min,
-     * 1 h and 2 h. Of several delays the level counts, then seconds, milliseconds and the time.
+     * Delay the message by one of the broker's levels, by default 1 s, 5 s, 10 s, 30 s, 1 to 10 min, 20 min, 30 min, 1
+     * h and 2 h. If several kinds of delay are set, the level has priority, followed by seconds, milliseconds and the
+     * delivery time.
      *
-     * @param level from 1; one past the last level has the last delay. 0 for none.
+     * @param level counted from 1; any level past the last one has the last level's delay. 0 for no delay.
      */
     public void setDelayTimeLevel(final int level)
     {
@@ -333,7 +335,10 @@ public class Message implements Serializable
         this.body = body;
     }
 
-    /** The message id of a message that a TransactionListener gets; otherwise null. */
+    /**
+     * The id of the transaction, which equals the message id. It is null unless a TransactionListener gets this
+     * message.
+     */
     public String getTransactionId()
     {
         return transactionId;

@@ -6,7 +6,7 @@ import io.perigee.client.internal.message.CompactProperties;
 import java.util.Map;
 
 /**
- * Lets the client set what applications must not set.
+ * Gives the client library access to a message's system properties, which applications must not set.
  */
 public final class MessageAccessor
 {
@@ -38,8 +38,8 @@ public final class MessageAccessor
     }
 
     /**
-     * The properties, in a form that is cheaper than {@link Message#getProperties()} for a few look-ups, puts and
-     * {@code forEach}. A subclass of the application may have overridden that method.
+     * Get the properties in a form that is cheaper than {@link Message#getProperties()} for a few look-ups, puts and
+     * {@code forEach}. For an application's subclass that method is called instead, because it may be overridden.
      *
      * @return the live map.
      */
@@ -60,7 +60,10 @@ public final class MessageAccessor
         msg.setProperties(properties);
     }
 
-    /** The properties in their compact form; null if the message has another, or is of a class of the application. */
+    /**
+     * Get the properties of a message in their compact form; null if the message holds them in another form, or is of
+     * an application's subclass.
+     */
     @Internal
     public static CompactProperties compactProperties(final Message msg)
     {

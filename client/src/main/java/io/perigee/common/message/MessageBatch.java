@@ -20,12 +20,13 @@ public final class MessageBatch extends Message implements Iterable<Message>
     }
 
     /**
-     * A batch of messages that fit together.
+     * Create a batch of messages that have the same topic and the same waitStoreMsgOK flag.
      *
      * @param messages to put into it; they are not copied.
      * @return the batch.
      * @throws IllegalArgumentException      if there is no message.
-     * @throws UnsupportedOperationException if they are not all of one topic, do not wait alike, or are retries.
+     * @throws UnsupportedOperationException if the messages differ in their topic or their waitStoreMsgOK flag, or
+     *     belong to a retry topic.
      */
     public static MessageBatch generateFromList(final Collection<? extends Message> messages)
     {

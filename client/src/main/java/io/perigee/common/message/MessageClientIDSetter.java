@@ -16,8 +16,9 @@ import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Unique message ids, in RocketMQ's form: 32 hexadecimal digits for 4 bytes IP address, 2 process id, 4 random for each
- * process, 4 milliseconds since the start of the month, 2 counter.
+ * Creates unique message ids in RocketMQ's form. An id has 32 hexadecimal digits, which encode the IP address (4
+ * bytes), the process id (2), a random number for each process (4), the milliseconds since the start of the month (4),
+ * and a counter (2).
  */
 public final class MessageClientIDSetter
 {
@@ -28,7 +29,7 @@ public final class MessageClientIDSetter
     private static final byte[] PREFIX = prefix().getBytes(StandardCharsets.ISO_8859_1);
     private static final AtomicInteger COUNTER = new AtomicInteger();
 
-    /** Start of this month and of the next one, replaced together. */
+    /** The start times of the current and the next month, in one array so that both are replaced atomically. */
     private static volatile long[] month = monthOf(System.currentTimeMillis());
 
     private MessageClientIDSetter()
@@ -36,7 +37,7 @@ public final class MessageClientIDSetter
     }
 
     /**
-     * A new id.
+     * Create a new unique message id.
      *
      * @return 32 hexadecimal digits.
      */
@@ -127,7 +128,7 @@ public final class MessageClientIDSetter
         final ByteBuffer buffer = ByteBuffer.allocate(PREFIX_LENGTH);
         buffer.put(localAddress(), 0, ADDRESS_LENGTH);
         buffer.putShort((short)ProcessHandle.current().pid());
-        // Containers can have equal addresses and process ids.
+        // The random number is needed because containers can have equal addresses and process ids.
         buffer.putInt(new SecureRandom().nextInt());
         return HEX.formatHex(buffer.array());
     }

@@ -16,9 +16,9 @@ public class MessageConst
     public static final String PROPERTY_KEYS = "KEYS";
     /** Tag of the message. */
     public static final String PROPERTY_TAGS = "TAGS";
-    /** Whether the sender waits until the message is safe. */
+    /** RocketMQ's flag for whether the sender waits until the message is stored safely. Perigee only carries it. */
     public static final String PROPERTY_WAIT_STORE_MSG_OK = "WAIT";
-    /** Allows the empty body that deletes a last value. */
+    /** Marks a message that deletes the last value of its key, and so may have an empty body. */
     public static final String PROPERTY_DELETES_KEY = "DELETES_KEY";
     /** Delay level. */
     public static final String PROPERTY_DELAY_TIME_LEVEL = "DELAY";
@@ -28,25 +28,25 @@ public class MessageConst
     public static final String PROPERTY_REAL_TOPIC = "REAL_TOPIC";
     /** Queue that a delayed message is for. */
     public static final String PROPERTY_REAL_QUEUE_ID = "REAL_QID";
-    /** Marks the first half of a transaction. */
+    /** Marks the half message of a transaction, which consumers get only after the commit. */
     public static final String PROPERTY_TRANSACTION_PREPARED = "TRAN_MSG";
     /** Group of the producer of a transaction. */
     public static final String PROPERTY_PRODUCER_GROUP = "PGROUP";
     /** First offset of the queue when the message was read. */
     public static final String PROPERTY_MIN_OFFSET = "MIN_OFFSET";
-    /** Next offset of the queue when the message was read. */
+    /** The offset at which the queue ended when the message was read. */
     public static final String PROPERTY_MAX_OFFSET = "MAX_OFFSET";
     /** Id of a buyer, which RocketMQ reserves as a property. */
     public static final String PROPERTY_BUYER_ID = "BUYER_ID";
-    /** Message id before a retry. */
+    /** The id that a retried message had when it was first sent. */
     public static final String PROPERTY_ORIGIN_MESSAGE_ID = "ORIGIN_MESSAGE_ID";
-    /** Marks a message that was moved. */
+    /** RocketMQ's mark for a transferred message. Perigee only reserves the name. */
     public static final String PROPERTY_TRANSFER_FLAG = "TRANSFER_FLAG";
-    /** Marks a message that was corrected. */
+    /** RocketMQ's mark for a corrected message. Perigee only reserves the name. */
     public static final String PROPERTY_CORRECTION_FLAG = "CORRECTION_FLAG";
-    /** Flag of an older system. */
+    /** A flag that RocketMQ keeps for an older messaging system. Perigee only reserves the name. */
     public static final String PROPERTY_MQ2_FLAG = "MQ2_FLAG";
-    /** How often consuming was tried. */
+    /** The number of times that consuming the message was tried. */
     public static final String PROPERTY_RECONSUME_TIME = "RECONSUME_TIME";
     /** Region of the broker. */
     public static final String PROPERTY_MSG_REGION = "MSG_REGION";
@@ -56,25 +56,25 @@ public class MessageConst
     public static final String PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX = "UNIQ_KEY";
     /** Additional information about the unique id of the message. */
     public static final String PROPERTY_EXTEND_UNIQ_INFO = "EXTEND_UNIQ_INFO";
-    /** How often consuming is tried. */
+    /** RocketMQ's limit for the retries of a message. Perigee only reserves the name. */
     public static final String PROPERTY_MAX_RECONSUME_TIMES = "MAX_RECONSUME_TIMES";
     /** When the listener got the message, in ms since 1970. */
     public static final String PROPERTY_CONSUME_START_TIMESTAMP = "CONSUME_START_TIME";
-    /** Offset of the first half of a transaction. */
+    /** RocketMQ's queue offset of a transaction's uncommitted message. Perigee only reserves the name. */
     public static final String PROPERTY_TRANSACTION_PREPARED_QUEUE_OFFSET = "TRAN_PREPARED_QUEUE_OFFSET";
     /** Id of a transaction. */
     public static final String PROPERTY_TRANSACTION_ID = "__transactionId__";
     /** How often the broker has checked a transaction. */
     public static final String PROPERTY_TRANSACTION_CHECK_TIMES = "TRANSACTION_CHECK_TIMES";
-    /** Instance of the sender. */
+    /** RocketMQ's id of the sender's instance. Perigee only reserves the name. */
     public static final String PROPERTY_INSTANCE_ID = "INSTANCE_ID";
-    /** Ties an answer to its request. */
+    /** The id that links a reply to its request. */
     public static final String PROPERTY_CORRELATION_ID = "CORRELATION_ID";
-    /** Client that an answer is for. */
+    /** The address of the requester that the reply to a request goes to. */
     public static final String PROPERTY_MESSAGE_REPLY_TO_CLIENT = "REPLY_TO_CLIENT";
     /** How long a request waits for its answer, in ms. */
     public static final String PROPERTY_MESSAGE_TTL = "TTL";
-    /** When an answer reached the broker. */
+    /** The time at which a reply reached a RocketMQ broker. Perigee only reserves the name. */
     public static final String PROPERTY_REPLY_MESSAGE_ARRIVE_TIME = "ARRIVE_TIME";
     /** When the reply to a request left the broker. */
     public static final String PROPERTY_PUSH_REPLY_TIME = "PUSH_REPLY_TIME";
@@ -88,7 +88,7 @@ public class MessageConst
     public static final String PROPERTY_POP_CK_OFFSET = "POP_CK_OFFSET";
     /** When the message was first delivered in RocketMQ's pop mode. */
     public static final String PROPERTY_FIRST_POP_TIME = "1ST_POP_TIME";
-    /** Further queues of the message. */
+    /** The additional queues to which RocketMQ dispatches a message. Perigee does not use this property. */
     public static final String PROPERTY_INNER_MULTI_DISPATCH = "INNER_MULTI_DISPATCH";
     /** Offsets of the message in the queues of {@link #PROPERTY_INNER_MULTI_DISPATCH}. */
     public static final String PROPERTY_INNER_MULTI_QUEUE_OFFSET = "INNER_MULTI_QUEUE_OFFSET";
@@ -96,13 +96,13 @@ public class MessageConst
     public static final String PROPERTY_INNER_NUM = "INNER_NUM";
     /** First offset of the messages inside a batch. */
     public static final String PROPERTY_INNER_BASE = "INNER_BASE";
-    /** Marks a duplicate. */
+    /** RocketMQ's information about a duplicated message. Perigee only reserves the name. */
     public static final String DUP_INFO = "DUP_INFO";
     /** Seconds before the broker first checks a transaction. */
     public static final String PROPERTY_CHECK_IMMUNITY_TIME_IN_SECONDS = "CHECK_IMMUNITY_TIME_IN_SECONDS";
     /** Key that the queue was chosen by. */
     public static final String PROPERTY_SHARDING_KEY = "__SHARDINGKEY";
-    /** Context of a trace. */
+    /** RocketMQ's tracing context of a message. Perigee does not use this property. */
     public static final String PROPERTY_TRACE_CONTEXT = "TRACE_CONTEXT";
     /** Delay in seconds. */
     public static final String PROPERTY_TIMER_DELAY_SEC = "TIMER_DELAY_SEC";
@@ -110,17 +110,17 @@ public class MessageConst
     public static final String PROPERTY_TIMER_DELAY_MS = "TIMER_DELAY_MS";
     /** When to deliver, in ms since 1970. */
     public static final String PROPERTY_TIMER_DELIVER_MS = "TIMER_DELIVER_MS";
-    /** When a delayed message was put away. */
+    /** The time at which RocketMQ put a delayed message into its timer store. */
     public static final String PROPERTY_TIMER_ENQUEUE_MS = "TIMER_ENQUEUE_MS";
-    /** When a delayed message was taken out. */
+    /** The time at which RocketMQ took a delayed message out of its timer store. */
     public static final String PROPERTY_TIMER_DEQUEUE_MS = "TIMER_DEQUEUE_MS";
-    /** How often a delayed message was put away. */
+    /** The number of times that RocketMQ has put a delayed message back into its timer store. */
     public static final String PROPERTY_TIMER_ROLL_TIMES = "TIMER_ROLL_TIMES";
     /** When a delayed message was due. */
     public static final String PROPERTY_TIMER_OUT_MS = "TIMER_OUT_MS";
-    /** Delayed message to remove. */
+    /** The unique key of a delayed message that RocketMQ is to delete. Perigee only reserves the name. */
     public static final String PROPERTY_TIMER_DEL_UNIQKEY = "TIMER_DEL_UNIQKEY";
-    /** Delay level of a timer. */
+    /** The delay level of a message in RocketMQ's timer store. Perigee only reserves the name. */
     public static final String PROPERTY_TIMER_DELAY_LEVEL = "TIMER_DELAY_LEVEL";
     /** Host of the sender. */
     public static final String PROPERTY_BORN_HOST = "__BORNHOST";

@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * Offset message ids: an IP address (4 or 16 bytes), a port (4) and the position of the message in its log (8), in
- * hexadecimal. In the ids of results and messages, address and port {@linkplain io.perigee.protocol.OffsetMessageId
- * name the log}, not a host.
+ * Encodes and decodes offset message ids, which name where a message is stored. An id has an IP address (4 or 16
+ * bytes), a port (4) and the position of the message in its log (8), in hexadecimal. In the ids of results and
+ * messages, address and port {@linkplain io.perigee.protocol.OffsetMessageId name the log}, not a host.
  */
 public final class MessageDecoder
 {
@@ -26,7 +26,7 @@ public final class MessageDecoder
     }
 
     /**
-     * An id that finds a stored message as long as the broker at this address serves it.
+     * Create an offset message id, which locates a stored message as long as the broker at this address has it.
      *
      * @param socketAddress         of the broker, resolved.
      * @param transactionIdhashCode position in its log, in bytes. (RocketMQ's name for the parameter.)

@@ -28,14 +28,14 @@ public class MessageExt extends Message
     private long preparedTransactionOffset;
 
     /**
-     * An empty message.
+     * Create an empty message.
      */
     public MessageExt()
     {
     }
 
     /**
-     * A stored message.
+     * Create a stored message from its queue, times, hosts and id.
      *
      * @param queueId        queue of the message.
      * @param bornTimestamp  when it was sent, in ms since 1970.
@@ -263,9 +263,9 @@ public class MessageExt extends Message
     }
 
     /**
-     * Position of the first half of a transaction.
+     * The log position of a transaction's uncommitted message in RocketMQ. Perigee does not set this field.
      *
-     * @return 0: there are none.
+     * @return 0, unless the application has set it.
      */
     public long getPreparedTransactionOffset()
     {
@@ -277,7 +277,10 @@ public class MessageExt extends Message
         this.preparedTransactionOffset = preparedTransactionOffset;
     }
 
-    /** Made only if it is wanted. */
+    /**
+     * The message id that was set, or else the id that encodes the message's location, which is computed only on
+     * demand.
+     */
     private String offsetMsgId()
     {
         if (null != msgId || null == storeHost)

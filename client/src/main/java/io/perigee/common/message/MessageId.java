@@ -11,7 +11,7 @@ public class MessageId
     private long offset;
 
     /**
-     * A location.
+     * Create the location of a message from its broker's address and its log position.
      *
      * @param address of the broker.
      * @param offset  position in its log, in bytes.

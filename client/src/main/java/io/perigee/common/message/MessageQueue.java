@@ -32,7 +32,7 @@ public class MessageQueue implements Comparable<MessageQueue>, Serializable
     }
 
     /**
-     * A queue.
+     * Create the name of a queue from its topic, broker and number.
      *
      * @param brokerName name of the broker.
      * @param queueId    number of the queue, from 0.

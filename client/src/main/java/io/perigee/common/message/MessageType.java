@@ -1,13 +1,13 @@
 package io.perigee.common.message;
 
 /**
- * The kind of a message, for hooks. A message trace has the ordinal.
+ * The kind of a message, as reported to hooks. A message trace records the ordinal of the constant.
  */
 public enum MessageType
 {
     /** A message that is delivered at once. */
     Normal_Msg,
-    /** The half message of a transaction that is not decided. */
+    /** A message whose transaction is neither committed nor rolled back yet. */
     Trans_Msg_Half,
     /** The message of a committed transaction. */
     Trans_msg_Commit,

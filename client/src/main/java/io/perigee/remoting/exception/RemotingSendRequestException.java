@@ -1,7 +1,7 @@
 package io.perigee.remoting.exception;
 
 /**
- * The transport did not take a request.
+ * The client's transport has failed to accept a request for sending.
  */
 public class RemotingSendRequestException extends RemotingException
 {

@@ -8,7 +8,7 @@ public class RemotingTimeoutException extends RemotingException
     private static final long serialVersionUID = 1L;
 
     /**
-     * A timeout described by a text.
+     * Create an exception with a given message.
      */
     public RemotingTimeoutException(final String message)
     {
@@ -16,7 +16,7 @@ public class RemotingTimeoutException extends RemotingException
     }
 
     /**
-     * A timeout of a request.
+     * Create an exception for a request that a server did not answer in time.
      *
      * @param addr          which server did not answer.
      * @param timeoutMillis how long the client has waited.
@@ -27,7 +27,7 @@ public class RemotingTimeoutException extends RemotingException
     }
 
     /**
-     * A timeout of a request.
+     * Create an exception, with a cause, for a request that a server did not answer in time.
      *
      * @param addr          which server did not answer.
      * @param timeoutMillis how long the client has waited.

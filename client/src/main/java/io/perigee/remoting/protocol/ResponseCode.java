@@ -39,15 +39,20 @@ public class ResponseCode
     public static final int SUBSCRIPTION_GROUP_NOT_EXIST = 26;
     /** A parameter has no valid value. */
     public static final int INVALID_PARAMETER = 29;
-    /** No buyer id; only named because producers may retry it. */
+    /**
+     * RocketMQ's code for a missing buyer id. It is defined only because producers may list it among their retry codes.
+     */
     public static final int NO_BUYER_ID = 204;
-    /** Not in this unit; only named because producers may retry it. */
+    /**
+     * RocketMQ's code for a request to the wrong deployment unit. It is defined only because producers may list it
+     * among their retry codes.
+     */
     public static final int NOT_IN_CURRENT_UNIT = 205;
     /** No message was found. */
     public static final int NO_MESSAGE = 208;
     /** A message cannot be recalled. */
     public static final int ILLEGAL_OPERATION = 604;
-    /** The broker asks to go to another one. */
+    /** The broker requests that the client uses another broker. */
     public static final int GO_AWAY = 1500;
 
     /** Create an instance, which has no state: all members are static. */

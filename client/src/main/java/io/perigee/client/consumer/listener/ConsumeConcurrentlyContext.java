@@ -3,7 +3,8 @@ package io.perigee.client.consumer.listener;
 import io.perigee.common.message.MessageQueue;
 
 /**
- * Lets a listener report more than a status.
+ * The context of one call of a concurrent listener. Through it the listener can set the retry delay, and acknowledge a
+ * part of its batch.
  */
 public class ConsumeConcurrentlyContext
 {
@@ -12,7 +13,7 @@ public class ConsumeConcurrentlyContext
     private int ackIndex = Integer.MAX_VALUE;
 
     /**
-     * Context of a call.
+     * Create the context for one call of a listener.
      *
      * @param messageQueue queue of the messages.
      */

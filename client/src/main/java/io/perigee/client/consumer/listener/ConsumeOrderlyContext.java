@@ -3,7 +3,8 @@ package io.perigee.client.consumer.listener;
 import io.perigee.common.message.MessageQueue;
 
 /**
- * Lets an orderly listener report more than a status.
+ * The context of one call of an orderly listener. Through it the listener can turn off automatic commits, and set the
+ * pause before a retry.
  */
 public class ConsumeOrderlyContext
 {
@@ -12,7 +13,7 @@ public class ConsumeOrderlyContext
     private long suspendCurrentQueueTimeMillis = -1;
 
     /**
-     * Context of a call.
+     * Create the context for one call of a listener.
      *
      * @param messageQueue queue of the messages.
      */
@@ -30,7 +31,8 @@ public class ConsumeOrderlyContext
     }
 
     /**
-     * Whether success commits at once. Otherwise only {@link ConsumeOrderlyStatus#COMMIT} commits.
+     * Whether the messages are committed as soon as the listener returns success. Otherwise only
+     * {@link ConsumeOrderlyStatus#COMMIT} commits them.
      */
     public boolean isAutoCommit()
     {

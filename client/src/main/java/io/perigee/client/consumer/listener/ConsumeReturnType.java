@@ -1,7 +1,8 @@
 package io.perigee.client.consumer.listener;
 
 /**
- * How a call of a listener has ended, for hooks. A message trace has the ordinal.
+ * The way in which a call of a listener has ended, as reported to hooks. A message trace records the ordinal of the
+ * constant.
  */
 public enum ConsumeReturnType
 {

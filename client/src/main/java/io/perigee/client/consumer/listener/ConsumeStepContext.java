@@ -6,8 +6,8 @@ import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
 
 /**
- * Takes the outputs of one call of a {@link StepListener}. They are copied at once, and sent after the call. Their
- * topics must exist at the broker of the inputs; until then the input queue waits.
+ * Collects the output messages of one call of a {@link StepListener}. The outputs are copied at once, and sent after
+ * the call. Their topics must exist at the broker of the inputs; until they do, the input queue waits.
  */
 public interface ConsumeStepContext
 {
@@ -17,9 +17,9 @@ public interface ConsumeStepContext
     MessageQueue getMessageQueue();
 
     /**
-     * Why the outputs of this input were refused after an earlier call; null if they were not. Such a call has one
-     * input. The listener can send the outputs again, skip the input by sending none, or throw until it becomes a dead
-     * letter.
+     * The reason why the broker refused the outputs of an earlier call for this input; null if it did not. After a
+     * refusal, the call has only that one input. The listener can send the outputs again, skip the input by sending
+     * none, or throw until the input becomes a dead letter.
      */
     default PerigeeException getRefusal()
     {
@@ -27,10 +27,11 @@ public interface ConsumeStepContext
     }
 
     /**
-     * Send to the queue with the number of the input queue, modulo the number of queues, which keeps the order of the
-     * inputs. A topic that keeps last values gets the message in the queue of its key.
+     * Send an output message. Its queue id is the id of the input queue modulo the topic's number of queues, which
+     * preserves the order of the inputs. A topic that keeps last values gets the message in the queue of its key.
      *
-     * @throws MQClientException if the message is not valid, is not due yet, is a batch, or exceeds the step.
+     * @throws MQClientException if the message is not valid, is not due yet, is a batch, or makes the outputs of the
+     *     call too large.
      */
     void send(Message msg) throws MQClientException;
 

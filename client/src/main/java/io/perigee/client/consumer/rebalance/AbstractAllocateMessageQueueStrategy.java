@@ -6,7 +6,7 @@ import io.perigee.common.message.MessageQueue;
 import java.util.List;
 
 /**
- * Checks the arguments of a strategy.
+ * The base class of the strategies that divide queues among the members of a group. It checks their arguments.
  */
 public abstract class AbstractAllocateMessageQueueStrategy implements AllocateMessageQueueStrategy
 {

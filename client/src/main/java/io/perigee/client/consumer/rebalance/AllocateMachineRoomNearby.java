@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Divides the queues of each machine room among the members in that room, with another strategy. All members share the
- * queues of a room that has no member.
+ * Divides the queues of each machine room (data centre) among the members in that room, by means of another strategy.
+ * All members share the queues of a room that has no member.
  */
 public class AllocateMachineRoomNearby extends AbstractAllocateMessageQueueStrategy
 {

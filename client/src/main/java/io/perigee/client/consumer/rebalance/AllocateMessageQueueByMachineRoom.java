@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Divides the queues of some machine rooms. The name of a broker starts with that of its room and {@code @}. Each
- * member gets consecutive queues, and the first members get one each of the last queues that are left over.
+ * Divides the queues of selected machine rooms (data centres) among the members. A broker's name must start with the
+ * name of its room and {@code @}. Each member gets an equal number of consecutive queues, and the first members get one
+ * each of the remaining queues.
  */
 public class AllocateMessageQueueByMachineRoom extends AbstractAllocateMessageQueueStrategy
 {
@@ -46,7 +47,7 @@ public class AllocateMessageQueueByMachineRoom extends AbstractAllocateMessageQu
     }
 
     /**
-     * Set the machine rooms that are consumed.
+     * Set the machine rooms (data centres) whose queues are consumed.
      */
     public void setConsumeridcs(final Set<String> consumeridcs)
     {

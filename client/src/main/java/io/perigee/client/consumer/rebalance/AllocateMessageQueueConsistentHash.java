@@ -22,7 +22,7 @@ public class AllocateMessageQueueConsistentHash extends AbstractAllocateMessageQ
     private final int virtualNodeCnt;
 
     /**
-     * A strategy with 10 places on the ring for each member.
+     * Create a strategy with 10 virtual nodes on the hash ring for each member.
      */
     public AllocateMessageQueueConsistentHash()
     {
@@ -30,9 +30,9 @@ public class AllocateMessageQueueConsistentHash extends AbstractAllocateMessageQ
     }
 
     /**
-     * Create a strategy with a given number of places on the ring for each member.
+     * Create a strategy with a given number of virtual nodes on the hash ring for each member.
      *
-     * @param virtualNodeCnt places on the ring for each member, 0 or more.
+     * @param virtualNodeCnt virtual nodes for each member, 0 or more.
      */
     public AllocateMessageQueueConsistentHash(final int virtualNodeCnt)
     {

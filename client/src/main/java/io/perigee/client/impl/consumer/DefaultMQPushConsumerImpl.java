@@ -6,13 +6,13 @@ import io.perigee.client.hook.ConsumeMessageHook;
 import java.util.function.Consumer;
 
 /**
- * The part of RocketMQ's class that applications use to register hooks.
+ * Mirrors RocketMQ's class of this name, as far as applications use it to register hooks.
  */
 public final class DefaultMQPushConsumerImpl
 {
     private final Consumer<ConsumeMessageHook> registration;
 
-    /** Called by the consumer. */
+    /** Create an instance that passes each hook to the consumer. Only the consumer calls this constructor. */
     @Internal
     public DefaultMQPushConsumerImpl(final Consumer<ConsumeMessageHook> registration)
     {

@@ -1,4 +1,4 @@
 /**
- * Where RocketMQ's applications register the hooks of a consumer.
+ * The classes through which applications written for RocketMQ register the hooks of a consumer.
  */
 package io.perigee.client.impl.consumer;

@@ -7,14 +7,14 @@ import io.perigee.client.hook.SendMessageHook;
 import java.util.function.Consumer;
 
 /**
- * The part of RocketMQ's class that applications use to register hooks.
+ * Mirrors RocketMQ's class of this name, as far as applications use it to register hooks.
  */
 public final class DefaultMQProducerImpl
 {
     private final Consumer<SendMessageHook> registration;
     private final Consumer<EndTransactionHook> endRegistration;
 
-    /** Called by the producer. */
+    /** Create an instance that passes each hook to the producer. Only the producer calls this constructor. */
     @Internal
     public DefaultMQProducerImpl(
         final Consumer<SendMessageHook> registration, final Consumer<EndTransactionHook> endRegistration)
@@ -29,7 +29,7 @@ public final class DefaultMQProducerImpl
         registration.accept(hook);
     }
 
-    /** Run a hook after each answer for a transaction, as the producer's method of this name does. */
+    /** Run a hook after each decision about a transaction, as the producer's method of this name does. */
     public void registerEndTransactionHook(final EndTransactionHook hook)
     {
         endRegistration.accept(hook);

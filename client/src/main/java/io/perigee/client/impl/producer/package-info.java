@@ -1,4 +1,4 @@
 /**
- * Where RocketMQ's applications register the hooks of a producer.
+ * The classes through which applications written for RocketMQ register the hooks of a producer.
  */
 package io.perigee.client.impl.producer;

@@ -8,7 +8,8 @@ import io.perigee.common.message.MessageQueue;
 import java.util.List;
 
 /**
- * Chooses by the hash of the argument: equal arguments go to the same queue, as long as the number of queues stays.
+ * Chooses by the hash of the argument: equal arguments go to the same queue, as long as the number of queues does not
+ * change.
  */
 public class SelectMessageQueueByHash implements MessageQueueSelector
 {

@@ -8,7 +8,7 @@ import io.perigee.common.message.MessageQueue;
 import java.util.List;
 
 /**
- * Chooses any queue.
+ * Chooses a queue at random.
  */
 public class SelectMessageQueueByRandom implements MessageQueueSelector
 {

@@ -12,7 +12,7 @@ public class ConsumeMessageOpenTracingHookImpl implements ConsumeMessageHook
 {
     private final MessageSpans spans;
 
-    /** A hook that reports to this tracer. */
+    /** Create a hook that reports its spans to a tracer. */
     public ConsumeMessageOpenTracingHookImpl(final Tracer tracer)
     {
         spans = new MessageSpans(tracer);

@@ -8,12 +8,12 @@ import io.perigee.client.hook.EndTransactionHook;
 import io.perigee.client.internal.opentracing.MessageSpans;
 import io.perigee.common.message.MessageType;
 
-/** Reports a span {@code EndTransaction} for each answer for a transaction, as a child of the span of its send. */
+/** Reports a span {@code EndTransaction} for each decision about a transaction, as a child of the span of its send. */
 public class EndTransactionOpenTracingHookImpl implements EndTransactionHook
 {
     private final MessageSpans spans;
 
-    /** A hook that reports to this tracer. */
+    /** Create a hook that reports its spans to a tracer. */
     public EndTransactionOpenTracingHookImpl(final Tracer tracer)
     {
         spans = new MessageSpans(tracer);

@@ -16,7 +16,7 @@ public class SendMessageOpenTracingHookImpl implements SendMessageHook
 {
     private final MessageSpans spans;
 
-    /** A hook that reports to this tracer. */
+    /** Create a hook that reports its spans to a tracer. */
     public SendMessageOpenTracingHookImpl(final Tracer tracer)
     {
         spans = new MessageSpans(tracer);

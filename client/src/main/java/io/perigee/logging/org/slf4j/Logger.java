@@ -1,7 +1,8 @@
 package io.perigee.logging.org.slf4j;
 
 /**
- * Logs a text in which each {@code {}} stands for an argument. A further last argument can be a failure.
+ * Logs a text in which each {@code {}} stands for an argument. If the last argument is an exception, it is logged as
+ * the cause.
  */
 public final class Logger
 {
