@@ -13,7 +13,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Where a message of a queue lies in the log. An owner reads one entry after the other into the same instance, which
- * keeps a copy of the block that it has read last from a file, or of the following entries of a page.
+ * keeps copies of the blocks that it has read last from files, and of the following entries of a page.
  * <pre>
  *   0               8        12         16         20
  *  +---------------+--------+----------+----------+
@@ -35,20 +35,32 @@ public final class ConsumeQueueEntry
 
     private static final int POSITION_OFFSET = 0;
 
-    private final ByteBuffer bytes = ByteBuffer.allocateDirect(ConsumeQueuePage.LENGTH);
-    private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-    private final ConsumeQueueBlockLoader loader = new ConsumeQueueBlockLoader();
+    private final ConsumeQueueBlockCache blocks;
+    private final UnsafeBuffer pageCopy = new UnsafeBuffer(ByteBuffer.allocateDirect(ConsumeQueuePage.LENGTH));
+    /** The copy of a page, or one of the blocks. */
+    private UnsafeBuffer buffer = pageCopy;
     /** The queue of the entries in the buffer; null if there are none. */
     private ConsumeQueue keptQueue;
     private long keptOffset;
     private int keptCount;
-    private ConsumeQueueFile file;
     private long block;
     private int blockEntries;
     private long position;
     private long tagHash;
     private int length;
     private int distance;
+
+    /** An entry for one reader at a time. */
+    public ConsumeQueueEntry()
+    {
+        this(1);
+    }
+
+    /** @param blockCount of the kept blocks, a power of two. An owner that serves readers in turns needs many. */
+    public ConsumeQueueEntry(final int blockCount)
+    {
+        blocks = new ConsumeQueueBlockCache(blockCount);
+    }
 
     /** Position of the message in the log: that of its record, or of its entry in a batch record. */
     public long position()
@@ -115,17 +127,13 @@ public final class ConsumeQueueEntry
     }
 
     /** Read from a file; false if housekeeping must open it or rebuild the block first. */
-    boolean read(final ConsumeQueueFile newFile, final long queueOffset)
+    boolean read(final ConsumeQueueFile file, final long queueOffset)
     {
-        final long newBlock = queueOffset / ConsumeQueuePage.ENTRIES;
+        forget();
+        block = queueOffset / ConsumeQueuePage.ENTRIES;
+        blockEntries = blocks.read(file, block);
+        buffer = blocks.buffer();
         final int index = (int)(queueOffset % ConsumeQueuePage.ENTRIES);
-        if (newFile != file || newBlock != block || index >= blockEntries)
-        {
-            forget();
-            blockEntries = newFile.read(newBlock, bytes, loader);
-            file = newFile;
-            block = newBlock;
-        }
         final boolean isFound = index < blockEntries;
         if (isFound)
         {
@@ -138,8 +146,8 @@ public final class ConsumeQueueEntry
     void keep(
         final ConsumeQueue queue, final long queueOffset, final DirectBuffer page, final int offset, final int count)
     {
+        buffer = pageCopy;
         buffer.putBytes(0, page, offset, count * LENGTH);
-        file = null;
         keptQueue = queue;
         keptOffset = queueOffset;
         keptCount = count;

@@ -76,6 +76,20 @@ public final class ConsumeQueueFile
         return path;
     }
 
+    /** Any agent: the check of a block, which changes with its entries; 0 if the block cannot be read. */
+    long checkOf(final long block)
+    {
+        final long[] known = checks;
+        final int slot = (int)(block - firstBlock);
+        return slot < known.length ? (long)CHECKS.getAcquire(known, slot) : NO_CHECK;
+    }
+
+    /** Differs between queues. */
+    int seed()
+    {
+        return seed;
+    }
+
     /**
      * Any agent: read a block into a buffer.
      *
@@ -325,12 +339,6 @@ public final class ConsumeQueueFile
         final long runs = StoragePages.alignUp(blockCount * ConsumeQueuePage.LENGTH);
         final long start = ConsumeQueueRuns.LENGTH == length ? runs : runs + blockCount * ConsumeQueueRuns.LENGTH;
         return start + (block - firstBlock) * length;
-    }
-
-    private long checkOf(final long block)
-    {
-        final int slot = (int)(block - firstBlock);
-        return slot < checks.length ? checks[slot] : NO_CHECK;
     }
 
     private static ConsumeQueuePage page(final ConsumeQueue queue, final long block)

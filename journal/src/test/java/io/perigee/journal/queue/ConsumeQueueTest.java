@@ -72,6 +72,59 @@ class ConsumeQueueTest
     }
 
     @Test
+    void shouldServeQueuesAndPlacesInTurnsFromFewKeptBlocks()
+    {
+        final ConsumeQueueEntry shared = new ConsumeQueueEntry(4);
+        final SplittableRandom random = new SplittableRandom(1);
+        try (ConsumeQueueStore store = open(64))
+        {
+            for (int step = 0; step < 30_000; step++)
+            {
+                final int queueId = random.nextInt(6);
+                final ConsumeQueue queue = store.queue("T", 1, queueId);
+                assertTrue(queue.append(queue.maxOffset(), position(queue.maxOffset()), 8, queueId));
+                if (0 == step % 300)
+                {
+                    store.doWork();
+                }
+
+                final long offset = Math.max(0, queue.maxOffset() - 1 - random.nextInt(700));
+                assertEquals(ConsumeQueue.FOUND, queue.read(offset, shared), "step " + step);
+                assertEquals(position(offset), shared.position(), "step " + step);
+                assertEquals(queueId, shared.tagHash(), "step " + step);
+            }
+        }
+    }
+
+    @Test
+    void shouldKeepABlockUntilItsCheckChanges()
+    {
+        final ConsumeQueueEntry shared = new ConsumeQueueEntry(4);
+        try (ConsumeQueueStore store = open(64))
+        {
+            final ConsumeQueue queue = store.queue("T", 1, 0);
+            for (int offset = 0; offset < FILE_ENTRIES; offset++)
+            {
+                assertTrue(append(queue, offset));
+            }
+            while (queue.isEntryInMemory(FILE_ENTRIES - 1))
+            {
+                store.doWork();
+            }
+            assertEquals(ConsumeQueue.FOUND, queue.read(0, shared));
+            assertEquals(ConsumeQueue.FOUND, queue.read(FILE_ENTRIES - 1, shared));
+            storageIo.flipBit(directory("T", 0).resolve(PositionName.of(0)), ConsumeQueueEntry.LENGTH, 0);
+
+            assertEquals(ConsumeQueue.FOUND, queue.read(1, shared));
+            assertEquals(position(1), shared.position());
+
+            assertEquals(ConsumeQueue.NOT_READY, queue.read(1, entry));
+            assertEquals(ConsumeQueue.FOUND, queue.read(FILE_ENTRIES - 1, shared));
+            assertEquals(ConsumeQueue.NOT_READY, queue.read(1, shared));
+        }
+    }
+
+    @Test
     void shouldNeedNoFileWithoutMessages()
     {
         try (ConsumeQueueStore store = open(64))

@@ -14,6 +14,10 @@ import static io.perigee.broker.config.BrokerContext.HOT_TAIL_LENGTH;
  */
 public final class HotTail
 {
+    private static final int MAX_KEPT_BLOCKS = 256;
+    /** With short segments fewer blocks are kept, like all other buffers of delivery. */
+    private static final int SEGMENT_BYTES_PER_KEPT_BLOCK = 16 * 1024;
+
     private final CommitLog log;
     private final long lengthBytes;
 
@@ -21,6 +25,14 @@ public final class HotTail
     {
         this.log = log;
         this.lengthBytes = ctx.get(HOT_TAIL_LENGTH);
+    }
+
+    /** An entry for an agent that reads many queues and places in turns. It keeps about 1 MiB of their blocks. */
+    public ConsumeQueueEntry newSharedEntry()
+    {
+        final int segmentLength = log.identity().segmentLength();
+        return new ConsumeQueueEntry(
+            Math.max(1, Math.min(MAX_KEPT_BLOCKS, segmentLength / SEGMENT_BYTES_PER_KEPT_BLOCK)));
     }
 
     /** Log position where it starts now; never decreases. Any agent. */

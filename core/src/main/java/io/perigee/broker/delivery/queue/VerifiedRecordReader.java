@@ -35,12 +35,13 @@ public final class VerifiedRecordReader
     /** Null if the owner is not delivery. */
     private final DamagedRecordReporter damaged;
     private final MessageCursor message = new MessageCursor();
-    private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
+    private final ConsumeQueueEntry entry;
 
     public VerifiedRecordReader(
         final HotTail hotTail, final LogReader reader, final BatchCache cache, final DamagedRecordReporter damaged)
     {
         this.hotTail = hotTail;
+        this.entry = hotTail.newSharedEntry();
         this.reader = reader;
         this.cache = cache;
         this.damaged = damaged;
