@@ -51,6 +51,9 @@ public final class BatchExcerpt
     private int count;
     private int entriesLength;
     private int expandedLength;
+    private Scope measuredScope;
+    /** The highest limit of the length with which the last measurement is known to have the same result. */
+    private int sameUpToLength;
 
     public BatchExcerpt()
     {
@@ -131,6 +134,22 @@ public final class BatchExcerpt
         count = entries;
         entriesLength = entry - distance;
         expandedLength = expanded;
+        measuredScope = scope;
+        if (entry > end - SHORT_HEADER_LENGTH)
+        {
+            sameUpToLength = Integer.MAX_VALUE;
+        }
+        else
+        {
+            sameUpToLength = entries < maxCount && expanded < credit ? maxLength : 0;
+        }
+    }
+
+    /** Whether the last {@link #measure} would have the same result with these arguments. May be false if it would. */
+    public boolean isResultFor(final Scope scope, final long maxCount, final int maxLength, final long credit)
+    {
+        return scope == measuredScope && count <= maxCount && expandedLength <= credit && length() <= maxLength &&
+            maxLength <= sameUpToLength;
     }
 
     /**

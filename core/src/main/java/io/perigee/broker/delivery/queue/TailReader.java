@@ -20,14 +20,16 @@ public final class TailReader
 {
     private final HotTail hotTail;
     private final RecordPublisher publisher;
-    private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
-    private final BatchExcerpt excerpt = new BatchExcerpt();
+    private final SharedExcerpts excerpts;
+    private final ConsumeQueueEntry entry;
     private final KeyView key = new KeyView();
 
     public TailReader(final HotTail hotTail, final RecordPublisher publisher)
     {
         this.hotTail = hotTail;
+        this.entry = hotTail.newSharedEntry();
         this.publisher = publisher;
+        this.excerpts = new SharedExcerpts(hotTail);
     }
 
     /** As {@link PullSource#send}. */
@@ -121,9 +123,9 @@ public final class TailReader
 
     private int add(final QueueCursor cursor, final long offset, final long maxCount)
     {
-        if (cursor.mayStartExcerpt(entry, offset) &&
-            hotTail.measure(excerpt, entry, cursor.scope, maxCount, publisher.room(), publisher.creditLeft()) &&
-            excerpt.count() > 1)
+        final BatchExcerpt excerpt = cursor.mayStartExcerpt(entry, offset) ?
+            excerpts.measure(entry, cursor.scope, maxCount, publisher.room(), publisher.creditLeft()) : null;
+        if (null != excerpt && excerpt.count() > 1)
         {
             return publisher.add(entry.position(), entry.distance(), NOT_COPIED, excerpt) ? excerpt.count() : 0;
         }
