@@ -201,6 +201,8 @@ public interface Subscriber extends AutoCloseable
 
     /**
      * Request that the broker stores all commits now. The call does not wait: poll until {@link #areCommitsStored()}.
+     * Use a limit of 0 in those polls if messages lead to further commits; on a busy topic the wait may not end
+     * otherwise.
      */
     void flushCommits();
 

@@ -114,8 +114,19 @@ public final class Flows implements Agent
         duties.add(duty);
     }
 
+    boolean isStopped()
+    {
+        return isStopped;
+    }
+
     /** @param send gets the numbers from 0, and each again until it returns true. */
     void repeat(final String topic, final double perSecond, final LongPredicate send)
+    {
+        repeatAction("the sends to " + topic, perSecond, send);
+    }
+
+    /** @param actions names the repeated calls in a failure. */
+    void repeatAction(final String actions, final double perSecond, final LongPredicate send)
     {
         final long[] next = {0};
         final long[] startNs = {0};
@@ -131,7 +142,7 @@ public final class Flows implements Agent
             }
             if (!isStopped && (last - next[0]) / perSecond > MixedLoad.TIMEOUT.toSeconds())
             {
-                errors.fail("the sends to " + topic + " are " + MixedLoad.TIMEOUT.toSeconds() + " s late");
+                errors.fail(actions + " are " + MixedLoad.TIMEOUT.toSeconds() + " s late");
             }
             return count;
         });

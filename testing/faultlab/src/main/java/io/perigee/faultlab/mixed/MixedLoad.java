@@ -112,11 +112,14 @@ public final class MixedLoad
         });
 
         final Subscriber[] member = {null};
-        flows.repeat(topic, 0.2, (number) ->
+        final int[] pollLimit = {0};
+        flows.repeatAction("the replacements of the reader of " + topic, 0.2, (number) ->
         {
             if (null != member[0])
             {
                 // A close during an election may give up its commit, and the next reader would repeat messages.
+                // Each further message would need a further commit, so the reader takes none until it is replaced.
+                pollLimit[0] = 0;
                 member[0].flushCommits();
                 if (!member[0].areCommitsStored())
                 {
@@ -125,9 +128,11 @@ public final class MixedLoad
                 member[0].close();
             }
             member[0] = flows.client.addSubscriber(new Subscription().topic(topic).group(topic).commitsDelivered(true));
+            pollLimit[0] = Flows.POLL_LIMIT;
             return true;
         });
-        flows.poll(() -> member[0].poll((message) -> reader.onArrived(Flows.number(message)), Flows.POLL_LIMIT));
+        flows.poll(() -> member[0].poll(
+            (message) -> reader.onArrived(Flows.number(message)), flows.isStopped() ? Flows.POLL_LIMIT : pollLimit[0]));
     }
 
     /** One in a hundred can wait for longer than retention keeps its segment. */
