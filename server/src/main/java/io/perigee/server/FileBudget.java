@@ -63,7 +63,7 @@ public record FileBudget(long limit)
         }
         if (clients() < sessions)
         {
-            final boolean isDefault = MAX_SESSIONS.defaultText().equals(MAX_SESSIONS.format(sessions));
+            final boolean isDefault = context.isDefault(MAX_SESSIONS);
             context.set(MAX_SESSIONS, isDefault ? (int)clients() : sessions);
             warningHandler.accept(limit + " open files are enough for " + clients() + " clients, " +
                 (isDefault ? "so " + MAX_SESSIONS + " is lowered from " : "and more can end the broker, but " +

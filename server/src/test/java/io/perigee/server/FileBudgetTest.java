@@ -34,7 +34,7 @@ class FileBudgetTest
         apply(1024);
         assertEquals(132, context.get(MAX_SESSIONS));
         assertEquals(List.of("1024 open files are enough for 132 clients, so perigee.broker.max.sessions is lowered " +
-            "from 1000: raise ulimit -n to 4880"), warnings);
+            "from 2000: raise ulimit -n to 8880"), warnings);
     }
 
     @Test
@@ -49,9 +49,9 @@ class FileBudgetTest
     @Test
     void shouldChangeNothingWithTheLimitThatItRecommends()
     {
-        apply(FileBudget.limitFor(1000));
+        apply(FileBudget.limitFor(2000));
         apply(Long.MAX_VALUE);
-        assertEquals(1000, context.get(MAX_SESSIONS));
+        assertEquals(2000, context.get(MAX_SESSIONS));
         assertEquals(List.of(), warnings);
     }
 

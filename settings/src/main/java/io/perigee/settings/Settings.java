@@ -70,6 +70,12 @@ public abstract class Settings<C extends Settings<C>>
         return null == value ? setting.configuredValue() : (T)value;
     }
 
+    /** Whether the value in use equals the default of the setting. */
+    public final boolean isDefault(final Setting<?> setting)
+    {
+        return setting.defaultValue().equals(get(setting));
+    }
+
     /** Set a value, which is checked when the context is concluded. */
     @SuppressWarnings("unchecked")
     public final <T> C set(final Setting<T> setting, final T value)

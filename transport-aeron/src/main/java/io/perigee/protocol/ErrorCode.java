@@ -197,7 +197,7 @@ public enum ErrorCode
     SEQUENCE_GAP(2006, "frames of the session are missing", "Connect again."),
     /** The broker has reached its limit of sessions. */
     TOO_MANY_SESSIONS(2007, "the broker has reached its limit of sessions",
-        "Close clients, or raise perigee.broker.max.sessions (by default 1000)."),
+        "Close clients, or raise perigee.broker.max.sessions (by default 2000)."),
     /** It is not known whether a message was stored. */
     OUTCOME_UNKNOWN(2008, "it is not known whether the message was stored",
         "Send it again if a duplicate is harmless."),

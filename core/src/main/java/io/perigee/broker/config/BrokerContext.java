@@ -95,7 +95,7 @@ public class BrokerContext extends Settings<BrokerContext>
         "perigee.broker.large.messages", 4, 1, 1024,
         "Messages longer than a frame that may be received at once; each takes memory for the longest one.");
     public static final Setting<Integer> MAX_SESSIONS = count(
-        "perigee.broker.max.sessions", 1000, 1, 1 << 20, "Clients that may be connected to send, and to receive.");
+        "perigee.broker.max.sessions", 2000, 1, 1 << 20, "Clients that may be connected to send, and to receive.");
     public static final Setting<Integer> MAX_PULLS = count(
         "perigee.broker.max.pulls", 4096, 1, 1 << 20, "Queues that a client may read at once.")
         .formerly("perigee.broker.max.flows");
@@ -238,6 +238,9 @@ public class BrokerContext extends Settings<BrokerContext>
     /** Time after which a full disk is tried again. */
     public static final long FULL_DISK_PAUSE_NS = SECONDS.toNanos(1);
 
+    /** The default up to version 0.4, for which a program may have sized its own transport. */
+    private static final int FORMER_MAX_SESSIONS = 1000;
+
     private final AtomicLong sessionIds = new AtomicLong();
     private final Patience patience = new Patience();
     private CpuBudget cpuBudget;
@@ -377,6 +380,10 @@ public class BrokerContext extends Settings<BrokerContext>
 
     private void checkCounts()
     {
+        if (get(MAX_SESSIONS) > transport.maxLinks() && isDefault(MAX_SESSIONS))
+        {
+            set(MAX_SESSIONS, FORMER_MAX_SESSIONS);
+        }
         require(get(MAX_SESSIONS) <= transport.maxLinks(), MAX_SESSIONS,
             "at most " + transport.maxLinks() + ", the links of the transport");
         require(get(AUTO_CREATE_QUEUES) <= get(MAX_QUEUES_PER_TOPIC), AUTO_CREATE_QUEUES,

@@ -3,12 +3,14 @@ package io.perigee.transport.aeron;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.HostNames;
+import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.Limits;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.tls.LinkSecurity;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
+import org.agrona.concurrent.status.CountersReader;
 
 import java.net.InetAddress;
 
@@ -58,6 +60,12 @@ public final class AeronServerContext extends Settings<AeronServerContext> imple
     /** Longest term of a client's requests; over UDP the server allocates that log. */
     static final int MAX_CLIENT_TERM_LENGTH = 16 * 1024 * 1024;
 
+    private static final int CLIENT_LANES = 2;
+    private static final int COUNTERS_OF_A_LINK = 12;
+    /** The shared memory of a link, with the default lengths of terms. */
+    private static final long BYTES_OF_A_LINK = 5 * 1024 * 1024;
+    private static final int MAX_COUNTERS_LENGTH = 64 * 1024 * 1024;
+
     private MediaDriverContext driver = new MediaDriverContext();
     private LinkSecurity security;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
@@ -105,9 +113,22 @@ public final class AeronServerContext extends Settings<AeronServerContext> imple
             "at least eight of the longest frames");
         require(Limits.isTermLength(get(DELIVERY_TERM_LENGTH), mtuLength), DELIVERY_TERM_LENGTH,
             "at least eight of the longest frames");
+        if (driver.isDefault(MediaDriverContext.COUNTERS_LENGTH))
+        {
+            driver.set(MediaDriverContext.COUNTERS_LENGTH, countersLength(
+                DriverDirectories.totalBytes(driver.get(MediaDriverContext.DIRECTORY))));
+        }
         driver.conclude();
 
         return this;
+    }
+
+    /** Counters must not run out before links or shared memory do, because only those refusals name their cause. */
+    int countersLength(final long sharedMemoryBytes)
+    {
+        final long linkCount = Math.min(CLIENT_LANES * (long)get(MAX_LINKS), sharedMemoryBytes / BYTES_OF_A_LINK);
+        return (int)Math.max(driver.get(MediaDriverContext.COUNTERS_LENGTH),
+            Math.min(MAX_COUNTERS_LENGTH, linkCount * COUNTERS_OF_A_LINK * CountersReader.COUNTER_LENGTH));
     }
 
     /** The media driver; its settings can be changed in place. */

@@ -34,6 +34,16 @@ class ContextsTest
     }
 
     @Test
+    void shouldHaveCountersForAsManyLinksAsTheLimitAndSharedMemoryAllow()
+    {
+        final AeronServerContext context = new AeronServerContext().set(AeronServerContext.MAX_LINKS, 2048);
+
+        assertEquals(2 << 20, context.countersLength(64L << 20));
+        assertEquals(3 << 20, context.countersLength(10L << 30));
+        assertEquals(6 << 20, context.countersLength(1L << 40));
+    }
+
+    @Test
     void shouldKeepTheWildcardForThePublishedPortsOfAContainer()
     {
         assertEquals("0.0.0.0", wildcard("127.0.0.1").conclude().get(AeronServerContext.BIND_HOST));
