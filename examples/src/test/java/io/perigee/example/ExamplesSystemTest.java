@@ -143,7 +143,8 @@ class ExamplesSystemTest
                 run(Producer::main, "1");
             }
             ended.await();
-            assertTrue(text().contains("ConsumeMessageThread_simple-consume-group_1 Receive New Messages: "), text());
+            assertTrue(text().replaceAll("_\\d+ ", "_N ")
+                .contains("ConsumeMessageThread_simple-consume-group_N Receive New Messages: "), text());
         }
     }
 

@@ -82,7 +82,7 @@ final class ProductionCode
      * <li>the user's threads meet ours there: InFlightLimit, OrderlyDispatcher, PendingRequest, PollDispatcher,
      * QueueWindow, ReplyAgent, SendOperation, TopicRoute, MessageReturn, ClientMonitor;</li>
      * <li>the clients of a process share them: ClientThreads, IoThreads, AdminAgent, SharedRunner,
-     * SharedTable, SharedTransport, MonitorThread, and the runtimes;</li>
+     * SharedTable, SharedTransport, MonitorThread, Workers, and the runtimes;</li>
      * <li>its static methods look as RocketMQ's do: MessageClientIDSetter.</li>
      * </ul>
      */
@@ -100,6 +100,7 @@ final class ProductionCode
         "io.perigee.client.internal.thread.SharedTable",
         "io.perigee.client.internal.thread.SharedTransport",
         "io.perigee.client.internal.thread.TaskThreads",
+        "io.perigee.client.internal.thread.Workers",
         "io.perigee.client.internal.consumer.dispatch.ConsumeThreads",
         "io.perigee.client.consumer.DefaultLitePullConsumer",
         "io.perigee.client.consumer.DefaultMQPullConsumer",

@@ -29,7 +29,7 @@ public final class SteppedConsumer
     {
         LOGGER.setLevel(Level.OFF);
         final ClientContext context = client.context();
-        calls = new TaskThreads(0, Thread::new, context.nanoClock());
+        calls = new TaskThreads(0, Integer::toString, context.nanoClock());
         threads = new ConsumeThreads(settings, context.epochClock(), context.nanoClock(), calls);
         try
         {

@@ -77,7 +77,7 @@ final class CheckCalls
         maxWaiting = settings.getCheckRequestHoldMax();
         threadCount = Math.min(settings.getCheckThreadPoolMaxSize(), Integer.MAX_VALUE - MAX_SPARE_THREADS);
         executor = settings.getExecutorService();
-        threads = new TaskThreads(threadCount, (task) -> new Thread(task, "PerigeeTransactionCheck"), clock);
+        threads = new TaskThreads(threadCount, (number) -> "PerigeeTransactionCheck", clock);
         nextWatchNs = clock.nanoTime();
     }
 

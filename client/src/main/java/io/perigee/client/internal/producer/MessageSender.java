@@ -94,7 +94,7 @@ public final class MessageSender implements AutoCloseable
             attemptTimeoutMs < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(attemptTimeoutMs),
             settings.getRetryResponseCodes(), selectorThread, this::callBackStored);
         this.callbackThreads =
-            new TaskThreads(settings.getClientCallbackExecutorThreads(), MessageSender::newCallbackThread, clock);
+            new TaskThreads(settings.getClientCallbackExecutorThreads(), (number) -> "PerigeeCallback", clock);
         this.callbackExecutor = callbackThreads;
         this.trace = MessageTrace.start(settings, instance.client());
         if (settings.isCallbackOnPollingThread())
@@ -541,11 +541,6 @@ public final class MessageSender implements AutoCloseable
             throw (RemotingException)failure;
         }
         return new IllegalStateException(failure);
-    }
-
-    private static Thread newCallbackThread(final Runnable task)
-    {
-        return new Thread(task, "PerigeeCallback");
     }
 
     /** Takes the outcome of an asynchronous send to a thread for callbacks. */

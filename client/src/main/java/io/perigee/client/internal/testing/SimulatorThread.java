@@ -113,7 +113,7 @@ public abstract class SimulatorThread extends Thread implements ClientRuntime
     @Override
     public Executor newExecutor(final NanoClock clock, final String threadName)
     {
-        return new TaskThreads(1, Thread::new, clock);
+        return new TaskThreads(1, (number) -> threadName, clock);
     }
 
     @Override

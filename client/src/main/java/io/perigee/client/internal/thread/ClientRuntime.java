@@ -76,7 +76,7 @@ public interface ClientRuntime
     /** Check a monitor regularly, also while the threads of the application block. The result ends the checks. */
     Runnable startMonitor(NanoClock clock, ClientMonitor monitor);
 
-    /** Add a worker to the threads of callbacks or listeners. */
+    /** Have one more worker run the callbacks or listeners of a client. */
     void startWorker(NanoClock clock, TaskThreads threads);
 
     /** Runs rare tasks that may block, one at a time. It has no thread without tasks, and needs no close. */

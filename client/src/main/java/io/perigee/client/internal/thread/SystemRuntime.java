@@ -30,7 +30,8 @@ final class SystemRuntime implements ClientRuntime
 
     /** By their settings, which system properties may change. */
     final SharedTable<SharedTransport> transports = new SharedTable<>();
-    /** Sleeping {@link TaskThreads} that have the long keep-alive. */
+    final Workers workers = new Workers();
+    /** Sleeping {@link Workers} that have the long keep-alive. */
     final AtomicInteger keptThreadCount = new AtomicInteger();
 
     private final SharedTable<Object> instances = new SharedTable<>();
@@ -127,7 +128,7 @@ final class SystemRuntime implements ClientRuntime
     @Override
     public void startWorker(final NanoClock clock, final TaskThreads threads)
     {
-        threads.startThread();
+        threads.workers().request(threads);
     }
 
     @Override

@@ -6,51 +6,50 @@ import io.perigee.transport.thread.CompileBoundary;
 import io.perigee.transport.thread.ThreadPlacement;
 import org.agrona.concurrent.NanoClock;
 
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 
 /**
- * Threads that run tasks of I/O threads, such as callbacks. While tasks come often, one idle thread polls for them:
- * waking a thread takes longer than a message through the broker. Other idle threads sleep, and the last one that went
- * to sleep wakes first. Threads start on demand and end after a minute without tasks; after a second if many
- * threads of the process sleep.
+ * Runs the tasks of one client, such as callbacks, in a limited number of the {@link Workers} of the process. A worker
+ * has the client's thread name and class loader while it runs them.
  * <p>
- * One thread at a time searches for a task: the one that polls, or one that was woken and has not run yet. It wakes the
- * next one if it leaves tasks, so a burst of short tasks wakes few threads.
+ * The client has at most one request for a worker at a time. A worker that takes a task and leaves others makes the
+ * next request, so that a task that blocks holds up no other one.
  */
 public final class TaskThreads implements Executor
 {
-    private static final long KEEP_ALIVE_NS = TimeUnit.MINUTES.toNanos(1);
-    private static final long SPARE_KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final int MAX_KEPT_THREADS = 32;
-
     private final ClientRuntime runtime = ClientRuntime.current();
+    private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
     private final TaskQueue tasks = new TaskQueue();
-    private final ConcurrentLinkedDeque<Thread> sleeping = new ConcurrentLinkedDeque<>();
-    private final AtomicBoolean isSearched = new AtomicBoolean();
-    private final AtomicInteger threadCount = new AtomicInteger();
-    private final Waiter searcher = new Waiter(WaitPlan.YIELD);
-    private final BooleanSupplier hasTasks = this::hasTasks;
-    private final ThreadFactory factory;
+    /** Whether a requested worker has yet to take a task, or a worker polls the agent. */
+    private final AtomicBoolean isRequested = new AtomicBoolean();
+    /** The workers that visit this client, and the requested one. */
+    private final AtomicInteger workerCount = new AtomicInteger();
+    private final IntFunction<String> names;
     private final NanoClock clock;
+    private volatile Workers workers;
     private volatile PollingTurn turn;
     private volatile Thread lastPoller;
+    private volatile long visitNs = WaitPlan.QUIET_NS;
     private volatile int maxThreads;
     private volatile boolean isClosed;
 
     /**
      * @param maxThreads that run tasks at the same time.
+     * @param names      gives the name of a thread from its number in the process.
      */
-    public TaskThreads(final int maxThreads, final ThreadFactory factory, final NanoClock clock)
+    public TaskThreads(final int maxThreads, final IntFunction<String> names, final NanoClock clock)
     {
+        this(SystemRuntime.INSTANCE.workers, maxThreads, names, clock);
+    }
+
+    TaskThreads(final Workers workers, final int maxThreads, final IntFunction<String> names, final NanoClock clock)
+    {
+        this.workers = workers;
         this.maxThreads = maxThreads;
-        this.factory = ClientThreads.ofApplication(factory);
+        this.names = names;
         this.clock = clock;
     }
 
@@ -68,12 +67,16 @@ public final class TaskThreads implements Executor
     public void executeAll(final Runnable[] run)
     {
         tasks.add(run);
-        wakeOne();
+        requestWorker();
     }
 
-    /** An idle thread polls the agent that brings the tasks from now on, and runs them without a hand-over. */
+    /**
+     * An idle worker polls the agent that brings the tasks from now on, and runs them without a hand-over. That thread
+     * may be placed on a hot core, so the client gets workers of its own. Called before the first task.
+     */
     public void pollWith(final PollingTurn pollingTurn)
     {
+        workers = new Workers();
         turn = pollingTurn;
     }
 
@@ -94,7 +97,7 @@ public final class TaskThreads implements Executor
         return null != task;
     }
 
-    /** End the threads when all tasks are done. Later tasks start new ones. */
+    /** Let the workers end when all tasks are done. Later tasks still run. */
     public void close()
     {
         isClosed = true;
@@ -103,77 +106,18 @@ public final class TaskThreads implements Executor
         {
             current.end();
         }
-        sleeping.forEach(LockSupport::unpark);
+        workers.onClientClosed();
     }
 
-    /** Threads beyond the new limit end after their task. */
+    /** Workers beyond the new limit leave after their task. */
     public void maxThreads(final int newMaxThreads)
     {
         maxThreads = newMaxThreads;
-        if (!tasks.isEmpty())
-        {
-            wakeOne();
-        }
-    }
-
-    int threadCount()
-    {
-        return threadCount.get();
-    }
-
-    /** Called after a task was added, and by a thread that takes one and leaves others. */
-    private void wakeOne()
-    {
-        while (!isSearched.get() && (!sleeping.isEmpty() || threadCount.get() < maxThreads) && !tasks.isEmpty() &&
-            isSearched.compareAndSet(false, true))
-        {
-            if (CompileBoundary.call(TaskThreads::wakeOrStart, this) > 0)
-            {
-                return;
-            }
-            isSearched.set(false);
-        }
-    }
-
-    /** Pass the search on to another thread; returns 0 if there is none. */
-    private int wakeOrStart()
-    {
-        final Thread poller = lastPoller;
-        final Thread thread = null != poller && sleeping.remove(poller) ? poller : sleeping.pollLast();
-        if (null != thread)
-        {
-            LockSupport.unpark(thread);
-            return 1;
-        }
-        final int count = threadCount.get();
-        if (count < maxThreads && threadCount.compareAndSet(count, count + 1))
-        {
-            runtime.startWorker(clock, this);
-            return 1;
-        }
-        return 0;
-    }
-
-    /** If the system has no more threads, the next task tries again. */
-    void startThread()
-    {
-        try
-        {
-            factory.newThread(this::run).start();
-        }
-        catch (final OutOfMemoryError ex)
-        {
-            final int count = threadCount.decrementAndGet();
-            isSearched.set(false);
-            if (0 == count)
-            {
-                throw ex;
-            }
-        }
+        requestWorker();
     }
 
     /**
-     * The life of a worker without a thread of its own: one task.
+     * The visit of a worker without a thread of its own: one task.
      *
      * @param mayBeOvertaken whether further workers start while the task waits.
      */
@@ -182,7 +126,7 @@ public final class TaskThreads implements Executor
         final Runnable task = tasks.poll();
         if (mayBeOvertaken)
         {
-            endSearch();
+            endRequest();
         }
         try
         {
@@ -193,69 +137,113 @@ public final class TaskThreads implements Executor
         }
         finally
         {
-            threadCount.decrementAndGet();
+            workerCount.decrementAndGet();
             if (!mayBeOvertaken)
             {
-                isSearched.set(false);
+                isRequested.set(false);
             }
-            wakeOne();
+            requestWorker();
         }
     }
 
-    private void run()
+    /** The visit of a requested worker, which runs tasks until none is left. Returns its duration. */
+    long work()
     {
+        final long startNs = System.nanoTime();
+        boolean hasRun = false;
         try
         {
-            Runnable task = search();
+            Runnable task = workerCount.get() > maxThreads ? null : tasks.poll();
+            endRequest();
             while (null != task || null != (task = next()))
             {
                 runTask(task);
                 task = null;
+                hasRun = true;
             }
         }
         finally
         {
-            threadCount.decrementAndGet();
-            wakeOne();
+            workerCount.decrementAndGet();
+            requestWorker();
         }
+
+        final long durationNs = System.nanoTime() - startNs;
+        if (hasRun)
+        {
+            visitNs = durationNs;
+        }
+        return durationNs;
+    }
+
+    /** Give the calling worker the name and class loader of this client. */
+    void adoptThread(final int number)
+    {
+        Thread.currentThread().setName(names.apply(number));
+        Thread.currentThread().setContextClassLoader(classLoader);
+    }
+
+    Workers workers()
+    {
+        return workers;
+    }
+
+    /** The duration of the last visit with a task; long before the first one. */
+    long visitNs()
+    {
+        return visitNs;
+    }
+
+    /** The worker that has polled the agent last; null if none has. */
+    Thread lastPoller()
+    {
+        return lastPoller;
+    }
+
+    boolean isClosed()
+    {
+        return isClosed;
+    }
+
+    /** Called after a task was added, and by a worker that takes one and leaves others. */
+    private void requestWorker()
+    {
+        while (!isRequested.get() && workerCount.get() < maxThreads && !tasks.isEmpty() &&
+            isRequested.compareAndSet(false, true))
+        {
+            if (workerCount.get() < maxThreads)
+            {
+                workerCount.incrementAndGet();
+                runtime.startWorker(clock, this);
+                break;
+            }
+            isRequested.set(false);
+        }
+        // Also without a new request: the system may have had no thread for the last one.
+        workers.ensureSearcher();
+    }
+
+    private void endRequest()
+    {
+        isRequested.set(false);
+        requestWorker();
     }
 
     private static void runTask(final Runnable task)
     {
         CompileBoundary.run(Runnable::run, task);
-        Thread.interrupted(); // an interrupt of the task must not keep the thread awake
+        Thread.interrupted(); // an interrupt of the task must not reach the next one
     }
 
-    /** The next task; null if the thread must end. */
+    /** The next task; null if the visit ends. */
     private Runnable next()
     {
-        boolean hasSearched = false;
-        while (threadCount.get() <= maxThreads)
+        if (workerCount.get() > maxThreads)
         {
-            Runnable task = take();
-            if (null == task && !hasSearched && isSearched.compareAndSet(false, true))
-            {
-                hasSearched = true;
-                task = search();
-            }
-            else if (null == task)
-            {
-                final long endNs = sleep();
-                if (!sleeping.remove(Thread.currentThread()))
-                {
-                    task = search(); // the waker has passed the search on
-                }
-                else if (tasks.isEmpty() && (isClosed || clock.nanoTime() - endNs >= 0))
-                {
-                    return null;
-                }
-            }
-            if (null != task)
-            {
-                return task;
-            }
+            return null;
         }
-        return null;
+        final Runnable task = take();
+        return null == task && tryServe() ? take() : task;
     }
 
     private Runnable take()
@@ -263,38 +251,26 @@ public final class TaskThreads implements Executor
         final Runnable task = tasks.poll();
         if (null != task)
         {
-            wakeOne();
+            requestWorker();
         }
         return task;
     }
 
-    /** Called by the thread that may search; it may not afterwards. Returns null if no task has come. */
-    private Runnable search()
+    /** The last poller is woken next and keeps its job, because it may be placed. Moving another thread takes long. */
+    private boolean tryServe()
     {
-        if (threadCount.get() > maxThreads)
+        final PollingTurn current = turn;
+        if (null == current || isClosed || workers.isAsleep(lastPoller) || !isRequested.compareAndSet(false, true))
         {
-            endSearch();
-            return null;
+            return false;
         }
-        // The last poller is woken next and keeps its job, because it may be placed. Moving another thread takes long.
-        if (tasks.isEmpty() && !isClosed && !sleeping.contains(lastPoller))
+        if (!current.tryTake(clock.nanoTime(), this::endRequest))
         {
-            final PollingTurn current = turn;
-            if (null != current && current.tryTake(clock.nanoTime(), this::endSearch))
-            {
-                serve(current);
-                return take();
-            }
-            runtime.poll(searcher, WaitPlan.POLL_NS, hasTasks);
+            endRequest();
+            return false;
         }
-        isSearched.set(false);
-        return take();
-    }
-
-    private void endSearch()
-    {
-        isSearched.set(false);
-        wakeOne();
+        serve(current);
+        return true;
     }
 
     /** Poll the agent and run its tasks, until there is a silence or the tasks are slow. */
@@ -339,23 +315,5 @@ public final class TaskThreads implements Executor
             }
         }
         return true;
-    }
-
-    /** Returns the end of the keep-alive. */
-    private long sleep()
-    {
-        final long startNs = clock.nanoTime();
-        final AtomicInteger keptCount = SystemRuntime.INSTANCE.keptThreadCount;
-        final boolean isKept = keptCount.getAndUpdate((n) -> Math.min(n + 1, MAX_KEPT_THREADS)) < MAX_KEPT_THREADS;
-        final long keepAliveNs = isKept ? KEEP_ALIVE_NS : SPARE_KEEP_ALIVE_NS;
-        sleeping.addLast(Thread.currentThread());
-        // A thread that searches takes the tasks, and wakes this one if it leaves some.
-        if (!isClosed && (tasks.isEmpty() || isSearched.get()))
-        {
-            LockSupport.parkNanos(keepAliveNs);
-            Thread.interrupted();
-        }
-        keptCount.addAndGet(isKept ? -1 : 0);
-        return startNs + keepAliveNs;
     }
 }

@@ -27,7 +27,7 @@ class PollingTurnTest implements Agent
     private final PerigeeClient client =
         PerigeeClient.connect(new ClientContext().transportLauncher(() -> SharedTransport.lease(null)));
     private final SharedRunner runner = new SharedRunner(this, client.context(), () -> false);
-    private final TaskThreads threads = new TaskThreads(2, PollingTurnTest::quietThread, SystemNanoClock.INSTANCE);
+    private final TaskThreads threads = new TaskThreads(2, Integer::toString, SystemNanoClock.INSTANCE);
     private final Queue<Runnable> arriving = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Void> gate = new CompletableFuture<>();
     private volatile Thread lastPoller;
@@ -110,6 +110,7 @@ class PollingTurnTest implements Agent
     {
         final Thread failed = runInTurn(() ->
         {
+            Thread.currentThread().setUncaughtExceptionHandler((thread, ex) -> {});
             throw new AssertionError("of the application");
         });
 
@@ -191,13 +192,6 @@ class PollingTurnTest implements Agent
     {
         arriving.add(task);
         runner.wake();
-    }
-
-    private static Thread quietThread(final Runnable task)
-    {
-        final Thread thread = new Thread(task);
-        thread.setUncaughtExceptionHandler((failed, ex) -> {});
-        return thread;
     }
 
     private static void await(final BooleanSupplier condition)

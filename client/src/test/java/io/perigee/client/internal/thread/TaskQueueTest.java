@@ -44,7 +44,7 @@ class TaskQueueTest
     @Test
     void shouldRunTasksOfOneRunAtTheSameTime()
     {
-        final TaskThreads threads = new TaskThreads(THREADS, Thread::new, SystemNanoClock.INSTANCE);
+        final TaskThreads threads = new TaskThreads(THREADS, Integer::toString, SystemNanoClock.INSTANCE);
         final Phaser meeting = new Phaser(THREADS + 1);
         for (int round = 0; round < 20; round++)
         {
@@ -62,7 +62,7 @@ class TaskQueueTest
         final int runLength = 5;
         final AtomicIntegerArray counts = new AtomicIntegerArray(THREADS * runLength * 2_000);
         final CountDownLatch done = new CountDownLatch(counts.length());
-        final TaskThreads threads = new TaskThreads(THREADS, Thread::new, SystemNanoClock.INSTANCE);
+        final TaskThreads threads = new TaskThreads(THREADS, Integer::toString, SystemNanoClock.INSTANCE);
         for (int t = 0; t < THREADS; t++)
         {
             final int first = t * runLength;

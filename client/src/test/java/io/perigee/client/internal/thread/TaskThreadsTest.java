@@ -5,32 +5,36 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-@Timeout(30)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TaskThreadsTest
 {
     private static final int MAX_THREADS = 3;
 
     private final AtomicInteger failures = new AtomicInteger();
-    private final TaskThreads threads = new TaskThreads(MAX_THREADS, (task) ->
-    {
-        final Thread thread = new Thread(task);
-        thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler((failed, ex) -> failures.incrementAndGet());
-        return thread;
-    }, SystemNanoClock.INSTANCE);
+    private final Workers workers = new Workers();
+    private final List<TaskThreads> clients = new ArrayList<>();
+    private final TaskThreads threads = newClient();
 
     @AfterEach
     void close()
     {
-        threads.close();
+        clients.forEach(TaskThreads::close);
+        awaitThreads(0);
     }
 
     /** Pauses are as long as a thread polls, so that many tasks meet one that is about to sleep. */
@@ -50,32 +54,99 @@ class TaskThreadsTest
                 await(count, i);
             }
         }
-        assertTrue(threads.threadCount() <= MAX_THREADS);
+        assertEquals(5_000, count.get());
     }
 
     @Test
-    void shouldRunTasksWhileOthersWaitForThem() throws Exception
+    void shouldLetEachClientBlockItsLimitOfCallsAndNoMore()
     {
-        final CyclicBarrier barrier = new CyclicBarrier(MAX_THREADS + 1);
+        IntStream.range(0, 4).forEach((i) -> newClient());
         for (int round = 0; round < 100; round++)
         {
-            for (int i = 0; i < MAX_THREADS; i++)
+            final CompletableFuture<Void> gate = new CompletableFuture<>();
+            final AtomicInteger begun = new AtomicInteger();
+            final AtomicInteger early = new AtomicInteger();
+            for (final TaskThreads client : clients)
             {
-                threads.execute(() ->
+                IntStream.range(0, MAX_THREADS).forEach((i) -> client.execute(() ->
                 {
-                    try
-                    {
-                        barrier.await();
-                    }
-                    catch (final Exception ex)
-                    {
-                        throw new IllegalStateException(ex);
-                    }
+                    begun.incrementAndGet();
+                    gate.join();
+                }));
+                client.execute(() ->
+                {
+                    early.addAndGet(gate.isDone() ? 0 : 1);
+                    begun.incrementAndGet();
                 });
             }
-            barrier.await();
+            await(begun, clients.size() * MAX_THREADS);
+            gate.complete(null);
+            await(begun, clients.size() * (MAX_THREADS + 1));
+
+            assertEquals(0, early.get());
         }
-        assertEquals(MAX_THREADS, threads.threadCount());
+    }
+
+    /** The brief calls bring a watcher, so the call that blocks often begins without a wake-up of another thread. */
+    @Test
+    void shouldServeOtherClientsWhenACallBlocksAfterBriefOnes()
+    {
+        IntStream.range(0, 7).forEach((i) -> newClient());
+        final AtomicInteger count = new AtomicInteger();
+        for (int round = 1; round <= 300; round++)
+        {
+            final CompletableFuture<Void> gate = new CompletableFuture<>();
+            count.set(0);
+            for (int burst = 1; burst <= 20; burst++)
+            {
+                clients.forEach((client) -> client.execute(count::incrementAndGet));
+                await(count, burst * clients.size());
+            }
+
+            count.set(0);
+            threads.execute(gate::join);
+            clients.forEach((client) -> client.execute(count::incrementAndGet));
+            await(count, clients.size());
+            gate.complete(null);
+        }
+    }
+
+    @Test
+    void shouldNeedFewThreadsForManyClients()
+    {
+        final Set<Thread> used = ConcurrentHashMap.newKeySet();
+        for (int i = 0; i < 1_000; i++)
+        {
+            used.add(CompletableFuture.supplyAsync(Thread::currentThread, newClient()).join());
+        }
+
+        assertTrue(used.size() < 100, used.size() + " threads");
+    }
+
+    @Test
+    void shouldGiveEachCallTheNameAndClassLoaderOfItsClient()
+    {
+        final Thread caller = Thread.currentThread();
+        final ClassLoader own = caller.getContextClassLoader();
+        final List<ClassLoader> loaders = List.of(own, new ClassLoader(own) {}, new ClassLoader(own) {});
+        for (final ClassLoader loader : loaders.subList(1, loaders.size()))
+        {
+            caller.setContextClassLoader(loader);
+            newClient();
+        }
+        caller.setContextClassLoader(own);
+
+        for (int i = 0; i < 300; i++)
+        {
+            final int index = i % clients.size();
+            CompletableFuture.runAsync(() ->
+            {
+                assertSame(loaders.get(index), Thread.currentThread().getContextClassLoader());
+                assertTrue(Thread.currentThread().getName().startsWith("client" + index + "_"));
+                assertFalse(Thread.currentThread().isDaemon() || Thread.currentThread().isInterrupted());
+                Thread.currentThread().interrupt();
+            }, clients.get(index)).join();
+        }
     }
 
     @Test
@@ -86,6 +157,7 @@ class TaskThreadsTest
         {
             threads.execute(() ->
             {
+                Thread.currentThread().setUncaughtExceptionHandler((thread, ex) -> failures.incrementAndGet());
                 throw new IllegalStateException();
             });
             threads.execute(count::incrementAndGet);
@@ -109,9 +181,16 @@ class TaskThreadsTest
         awaitThreads(0);
     }
 
+    private TaskThreads newClient()
+    {
+        final String prefix = "client" + clients.size() + "_";
+        clients.add(new TaskThreads(workers, MAX_THREADS, (number) -> prefix + number, SystemNanoClock.INSTANCE));
+        return clients.get(clients.size() - 1);
+    }
+
     private void awaitThreads(final int count)
     {
-        while (count != threads.threadCount())
+        while (count != workers.threadCount())
         {
             Thread.yield();
         }
@@ -119,7 +198,7 @@ class TaskThreadsTest
 
     private static void await(final AtomicInteger count, final int expected)
     {
-        while (count.get() != expected)
+        while (count.get() < expected)
         {
             Thread.yield();
         }

@@ -15,7 +15,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -98,9 +97,8 @@ public final class ConsumeThreads implements AutoCloseable
 
     private static TaskThreads newThreads(final DefaultMQPushConsumer settings, final NanoClock clock)
     {
-        final AtomicInteger number = new AtomicInteger();
-        return new TaskThreads(settings.getConsumeThreadMin(), (task) ->
-            new Thread(task, "ConsumeMessageThread_" + tag(settings) + "_" + number.incrementAndGet()), clock);
+        final String prefix = "ConsumeMessageThread_" + tag(settings) + "_";
+        return new TaskThreads(settings.getConsumeThreadMin(), (number) -> prefix + number, clock);
     }
 
     private static String tag(final DefaultMQPushConsumer settings)
@@ -272,8 +270,11 @@ public final class ConsumeThreads implements AutoCloseable
 
     private synchronized void resize(final int addedSlowCalls)
     {
-        slowCalls += addedSlowCalls;
-        threads.maxThreads(poolSize + Math.min(slowCalls, MAX_REPLACED_THREADS));
+        if (!isClosed)
+        {
+            slowCalls += addedSlowCalls;
+            threads.maxThreads(poolSize + Math.min(slowCalls, MAX_REPLACED_THREADS));
+        }
     }
 
     @Override
@@ -282,7 +283,7 @@ public final class ConsumeThreads implements AutoCloseable
         isClosed = true;
         threads.close();
         awaitRunning();
-        others().forEach((other) -> other.thread.interrupt());
+        others().forEach(Calls::interrupt);
     }
 
     private void run(final Runnable task, final Runnable whenSlow)
@@ -410,11 +411,11 @@ public final class ConsumeThreads implements AutoCloseable
         }
     }
 
-    /** The calls of one thread, which takes no lock unless one has timed out. */
+    /** The calls of one thread, which takes no lock unless one was interrupted. */
     private final class Calls
     {
         private static final long IDLE = 0;
-        private static final long TIMED_OUT = -1;
+        private static final long INTERRUPTED = -1;
 
         private final Thread thread;
         /** The number of the running call, or one of the constants. */
@@ -474,6 +475,15 @@ public final class ConsumeThreads implements AutoCloseable
             }
         }
 
+        /** Interrupt the running call. The lock keeps the interrupt from reaching a call of another client. */
+        synchronized void interrupt()
+        {
+            if (IDLE != state.getAndUpdate((call) -> IDLE == call ? IDLE : INTERRUPTED))
+            {
+                thread.interrupt();
+            }
+        }
+
         /**
          * Interrupt the running call if it is too long. The lock keeps the interrupt from reaching the next call.
          *
@@ -483,7 +493,7 @@ public final class ConsumeThreads implements AutoCloseable
         {
             final long call = state.get();
             final long durationNs = nowNs - startNs;
-            if (call <= IDLE || durationNs <= consumeTimeoutNs || !state.compareAndSet(call, TIMED_OUT))
+            if (call <= IDLE || durationNs <= consumeTimeoutNs || !state.compareAndSet(call, INTERRUPTED))
             {
                 return 0;
             }

@@ -151,7 +151,7 @@ class ConsumeThreadsTest
     void shouldTimeEachOrderlyCallByItself()
     {
         final AtomicLong nowNs = new AtomicLong();
-        final TaskThreads calls = new TaskThreads(0, (task) -> new Thread(), nowNs::get);
+        final TaskThreads calls = new TaskThreads(0, Integer::toString, nowNs::get);
         final ConsumeThreads threads = new ConsumeThreads(settings, SystemEpochClock.INSTANCE, nowNs::get, calls);
         final List<Integer> minutes = List.of(10, 10, 16, 10);
         final List<Boolean> interrupts = new ArrayList<>();

@@ -52,7 +52,7 @@ class DispatcherTest
     private final BlockingQueue<String> calls = new ArrayBlockingQueue<>(100);
     private ConsumeThreads threads;
     private long nowNs;
-    private final TaskThreads tasks = new TaskThreads(0, Thread::new, () -> nowNs);
+    private final TaskThreads tasks = new TaskThreads(0, Integer::toString, () -> nowNs);
 
     @AfterEach
     void after()
@@ -73,7 +73,7 @@ class DispatcherTest
         });
         dispatcher.submit(window, messages(0, 2));
 
-        assertEquals("0 ConsumeMessageThread_group_1", next());
+        assertEquals("0 ConsumeMessageThread_group_N", next().replaceFirst("\\d+$", "N"));
         awaitEmptyWindow();
     }
 
