@@ -134,7 +134,8 @@ public interface Admin extends AutoCloseable
      * @param waitingRetries messages that the group has failed on and will get again; or {@link #UNKNOWN}.
      * @param deadLetters    the number of messages in {@code %DLQ%GROUP} from the group's offset in that topic on; or
      *                       {@link #UNKNOWN}.
-     * @param subscription   of the members, for people to read; empty if it is not known, or needs the monitor right.
+     * @param subscription   of the members, for people to read; empty if it is not known, or if the caller lacks
+     *                       the monitor right.
      */
     record Group(
         String name,

@@ -166,8 +166,9 @@ public final class Step
     }
 
     /**
-     * The length that counts against {@link Publisher#maxMessageLengthBytes()}: {@link #lengthOf} each message, 16
-     * bytes per condition, and 40 per input queue.
+     * The length that counts against {@link Publisher#maxMessageLengthBytes()}. It is the sum of the lengths of the
+     * messages (see {@link #lengthOf}), 16 bytes per expectation about the log, such as {@link #expectEnd}, and 40
+     * bytes per input queue.
      */
     public int lengthBytes()
     {

@@ -47,8 +47,8 @@ public interface TransactionPublisher extends AutoCloseable
     boolean rollback(long transactionId);
 
     /**
-     * Call the handler, send commits and rollbacks, keep the sessions alive, and connect if necessary. Never waits. A
-     * handler must not call it.
+     * Pass the results of half messages and the broker's checks to the {@link TransactionHandler}, send commits and
+     * rollbacks, keep the sessions alive, and connect if necessary. Never waits. That handler must not call it.
      *
      * @return how much was done; 0 if nothing.
      */

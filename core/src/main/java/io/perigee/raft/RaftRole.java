@@ -12,7 +12,7 @@ public enum RaftRole
     /** The member has won the election, and appends records. */
     LEADER;
 
-    /** Whether a member in this role may take another one, or this one again. */
+    /** Whether a member in this role may change to the given role, which can be the same role. */
     boolean mayBecome(final RaftRole next)
     {
         return switch (next)

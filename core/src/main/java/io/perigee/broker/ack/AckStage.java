@@ -472,8 +472,8 @@ public final class AckStage implements Duty, Clients
             }
             else if (session.isStandby && memberCount != lastMemberCount)
             {
-                // The Raft group has changed its size. Ending the standby session makes its client connect again, and
-                // then also to a new member.
+                // A client keeps a standby session with each follower of a Raft group. The group has changed its size,
+                // so this session ends: the client then looks the members up again, and connects to a new one too.
                 end(session, ErrorCode.SESSION_EXPIRED);
             }
             else

@@ -265,8 +265,8 @@ public final class LogSequencer
     public void flush()
     {
         Invariant.check(isBetweenEvents(), "no feature is flushed inside a chain");
-        // The flushed records get only one attempt, so the appender must not wait for background readers that still
-        // need the space in the tail window.
+        // A record that a feature cannot append now is not retried. So the appender overwrites the oldest part of the
+        // in-memory tail window, even if background readers have yet to read it.
         writer.appender().overtakesReaders(true);
         for (final Feature feature : features)
         {

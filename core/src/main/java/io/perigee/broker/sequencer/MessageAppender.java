@@ -230,8 +230,8 @@ final class MessageAppender
     }
 
     /**
-     * Append the record of the current message, whose lengths and flags are in this object's fields, or copy the next
-     * slice of its payload.
+     * Append the record of the current message, whose lengths and flags are in this object's fields. A long payload
+     * takes several calls, each of which copies one slice of it.
      */
     private AppendResult appendRecord(
         final BrokerEvent event, final long queueOffset, final UnsafeBuffer source, final int payloadOffset)

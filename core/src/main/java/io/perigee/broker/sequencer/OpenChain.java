@@ -104,7 +104,7 @@ final class OpenChain
         return doneCount;
     }
 
-    /** Bytes of the send's payload that the messages of {@link #doneCount()} occupy. */
+    /** Bytes of the send's payload that belong to the messages that are already appended. */
     int doneLength()
     {
         return doneLength;
@@ -141,7 +141,7 @@ final class OpenChain
         Invariant.checkEqual(log.appendPosition(), suspendedPosition, "no other record is appended inside a chain");
     }
 
-    /** End a chain whose records are all appended. */
+    /** End the current send after its last record was appended, so that other records may follow. */
     void close()
     {
         Invariant.check(hasRecords && !hasClaim(), "a chain ends with a complete record");
