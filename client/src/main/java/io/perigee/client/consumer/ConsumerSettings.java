@@ -133,7 +133,8 @@ abstract class ConsumerSettings extends MQAdminMethods
     }
 
     /**
-     * The time of {@link #setConsumeTimestamp(String)}; by default half an hour before the consumer was created.
+     * The local time, as yyyyMMddHHmmss, at which a new group starts with
+     * {@link ConsumeFromWhere#CONSUME_FROM_TIMESTAMP}; by default half an hour before the consumer was created.
      */
     public String getConsumeTimestamp()
     {

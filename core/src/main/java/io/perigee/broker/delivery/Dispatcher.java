@@ -55,7 +55,7 @@ public final class Dispatcher implements Duty
     private final RecordVersions versions;
     private final LatencyTracer tracer;
     private final ArrayList<TopicQueue> passedQueues = new ArrayList<>();
-    /** The number of the current round of wake-ups, in which each queue is woken at most once. */
+    /** Counts the rounds in which waiting pulls are woken. A round reports each queue with new messages once. */
     private long round = 1;
     private boolean isRecordPending;
     private long plainPosition;

@@ -130,8 +130,8 @@ final class RequestLoop
         if (EventKind.CONNECT == event.kind)
         {
             event.session.term = term;
-            // The answer names the term, so it waits until the term's first records are committed. A term number that a
-            // client has received is then never used twice.
+            // The reply to a Connect names the term, so it waits until the term's first records are committed. A crash
+            // could otherwise lose them, and the next start would reuse a term number that a client has received.
             event.endPosition = term.readyPosition();
             // A follower with an empty log refuses sessions, because it does not have the group's log id yet.
             event.status = Server.FOLLOWER == server && 0 == append.get() ? server.refusal().status() : event.status;

@@ -27,14 +27,14 @@ import static io.perigee.broker.sequencer.AppendResult.NOT_READY;
  * <ol>
  * <li>{@link SendAdmission} checks the first message. All queues must then be writable, the keys must fit the
  *     last-value limits, the log's format version must allow batch records, and the disk must have space.
- * <li>The entries are copied from the payload slab, and shared properties are stored only once if that makes them
- *     shorter.
+ * <li>The entries are copied from the ring's buffer of payloads, and shared properties are stored only once if that
+ *     makes them shorter.
  * <li>Each message gets its queue offset and its result, and the record is published.
  * </ol>
  * If a check fails, {@link MessageAppender} appends or refuses each message as if it had come alone. Invariants:
  * <ul>
  * <li>Each message gets exactly one result, in the order of the sends.
- * <li>A run never leaves the {@link OpenChain} open.
+ * <li>A run is never left partly appended, so any record may follow it at once.
  * </ul>
  */
 final class RunAppender

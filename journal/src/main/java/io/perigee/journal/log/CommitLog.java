@@ -175,7 +175,7 @@ public final class CommitLog implements AutoCloseable
         return repairs;
     }
 
-    /** Set the source of repairs, before the agents start. */
+    /** Set where damaged records are reported, to be fetched from another replica. Called before the agents start. */
     public void repairs(final LogRepairs newRepairs)
     {
         repairs = newRepairs;
@@ -250,8 +250,8 @@ public final class CommitLog implements AutoCloseable
      */
     public long shareWindow()
     {
-        // The new log id is the broker's start time, unless it was configured. The position is shifted, so that small
-        // differences in the id and in the position cannot cancel each other out.
+        // The epoch must differ between starts. It is made of the end of the log and the id that a new log would get,
+        // which is the start time by default. The shift keeps a change of one from cancelling a change of the other.
         final long epoch = (context.get(NEW_LOG_ID) + (tail.position() << Short.SIZE)) | Long.MIN_VALUE;
         window.share(epoch);
         return epoch;
