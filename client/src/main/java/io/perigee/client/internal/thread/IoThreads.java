@@ -110,9 +110,12 @@ final class IoThreads
         private final Waiter waiter = new Waiter(WaitPlan.CLIENT);
         /** Odd during a round. The thread that ends the round has the loop. */
         private final AtomicLong step = new AtomicLong();
+        /** Counts the cycles of agents: a round of many busy ones is long, but not blocked. */
+        private final AtomicLong cycles = new AtomicLong();
         private final AtomicLong activeNs = new AtomicLong();
         private final int index = loops.size();
         private long watchedStep;
+        private long watchedCycles;
         private long nextQuietArmNs = System.nanoTime();
         private volatile boolean isStopped;
 
@@ -132,10 +135,12 @@ final class IoThreads
         void replaceIfBlocked()
         {
             final long lastStep = watchedStep;
+            final long lastCycles = watchedCycles;
             watchedStep = step.get();
+            watchedCycles = cycles.get();
             try
             {
-                if (lastStep == watchedStep && 1 == lastStep % 2)
+                if (lastStep == watchedStep && lastCycles == watchedCycles && 1 == lastStep % 2)
                 {
                     startThread(lastStep);
                 }
@@ -166,6 +171,7 @@ final class IoThreads
             {
                 if (agent.isDue(nowNs))
                 {
+                    cycles.setRelease(cycles.getPlain() + 1);
                     final int agentWorkCount = agent.doWork(nowNs, isQuiet);
                     workCount += agentWorkCount;
                     isAnyDue |= agent.isDue(nowNs);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
@@ -129,6 +130,29 @@ class SharedRunnerTest
         assertEquals(1, blocked.cycles.get());
         gate.complete(0);
         await(() -> blocked.cycles.get() > 1);
+    }
+
+    @Test
+    void shouldKeepTheThreadOfALongRoundOfBusyAgents()
+    {
+        final IoThreads threads = new IoThreads(1);
+        final AtomicReference<Thread> last = new AtomicReference<>();
+        final AtomicInteger keptRounds = new AtomicInteger();
+        probes.add(new Probe(() ->
+        {
+            final boolean isKept = Thread.currentThread() == last.getAndSet(Thread.currentThread());
+            keptRounds.updateAndGet((count) -> isKept && probes.get(40).cycles.get() > 0 ? count + 1 : 0);
+            return 1;
+        }));
+        Stream.generate(() -> new Probe(() ->
+        {
+            final long startNs = System.nanoTime();
+            await(() -> keptRounds.get() > 1 || System.nanoTime() - startNs > SharedRunner.REST_NS / 5);
+            return 1;
+        })).limit(40).forEach(probes::add);
+        probes.forEach((probe) -> threads.add(probe.runner));
+
+        await(() -> keptRounds.get() > 1);
     }
 
     @Test
