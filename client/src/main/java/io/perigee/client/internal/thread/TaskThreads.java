@@ -106,7 +106,7 @@ public final class TaskThreads implements Executor
         {
             current.end();
         }
-        workers.onClientClosed();
+        workers.onClosed(this);
     }
 
     /** Workers beyond the new limit leave after their task. */
@@ -188,7 +188,7 @@ public final class TaskThreads implements Executor
         return workers;
     }
 
-    /** The duration of the last visit with a task; long before the first one. */
+    /** The duration of the last visit with a task; a second until there was one. */
     long visitNs()
     {
         return visitNs;

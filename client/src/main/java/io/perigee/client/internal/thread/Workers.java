@@ -26,7 +26,8 @@ import java.util.function.BooleanSupplier;
  * <i>watcher</i>. The watcher takes the role if such a visit does not end within a millisecond. So brief calls of any
  * number of clients run in one thread, without a wake-up for each.</li>
  * <li>Other idle workers sleep, and the last one that went to sleep wakes first. A worker ends after a minute without
- * a visit, after a second if many workers sleep, and as soon as it is idle and its last client is closed.</li>
+ * a visit, after a second if many workers sleep, and at once if it is idle and the client of its last visit is
+ * closed.</li>
  * </ol>
  * Invariant: while a request waits, the searcher is running or was woken, or the watcher checks its visit.
  */
@@ -37,14 +38,14 @@ final class Workers
     private static final int MAX_KEPT_THREADS = 32;
     /** The searcher passes its role on after visits of this total length, so that a backlog gets more cores. */
     private static final long BRIEF_NS = WaitPlan.POLL_NS;
-    /** The watcher stops after so many checks, because one worker may be enough by then. */
+    /** The watcher stops after so many checks, so that a load which one worker can serve has no watcher. */
     private static final int MAX_CHECKS = 200;
     private static final long NO_SEARCHER = 0;
     private static final long SEARCHING = -1;
     private static final long NOT_WATCHED = -2;
 
     private final Queue<TaskThreads> requests = new ConcurrentLinkedQueue<>();
-    private final ConcurrentLinkedDeque<Thread> sleeping = new ConcurrentLinkedDeque<>();
+    private final ConcurrentLinkedDeque<Worker> sleeping = new ConcurrentLinkedDeque<>();
     /** {@link #NO_SEARCHER}, {@link #SEARCHING}, or the number of the watched visit in which the searcher is. */
     private final AtomicLong search = new AtomicLong(NO_SEARCHER);
     private final AtomicLong watchedVisits = new AtomicLong();
@@ -72,15 +73,15 @@ final class Workers
         }
     }
 
-    /** End the sleeping workers whose last client is closed. */
-    void onClientClosed()
+    /** End the sleeping workers whose last visit was to this client. */
+    void onClosed(final TaskThreads client)
     {
-        sleeping.forEach(LockSupport::unpark);
+        sleeping.stream().filter((worker) -> client == worker.client).forEach(Worker::wake);
     }
 
     boolean isAsleep(final Thread thread)
     {
-        return sleeping.contains(thread);
+        return null != findSleeping(thread);
     }
 
     int threadCount()
@@ -97,17 +98,22 @@ final class Workers
             return 0;
         }
 
-        final Thread poller = client.lastPoller();
-        final Thread thread = null != poller && sleeping.remove(poller) ? poller : sleeping.pollLast();
-        if (null == thread)
+        final Worker poller = findSleeping(client.lastPoller());
+        final Worker worker = null != poller && sleeping.remove(poller) ? poller : sleeping.pollLast();
+        if (null == worker)
         {
             start(client);
         }
         else
         {
-            LockSupport.unpark(thread);
+            worker.wake();
         }
         return 1;
+    }
+
+    private Worker findSleeping(final Thread thread)
+    {
+        return null == thread ? null : sleeping.stream().filter((it) -> thread == it.thread).findAny().orElse(null);
     }
 
     /** If the system has no more threads, the request waits for the end of a visit, or for the next task. */
@@ -134,7 +140,8 @@ final class Workers
         private final int number = startedCount.incrementAndGet();
         private final Waiter waiter = new Waiter(WaitPlan.YIELD);
         /** The client of the last visit. The thread has its name and class loader. */
-        private TaskThreads client;
+        private volatile TaskThreads client;
+        private Thread thread;
         private boolean isSearcher = true;
         /** The length of the visits since this worker became the searcher, or found no request. */
         private long busyNs;
@@ -147,6 +154,7 @@ final class Workers
         @Override
         public void run()
         {
+            thread = Thread.currentThread();
             try
             {
                 client.adoptThread(number);
@@ -160,6 +168,11 @@ final class Workers
                 threadCount.decrementAndGet();
                 endSearch();
             }
+        }
+
+        void wake()
+        {
+            LockSupport.unpark(thread);
         }
 
         /** Returns null if the thread must end. */
@@ -201,6 +214,7 @@ final class Workers
             try
             {
                 endSearch();
+                Thread.interrupted(); // a late interrupt for the last call must not reach another client
                 if (next != client)
                 {
                     client = next;
@@ -262,7 +276,8 @@ final class Workers
             final boolean isKept = keptCount.getAndUpdate((n) -> Math.min(n + 1, MAX_KEPT_THREADS)) < MAX_KEPT_THREADS;
             final long keepAliveNs = isKept ? KEEP_ALIVE_NS : SPARE_KEEP_ALIVE_NS;
             final long startNs = System.nanoTime();
-            sleeping.addLast(Thread.currentThread());
+            sleeping.addLast(this);
+            ensureSearcher(); // The system may have had no thread for a request while this one was not in the list.
             if (!client.isClosed())
             {
                 LockSupport.parkNanos(keepAliveNs);
@@ -271,7 +286,7 @@ final class Workers
             keptCount.addAndGet(isKept ? -1 : 0);
 
             // A waker removes the thread from the list, and so makes it the searcher.
-            isSearcher = !sleeping.remove(Thread.currentThread());
+            isSearcher = !sleeping.remove(this);
             return isSearcher || !client.isClosed() && System.nanoTime() - startNs < keepAliveNs;
         }
     }

@@ -49,7 +49,7 @@ public final class ConsumeThreads implements AutoCloseable
     private final Queue<Delayed> added = new ConcurrentLinkedQueue<>();
     /** The I/O thread only. */
     private final Queue<Delayed> delayed = new PriorityQueue<>((a, b) -> Long.signum(a.dueNs - b.dueNs));
-    /** Of each thread that has run a task, and may be alive. */
+    /** Of each thread that runs a task. */
     private final Map<Thread, Calls> calls = new ConcurrentHashMap<>();
     private final String group;
     private final EpochClock epochClock;
@@ -313,20 +313,16 @@ public final class ConsumeThreads implements AutoCloseable
                 own.begin(NOTHING);
                 own.startNs = outerStartNs;
             }
+            else
+            {
+                calls.remove(own.thread);
+            }
         }
     }
 
     private Calls ownCalls()
     {
-        final Thread thread = Thread.currentThread();
-        Calls own = calls.get(thread);
-        if (null == own)
-        {
-            calls.keySet().removeIf((other) -> !other.isAlive());
-            own = new Calls(thread);
-            calls.put(thread, own);
-        }
-        return own;
+        return calls.computeIfAbsent(Thread.currentThread(), Calls::new);
     }
 
     private void end(final Calls own)
