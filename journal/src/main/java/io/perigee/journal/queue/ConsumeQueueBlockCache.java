@@ -44,7 +44,7 @@ final class ConsumeQueueBlockCache
     /** As {@link ConsumeQueueFile#read}. The entries are in the {@link #buffer()} afterwards. */
     int read(final ConsumeQueueFile file, final long block)
     {
-        final Copy copy = copies[Hashing.hash(file.seed()) + (int)block & copies.length - 1];
+        final Copy copy = copies[(Hashing.hash(file.seed()) + (int)block) & (copies.length - 1)];
         final long check = file.checkOf(block);
         if (file != copy.file || block != copy.block || check != copy.check || 0 == copy.entries)
         {
