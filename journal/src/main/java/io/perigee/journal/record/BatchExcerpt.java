@@ -135,14 +135,8 @@ public final class BatchExcerpt
         entriesLength = entry - distance;
         expandedLength = expanded;
         measuredScope = scope;
-        if (entry > end - SHORT_HEADER_LENGTH)
-        {
-            sameUpToLength = Integer.MAX_VALUE;
-        }
-        else
-        {
-            sameUpToLength = entries < maxCount && expanded < credit ? maxLength : 0;
-        }
+        sameUpToLength =
+            entry > end - SHORT_HEADER_LENGTH ? Integer.MAX_VALUE : limitIfDecisive(maxCount, maxLength, credit);
     }
 
     /** Whether the last {@link #measure} would have the same result with these arguments. May be false if it would. */
@@ -226,6 +220,12 @@ public final class BatchExcerpt
             run++;
         }
         return run;
+    }
+
+    /** The limit of the length, unless the count or the credit has ended the last measurement; then 0. */
+    private int limitIfDecisive(final long maxCount, final int maxLength, final long credit)
+    {
+        return count < maxCount && expandedLength < credit ? maxLength : 0;
     }
 
     private boolean tryAddModel(final byte[] base, final long header, final int model, final int room)
