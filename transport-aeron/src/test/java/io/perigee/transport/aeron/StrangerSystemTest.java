@@ -88,7 +88,10 @@ class StrangerSystemTest
     @Test
     void shouldTakeLittleForAStreamWhoseSenderReadsNoAnswers() throws Exception
     {
-        pair = new TransportPair(ChannelPreference.UDP).launch();
+        pair = new TransportPair(ChannelPreference.UDP);
+        // With more links, the length of the driver's counters would depend on the size of /dev/shm.
+        pair.serverContext.set(AeronServerContext.MAX_LINKS, 512);
+        pair.launch();
         send(setup(1, 16 * TERM_LENGTH), pair.serverContext.get(REQUEST_PORT));
         pair.await("answered", () ->
         {
