@@ -79,8 +79,8 @@ class QuotaTest extends AccessFixture
             fixture.runUntilIdle();
         }
 
-        // Beyond the quota, 32 links may get the reason of their refusal.
-        assertEquals(2 + 32, branches.stream().filter(ClientLink::isConnected).count());
+        // Beyond the quota, 63 links may get the reason of their refusal.
+        assertEquals(2 + 63, branches.stream().filter(ClientLink::isConnected).count());
         assertEquals(OK, connect(BOB).connectStatus);
     }
 
