@@ -77,8 +77,8 @@ final class ProductionCode
      * Where threads, locks and clocks of RocketMQ's shape are; whatever else has that shape is stepped from outside.
      * <ul>
      * <li>they start and end threads for the user: ClientInstance, ConsumeThreads, DefaultLitePullConsumer,
-     * DefaultMQProducer, DefaultMQPullConsumer, DefaultMQPushConsumer, MessageSender, QueueChangeMonitor,
-     * RunningConsumer, TaskThreads, TransactionMQProducer, CheckCalls;</li>
+     * DefaultMQProducer, DefaultMQPullConsumer, DefaultMQPushConsumer, QueueChangeMonitor,
+     * RunningConsumer, TaskThreads, TransactionMQProducer;</li>
      * <li>the user's threads meet ours there: InFlightLimit, OrderlyDispatcher, PendingRequest, PollDispatcher,
      * QueueWindow, ReplyAgent, SendOperation, TopicRoute, MessageReturn, ClientMonitor;</li>
      * <li>the clients of a process share them: ClientThreads, IoThreads, AdminAgent, SharedRunner,
@@ -113,13 +113,11 @@ final class ProductionCode
         "io.perigee.client.internal.producer.ClientInstance",
         "io.perigee.client.producer.DefaultMQProducer",
         "io.perigee.client.internal.producer.InFlightLimit",
-        "io.perigee.client.internal.producer.MessageSender",
         "io.perigee.client.internal.producer.PendingRequest",
         "io.perigee.client.internal.producer.ReplyAgent",
         "io.perigee.client.internal.producer.SendOperation",
         "io.perigee.client.internal.producer.TopicRoute",
         "io.perigee.client.producer.TransactionMQProducer",
-        "io.perigee.client.internal.producer.CheckCalls",
         "io.perigee.common.message.MessageClientIDSetter");
 
     /**
