@@ -54,7 +54,7 @@ public class ClientContext extends Settings<ClientContext>
         "perigee.client.id", "", "Name of the client in sessions; made from the process id if it is not set.")
         .inheriting(SharedDefaults::instanceName);
     public static final Setting<Integer> MAX_IN_FLIGHT = count(
-        "perigee.client.max.in.flight", 4096, 1, 65_536, "Messages of a publisher that may wait for responses.");
+        "perigee.client.max.in.flight", 16_384, 1, 65_536, "Messages of a publisher that may wait for responses.");
     public static final Setting<Integer> MAX_MESSAGE_LENGTH = size(
         "perigee.client.max.message.length", "4m", "1k", "64m", "Longest body of a message.");
     public static final Setting<Integer> CREDIT = size(

@@ -175,7 +175,7 @@ public final class PerigeeClient implements AutoCloseable
      * @param brokerName that has the queues; empty for the first one that is found.
      * @param queueId    the queue for offers and claims that pass only a body. An {@link OutgoingMessage} names its own
      *                   queue.
-     * @return the publisher, owned by the thread that uses it. It has at most 4096 sends in flight.
+     * @return the publisher, owned by the thread that uses it. It has at most 16,384 sends in flight.
      * @throws PerigeeException if the topic's name is much too long.
      */
     public Publisher addIdempotentPublisher(final String topic, final String brokerName, final int queueId)

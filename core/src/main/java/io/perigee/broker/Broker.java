@@ -27,9 +27,11 @@ import io.perigee.broker.lastvalue.LastValueFeed;
 import io.perigee.broker.member.RaftReplica;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.RecordVersions;
+import io.perigee.broker.producer.WindowGrant;
 import io.perigee.broker.replication.LogShipper;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.LargePayloadPool;
+import io.perigee.broker.request.ReplyPool;
 import io.perigee.broker.search.LastValueSearcher;
 import io.perigee.broker.search.Searcher;
 import io.perigee.broker.sequencer.LogSequencer;
@@ -457,8 +459,10 @@ public final class Broker implements AutoCloseable
             uncommitted, new GroupCommit(flushGate), features.all);
         role = BrokerRole.of(ctx, commitLog, sequencer, flushGate, tables.members);
         monitor = new BrokerMonitor(ctx, role, tables, features, commitLog, space);
+        final ReplyPool replyPool = new ReplyPool();
         final Duty ingress = new Ingress(ctx, requestAcceptor, ring,
-            new SendAdapter(ctx, slab, largePayloads, features.sendKinds()), features.newRequests(role, sequencer));
+            new SendAdapter(ctx, slab, largePayloads, features.sendKinds()), features.newRequests(role, sequencer),
+            replyPool);
         lastValues = new LastValueFeed(tables.lastValues.restoredValues());
         dispatcher = new Dispatcher(ctx, commitLog, topics, wakeQueue, lastValues, recovery.startPosition());
         final DamagedRecordReporter damaged = new DamagedRecordReporter(ctx.counters().corruptRecords(), role.repairs);
@@ -466,8 +470,8 @@ public final class Broker implements AutoCloseable
         final Delivery delivery = new Delivery(
             ctx, deliveryAcceptor, tables.groups, commitLog, consumeQueues, dispatcher, damaged, shipper);
         final DeferredReporter<String> slowClients = new DeferredReporter<>(ctx.counters().slowClients());
-        final Duty ack = new AckStage(
-            ctx, stages[1], ring, role.ackPolicy(), new SessionPublisher(ctx, logId()), slowClients);
+        final Duty ack = new AckStage(ctx, stages[1], ring, role.ackPolicy(),
+            new SessionPublisher(ctx, logId(), new WindowGrant(ctx, tables.producers)), replyPool, slowClients);
         final ThreadAllocations allocations = new ThreadAllocations(ctx.counters());
         final Housekeeping housekeeping = new Housekeeping(
             ctx, commitLog, consumeQueues, ring, allocations, slowClients, damaged);

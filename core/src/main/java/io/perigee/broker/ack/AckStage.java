@@ -5,7 +5,8 @@ import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.ClientSession;
 import io.perigee.broker.request.Clients;
 import io.perigee.broker.request.EventKind;
-import io.perigee.broker.request.ReplyRing;
+import io.perigee.broker.request.ReplyPool;
+import io.perigee.broker.request.ReplyQueue;
 import io.perigee.broker.request.Request;
 import io.perigee.broker.request.RunResults;
 import io.perigee.broker.session.SessionPublisher;
@@ -30,7 +31,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
  * Answers sends and requests: the last stage of the ring. Each duty cycle has these steps:
  * <ol>
  * <li>Events are taken in order, until one has to wait for its commit, for required slaves, or for a quorum to confirm
- *     the leader. Each result goes into the {@link ReplyRing} of its session.
+ *     the leader. Each result goes into the {@link ReplyQueue} of its session.
  * <li>After a change of term, the sessions of the ended term are closed.
  * <li>The {@link ResponsePublisher} sends the replies of each session in as few frames as possible.
  * <li>Sessions whose clients have not read for too long are closed.
@@ -53,6 +54,7 @@ public final class AckStage implements Duty, Clients
     private final Position commit;
     private final ReplicaState replica;
     private final ResponsePublisher responses;
+    private final ReplyPool replyPool;
     private final AtomicCounter repliesBlocked;
     private final ArrayList<ClientSession> sessions = new ArrayList<>();
     private final ArrayList<ClientSession> dirty = new ArrayList<>();
@@ -75,11 +77,13 @@ public final class AckStage implements Duty, Clients
         final EventRing<BrokerEvent> ring,
         final AckPolicy policy,
         final SessionPublisher publisher,
+        final ReplyPool replyPool,
         final DeferredReporter<String> slowClients)
     {
         this.stage = stage;
         this.ring = ring;
         this.responses = new ResponsePublisher(policy.level(), publisher::maxIdempotentInFlight);
+        this.replyPool = replyPool;
         this.slowClients = slowClients;
         this.publisher = publisher;
         this.positions = ctx.positions();
@@ -225,6 +229,7 @@ public final class AckStage implements Duty, Clients
         if (session.isReplying)
         {
             responses.drain(session);
+            session.replies.clear();
             sessions.remove(session);
             if (session.isDirty)
             {
@@ -367,7 +372,7 @@ public final class AckStage implements Duty, Clients
         session.blockedSinceNs = 0;
         if (session.isReplying)
         {
-            session.replies = new ReplyRing(session.maxInFlight);
+            session.replies = new ReplyQueue(replyPool);
             sessions.add(session);
             session.isStandby &= session.term.isFollowing();
             hasStandbys |= session.isStandby;

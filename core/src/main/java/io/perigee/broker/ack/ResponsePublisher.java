@@ -3,7 +3,7 @@ package io.perigee.broker.ack;
 import io.perigee.broker.request.ClientSession;
 import io.perigee.broker.request.Clients;
 import io.perigee.broker.request.Reply;
-import io.perigee.broker.request.ReplyRing;
+import io.perigee.broker.request.ReplyQueue;
 import io.perigee.broker.request.Request;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.MessageHeaderEncoder;
@@ -23,7 +23,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * </ol>
  * Invariants:
  * <ul>
- * <li>A reply leaves its ring only after the transport has taken its frame.
+ * <li>A reply leaves its queue only after the transport has taken its frame.
  * <li>The frames of a session have consecutive sequences.
  * </ul>
  */
@@ -57,11 +57,11 @@ final class ResponsePublisher
      */
     int drain(final ClientSession session)
     {
-        final ReplyRing replies = session.replies;
+        final ReplyQueue replies = session.replies;
         int answered = 0;
         while (!replies.isEmpty())
         {
-            final Request first = replies.row(0).request;
+            final Request first = replies.first().request;
             final int rowCount = null == first ? sendAck(session) : sendAnswer(session, first);
             if (0 == rowCount)
             {
@@ -80,15 +80,15 @@ final class ResponsePublisher
 
     private int sendAck(final ClientSession session)
     {
-        final ReplyRing replies = session.replies;
+        final ReplyQueue replies = session.replies;
         final Link link = session.link();
-        final int rowLimit = Math.min(
-            replies.size(), (link.maxFrameLengthBytes() - ACK_HEADER_LENGTH) / ACK_ROW_LENGTH);
+        final int rowLimit = (link.maxFrameLengthBytes() - ACK_HEADER_LENGTH) / ACK_ROW_LENGTH;
         int rowCount = 0;
-        while (rowCount < rowLimit && null == replies.row(rowCount).request)
+        for (Reply row = replies.first(); rowCount < rowLimit && null != row && null == row.request; row = row.next())
         {
             rowCount++;
         }
+
         if (!session.tryClaim(ACK_HEADER_LENGTH + rowCount * ACK_ROW_LENGTH))
         {
             return 0;
@@ -101,9 +101,9 @@ final class ResponsePublisher
             .level(level.ordinal())
             .maxIdempotentInFlight(maxIdempotentInFlight.getAsInt())
             .resultsCount(rowCount);
-        for (int i = 0; i < rowCount; i++)
+        Reply row = replies.first();
+        for (int i = 0; i < rowCount; i++, row = row.next())
         {
-            final Reply row = replies.row(i);
             results.next()
                 .requestSequence(row.requestSequence)
                 .position(row.position)

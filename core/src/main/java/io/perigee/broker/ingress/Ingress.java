@@ -5,6 +5,7 @@ import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.ClientSession;
 import io.perigee.broker.request.EventKind;
+import io.perigee.broker.request.ReplyPool;
 import io.perigee.broker.request.Request;
 import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.RequestTable;
@@ -62,6 +63,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     private final SendAdapter sendAdapter;
     private final RunAdapter runs;
     private final RequestTable requests;
+    private final ReplyPool replyPool;
     private final Authorization authorization;
     private final AuditQueue audit;
     private final AtomicCounter quotaHits;
@@ -88,13 +90,15 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         final LinkAcceptor acceptor,
         final EventRing<BrokerEvent> ring,
         final SendAdapter sendAdapter,
-        final RequestTable requests)
+        final RequestTable requests,
+        final ReplyPool replyPool)
     {
         super(ctx, acceptor, Lane.REQUEST);
         this.ring = ring;
         this.sendAdapter = sendAdapter;
         this.runs = sendAdapter.runs();
         this.requests = requests;
+        this.replyPool = replyPool;
         this.authorization = new Authorization(ctx.get(BrokerContext.ADMIN_TOKEN));
         this.audit = ctx.access().audit();
         this.quotaHits = ctx.counters().quotaHits();
@@ -169,7 +173,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     public FrameAction onFrame(final Link link, final DirectBuffer buffer, final int offset, final int length)
     {
         final ClientSession session = runs.session();
-        if (null != session && link == session.link() && session.inFlight() < session.maxInFlight && !isNextSampled() &&
+        if (null != session && link == session.link() && !isWindowFull(session) && !isNextSampled() &&
             !isPaused(session) && runs.join(buffer, offset, length))
         {
             charge(session, length);
@@ -207,7 +211,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         final ClientSession session, final int templateId, final DirectBuffer buffer, final int offset)
     {
         final boolean isSend = SendAdapter.isSend(templateId);
-        if (session.inFlight() >= session.maxInFlight || isSend && isPaused(session) || isRingFull())
+        if (isWindowFull(session) || isSend && isPaused(session) || isRingFull())
         {
             return FrameAction.ABORT;
         }
@@ -258,6 +262,11 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         session.closeStatus = status;
         sendAdapter.abandon(session);
         closing.add(session);
+    }
+
+    private boolean isWindowFull(final ClientSession session)
+    {
+        return session.inFlight() >= Math.min(session.maxInFlight, replyPool.windowLimit());
     }
 
     /** Returns OK, null to wait, or why the session must end. The event gets no kind if there is nothing to answer. */

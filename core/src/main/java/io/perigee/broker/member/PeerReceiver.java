@@ -80,6 +80,7 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
         {
             nextTickNs = nowNs + TICK_NS;
             ctx.replica().membersVersion = raft.commonVersion();
+            ctx.replica().membersSchemaVersion = commonSchemaVersion();
             publisher.closeLingering(nowNs);
             checkSessions();
             for (int i = 0; i < sessions().size(); i++)
@@ -181,6 +182,22 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
             .toList());
     }
 
+    private int commonSchemaVersion()
+    {
+        int version = MessageHeaderDecoder.SCHEMA_VERSION;
+        for (int i = 0; i < log.members().all().size(); i++)
+        {
+            final int id = log.members().all().get(i).id();
+            final PeerSession session = find(id);
+            if (id != ctx.replica().brokerId())
+            {
+                version = Math.min(version, null == session ? 0 : session.schemaVersion);
+            }
+        }
+
+        return version;
+    }
+
     private PeerSession find(final int memberId)
     {
         for (int i = 0; i < sessions().size(); i++)
@@ -241,6 +258,7 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
         final Member sender = Member.parse(hello.sender());
         session.members = Members.parse(hello.members()).toString();
         session.formatVersion = hello.formatVersion();
+        session.schemaVersion = header.version();
         final String difference = difference(sender, hello);
         if (null != difference)
         {

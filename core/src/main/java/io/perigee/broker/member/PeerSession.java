@@ -12,6 +12,7 @@ final class PeerSession extends Session
     /** As that member is configured. */
     String members;
     int formatVersion;
+    int schemaVersion;
     boolean hasToken;
 
     final long openedNs;

@@ -7,12 +7,14 @@ import java.util.Arrays;
 /**
  * An idempotent producer: its epoch, and where its last sends are stored. A send is one message or one batch, named by
  * the sequence of its first message. The ring of sends grows up to {@link #NARROW_SENDS}, and the table widens it to
- * {@link #MAX_SENDS} if it has room. A full ring forgets its oldest send.
+ * {@link #WIDE_SENDS} and then to {@link #MAX_SENDS} if it has room. A full ring forgets its oldest send. The sequences
+ * in a ring rise, because a send that arrives after later ones is refused.
  */
 public final class Producer
 {
     /** Sends that are remembered at most. */
     static final int MAX_SENDS = ProducerSequence.MAX_GRANTED;
+    static final int WIDE_SENDS = 4096;
     static final int NARROW_SENDS = ProducerSequence.MAX_UNANSWERED;
     /** Result of {@link #find(long)}: the send is not stored. */
     public static final int NOT_STORED = -1;
@@ -89,19 +91,25 @@ public final class Producer
         {
             return NOT_STORED;
         }
-        // Single messages have consecutive sequences.
-        final long guess = count - 1 - (highestSequence - sequence);
-        if (guess >= 0 && sequence == sequence((int)guess))
+        int low = 0;
+        int high = count - 1;
+        while (low <= high)
         {
-            return (int)guess;
-        }
-        for (int i = count - 1; i >= 0; i--)
-        {
-            if (sequence == sequence(i))
+            final int middle = low + high >>> 1;
+            if (sequence == sequence(middle))
             {
-                return i;
+                return middle;
+            }
+            if (sequence > sequence(middle))
+            {
+                low = middle + 1;
+            }
+            else
+            {
+                high = middle - 1;
             }
         }
+
         return sequence > forgottenSequence ? NOT_STORED : FORGOTTEN;
     }
 
@@ -158,6 +166,7 @@ public final class Producer
         final int recordLength,
         final long endPosition)
     {
+        assert !hasPassed(sequence) : "the sequences of a producer's sends rise";
         if (count == capacity())
         {
             makeRoom();
@@ -192,9 +201,16 @@ public final class Producer
         return Math.min(NARROW_SENDS, capacity());
     }
 
-    boolean needsWidening()
+    /** The room that the ring takes beyond that of a narrow one. */
+    int extraCapacity()
     {
-        return NARROW_SENDS == count && NARROW_SENDS == capacity() && 0 == sendsUntilWidening;
+        return capacity() - narrowCapacity();
+    }
+
+    /** Whether the next send would displace one, although the ring may be longer. */
+    boolean needsWidening(final int window)
+    {
+        return count == capacity() && count >= NARROW_SENDS && count < window && 0 == sendsUntilWidening;
     }
 
     /** Position of the last send, or -1. */

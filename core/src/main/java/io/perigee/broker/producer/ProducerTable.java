@@ -21,6 +21,9 @@ import java.util.stream.Stream;
 /**
  * The idempotent producers that have sent last, as far as their sends fit a limit. A full table drops its oldest sends:
  * it narrows the ring of the slowest producer, or forgets the one that was silent for longest. One owner.
+ * <p>
+ * A ring widens up to the table's {@link #window()}. The widest rings are for a few busy producers: many would narrow
+ * each other's rings, and their windows together keep the disk busy anyway.
  * <pre>
  *   row PRODUCER   id: epoch; producerId i64, forgottenSequence i64, for each send: sequence i64, position i64,
  *                  queueOffset i64, length of the first record i32, length of all its records i32
@@ -32,7 +35,8 @@ public final class ProducerTable implements ReplicatedTable
 {
     /** Room for this many sends, of 32 bytes each, is shared by all producers. */
     public static final int MAX_SENDS = 1024 * Producer.NARROW_SENDS;
-    private static final int WIDENING = Producer.MAX_SENDS - Producer.NARROW_SENDS;
+    /** The busy producers are counted after so many sends. */
+    private static final int SENDS_PER_REVIEW = Producer.MAX_SENDS;
     private static final int SENDS_PER_ROW = 128;
     private static final long NONE_FORGOTTEN = -1;
     /** No client may use it. */
@@ -43,6 +47,11 @@ public final class ProducerTable implements ReplicatedTable
     private final int maxSends;
     /** Of all rings, if they were narrow. Older versions compute the same from a snapshot. */
     private int capacity;
+    /** The room that the widened rings take beyond {@link #capacity}. */
+    private int extraCapacity;
+    private int sendsUntilReview = SENDS_PER_REVIEW;
+    private long reviewedPosition;
+    private volatile int window;
     /** A full table narrows one ring for each that it widens, and then allocates none. */
     private long[] spareRing;
     private Producer oldest;
@@ -61,6 +70,7 @@ public final class ProducerTable implements ReplicatedTable
     public ProducerTable(final int maxSends)
     {
         this.maxSends = maxSends;
+        this.window = windowFor(1);
     }
 
     /**
@@ -79,6 +89,12 @@ public final class ProducerTable implements ReplicatedTable
     {
         // A producer that is forgotten takes much less than half of the table with it.
         return wasIncomplete || capacity > maxSends / 2;
+    }
+
+    /** The number of sends that the table now remembers for a busy producer. Any thread. */
+    public int window()
+    {
+        return window;
     }
 
     /** The producer whose last send is the oldest, null if there is none. */
@@ -108,17 +124,20 @@ public final class ProducerTable implements ReplicatedTable
         final long endPosition)
     {
         final Producer producer = begin(producerId, epoch, isIncomplete() ? sequence - 1 : NONE_FORGOTTEN);
-        if (producer.needsWidening())
+        if (producer.needsWidening(window))
         {
-            spareRing = producer.resize(Producer.MAX_SENDS, spareRing);
-            widened.add(producer);
+            resize(producer, producer.count() < Producer.WIDE_SENDS ? Producer.WIDE_SENDS : Producer.MAX_SENDS);
         }
         final int capacityBefore = producer.narrowCapacity();
         producer.add(sequence, position, queueOffset, recordLength, endPosition);
         capacity += producer.narrowCapacity() - capacityBefore;
-        while (capacity + widened.size() * WIDENING > maxSends && oldest != newest)
+        while (capacity + extraCapacity > maxSends && oldest != newest)
         {
             shrink();
+        }
+        if (0 == --sendsUntilReview)
+        {
+            reviewWindow(position);
         }
     }
 
@@ -207,6 +226,8 @@ public final class ProducerTable implements ReplicatedTable
         }
 
         begin(producerId, row.id(), forgottenSequence);
+        // The sends of a snapshot are not in the order of the log, so they do not show which producers are busy.
+        sendsUntilReview = SENDS_PER_REVIEW;
         while (row.hasMore())
         {
             final long sequence = row.getLong();
@@ -216,6 +237,7 @@ public final class ProducerTable implements ReplicatedTable
             final int length = row.getInt();
             row.check(position >= 0 && queueOffset >= 0 && recordLength > 0 && recordLength <= length);
             add(producerId, row.id(), sequence, position, queueOffset, recordLength, position + length);
+            reviewedPosition = Math.max(reviewedPosition, position + length);
         }
 
         return true;
@@ -302,6 +324,11 @@ public final class ProducerTable implements ReplicatedTable
         for (int i = 0; i < widened.size(); i++)
         {
             final Producer producer = widened.get(i);
+            if (Producer.NARROW_SENDS + producer.extraCapacity() > window)
+            {
+                resize(producer, window);
+                return;
+            }
             slowest = null == slowest || producer.narrowedPosition() < slowest.narrowedPosition() ? producer : slowest;
         }
 
@@ -313,9 +340,39 @@ public final class ProducerTable implements ReplicatedTable
         }
         else
         {
-            spareRing = slowest.resize(Producer.NARROW_SENDS, spareRing);
-            widened.remove(slowest);
+            resize(slowest, Producer.NARROW_SENDS);
         }
+    }
+
+    private void resize(final Producer producer, final int newCapacity)
+    {
+        extraCapacity -= producer.extraCapacity();
+        spareRing = producer.resize(newCapacity, spareRing);
+        extraCapacity += producer.extraCapacity();
+        widened.remove(producer);
+        if (newCapacity > Producer.NARROW_SENDS)
+        {
+            widened.add(producer);
+        }
+    }
+
+    /** The widest rings are allowed if those of all busy producers fit half of the table. */
+    private int windowFor(final int busyCount)
+    {
+        return busyCount <= maxSends / 2 / Producer.MAX_SENDS ? Producer.MAX_SENDS : Producer.WIDE_SENDS;
+    }
+
+    /** A producer is busy if it has filled a narrow ring, and has sent since the last review. */
+    private void reviewWindow(final long position)
+    {
+        int busyCount = 0;
+        for (Producer it = newest; null != it && it.lastPosition() >= reviewedPosition; it = it.older)
+        {
+            busyCount += it.count() >= Producer.NARROW_SENDS ? 1 : 0;
+        }
+        window = windowFor(busyCount);
+        reviewedPosition = position;
+        sendsUntilReview = SENDS_PER_REVIEW;
     }
 
     /** Its ring is narrow: the narrowed position of a wide one is not after its last position. */

@@ -72,7 +72,7 @@ public final class ClientSession extends Session
     private final Set<Map.Entry<Right, String>> heldRights = ConcurrentHashMap.newKeySet();
 
     /** Ack stage: answers that were not sent yet; made when the session connects. */
-    public ReplyRing replies;
+    public ReplyQueue replies;
     /** Ack stage: the last notice, null without one, and how many of its parts are still to be sent. */
     public Clients.Notice notice;
     public int unsentParts;

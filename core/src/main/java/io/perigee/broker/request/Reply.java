@@ -2,7 +2,7 @@ package io.perigee.broker.request;
 
 /**
  * The answer to a run of sends, or the place of a {@link Request} among those.
- * Preallocated and reused by {@link ReplyRing}.
+ * Reused through the {@link ReplyPool}.
  */
 public final class Reply
 {
@@ -20,4 +20,11 @@ public final class Reply
     public int runLength;
     /** Whether the answers to further sends may join it. */
     boolean isOpen;
+    Reply next;
+
+    /** The following row of its {@link ReplyQueue}; null for the last one. */
+    public Reply next()
+    {
+        return next;
+    }
 }

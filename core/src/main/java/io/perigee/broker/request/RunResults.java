@@ -1,6 +1,7 @@
 package io.perigee.broker.request;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ProducerSequence;
 
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class RunResults
 {
     /** Twice the default window of a publisher; a power of two. */
-    private static final int CAPACITY = 8192;
+    private static final int CAPACITY = 2 * ProducerSequence.MAX_GRANTED;
 
     private final Row[] rows = new Row[CAPACITY];
     private final AtomicLong head = new AtomicLong();
@@ -61,7 +62,7 @@ public final class RunResults
     /**
      * Ack stage: add the answers of a run. A status of the event itself applies to each message that was not refused.
      */
-    static void answer(final BrokerEvent run, final ReplyRing replies)
+    static void answer(final BrokerEvent run, final ReplyQueue replies)
     {
         long sequence = run.requestSequence;
         for (int i = 0; i < run.resultCount; i++)

@@ -14,6 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 
 import static io.perigee.broker.config.BrokerContext.KEEP_ALIVE_INTERVAL;
 import static io.perigee.broker.config.BrokerContext.MAX_ATTRIBUTES_LENGTH;
@@ -30,15 +31,12 @@ public final class SessionPublisher
     /** To close a link at once could take its last frame back. */
     private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_FRAME_LENGTH = 1024;
-    /** Brokers that support this record version remember {@link ProducerSequence#MAX_GRANTED} sends of a producer. */
-    private static final int GRANT_VERSION = 6;
 
     private final BrokerContext ctx;
     private final long logId;
     private final SessionCloseHistory history;
     private final long keepAliveIntervalNs;
-    private final boolean isMember;
-    private final boolean mayBeDowngraded;
+    private final IntSupplier windowGrant;
     private final ArrayDeque<Session> lingering = new ArrayDeque<>();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final ConnectReplyEncoder connectReplyEncoder = new ConnectReplyEncoder();
@@ -47,15 +45,20 @@ public final class SessionPublisher
     private final ErrorReplyEncoder errorReplyEncoder = new ErrorReplyEncoder();
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[MAX_FRAME_LENGTH]);
 
+    /** For a lane that takes no sends. */
     public SessionPublisher(final BrokerContext ctx, final long logId)
+    {
+        this(ctx, logId, () -> ProducerSequence.MAX_UNANSWERED);
+    }
+
+    /** @param windowGrant supplies {@link #maxIdempotentInFlight()}. */
+    public SessionPublisher(final BrokerContext ctx, final long logId, final IntSupplier windowGrant)
     {
         this.ctx = ctx;
         this.logId = logId;
         this.history = new SessionCloseHistory(ctx.get(MAX_SESSIONS));
         this.keepAliveIntervalNs = ctx.get(KEEP_ALIVE_INTERVAL);
-        this.isMember = 0 != ctx.get(BrokerContext.MEMBER_ID);
-        final int maxVersion = ctx.get(BrokerContext.MAX_RECORD_VERSION);
-        this.mayBeDowngraded = 0 != maxVersion && maxVersion < GRANT_VERSION;
+        this.windowGrant = windowGrant;
     }
 
     /**
@@ -159,15 +162,10 @@ public final class SessionPublisher
         lingering.clear();
     }
 
-    /**
-     * An older program must not get more repeats than it remembers: a Raft member after an election, or this broker
-     * after a downgrade. A promoted slave has another log, so it gets no repeats.
-     */
+    /** The sends of an idempotent producer that may be unanswered from now on. */
     public int maxIdempotentInFlight()
     {
-        final boolean mayBeOlder = mayBeDowngraded || isMember && ctx.replica().membersVersion < GRANT_VERSION;
-        return mayBeOlder && ctx.versions().committed() < GRANT_VERSION ?
-            ProducerSequence.MAX_UNANSWERED : ProducerSequence.MAX_GRANTED;
+        return windowGrant.getAsInt();
     }
 
     private void linger(final Session session, final long nowNs)

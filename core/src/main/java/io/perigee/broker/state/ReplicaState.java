@@ -40,6 +40,8 @@ public final class ReplicaState
     public volatile int memberCount;
     /** The highest record version that all other members are known to support. */
     public volatile int membersVersion;
+    /** The lowest schema version of the other members' frames; 0 while one of them is not connected. */
+    public volatile int membersSchemaVersion;
     /** Its leader; 0 if none is known. The sequencer. */
     public volatile int leaderId;
     /** Whether this member cannot yet replace another one in a majority. The sequencer. */

@@ -57,8 +57,6 @@ class ProducerTableTest
         add(table, 1, 0);
         add(table, 1, 2);
         assertEquals(Producer.NOT_STORED, table.get(1).find(1));
-        add(table, 1, 1);
-        assertEquals(2, table.get(1).find(1));
         assertEquals(1, table.get(1).find(2));
     }
 
@@ -127,7 +125,7 @@ class ProducerTableTest
         final int maxSends = 16 * Producer.NARROW_SENDS;
         final ProducerTable shared = new ProducerTable(maxSends);
         long fastSequence = 0;
-        for (int sequence = 0; sequence < 2 * Producer.MAX_SENDS; sequence++)
+        for (int sequence = 0; sequence < 2 * Producer.WIDE_SENDS; sequence++)
         {
             for (int id = 2; id <= 12; id++)
             {
@@ -136,7 +134,7 @@ class ProducerTableTest
             }
 
             int count = shared.get(1).count();
-            assertEquals(Math.min(fastSequence, Producer.MAX_SENDS), count);
+            assertEquals(Math.min(fastSequence, Producer.WIDE_SENDS), count);
             for (int id = 2; id <= 12; id++)
             {
                 final Producer slow = shared.get(id);
@@ -159,7 +157,7 @@ class ProducerTableTest
         }
         for (int id = 1; id <= 30; id++)
         {
-            for (int sequence = 0; sequence < Producer.MAX_SENDS; sequence++)
+            for (int sequence = 0; sequence < Producer.WIDE_SENDS; sequence++)
             {
                 add(shared, id, sequence);
             }
@@ -172,6 +170,35 @@ class ProducerTableTest
             }
         }
         assertNull(shared.get(1));
+    }
+
+    @Test
+    void shouldRememberItsWindowForEachBusyProducerWhileTheirNumberChanges()
+    {
+        final ProducerTable shared = new ProducerTable();
+        final long[] sequences = new long[201];
+        for (final int busyCount : new int[]{32, 200, 33, 1})
+        {
+            for (int run = 0; run < 2 * Producer.MAX_SENDS / 64; run++)
+            {
+                for (int id = 1; id <= busyCount; id++)
+                {
+                    for (int i = 0; i < 64; i++)
+                    {
+                        add(shared, id, sequences[id]++);
+                    }
+                }
+            }
+
+            assertEquals(busyCount > 32 ? 4096 : 16_384, shared.window());
+            int count = 0;
+            for (int id = 1; id <= busyCount; id++)
+            {
+                assertTrue(shared.get(id).find(sequences[id] - shared.window()) >= 0, id + " of " + busyCount);
+                count += shared.get(id).count();
+            }
+            assertTrue(count <= ProducerTable.MAX_SENDS);
+        }
     }
 
     @Test

@@ -5,7 +5,10 @@ import io.perigee.journal.record.RecordFormat;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.PeerHelloDecoder;
 import io.perigee.protocol.SendAckDecoder;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -27,6 +30,22 @@ class RaftProducerWindowTest extends RaftFixture
 
         set.members.forEach(SimulatedReplica::close);
         settle();
+        assertEquals(16_384, grant());
+    }
+
+    @Test
+    void shouldGrantTheWindowOfVersion04WhileAMemberHasItsSchema()
+    {
+        create(3, AckLevel.DURABLE);
+        set.network.tap((senderId, receiverId, buffer, offset, length) ->
+        {
+            if (PeerHelloDecoder.TEMPLATE_ID == FrameGuard.check(buffer, offset, length))
+            {
+                new MessageHeaderEncoder().wrap(new UnsafeBuffer(buffer, offset, length), 0).version(13);
+            }
+        });
+        settle();
+
         assertEquals(4096, grant());
     }
 

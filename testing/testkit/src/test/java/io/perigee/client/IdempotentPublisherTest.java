@@ -68,6 +68,11 @@ class IdempotentPublisherTest extends ClientFixture
     @Test
     void shouldHaveTheWindowOfOtherPublishersUnlessTheBrokerMayBeDowngraded()
     {
+        assertEquals(16_384, publisher.maxInFlight());
+
+        broker.restartEmpty((ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, 6));
+        reconnect();
+
         assertEquals(4096, publisher.maxInFlight());
 
         broker.restartEmpty((ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, 5));
@@ -80,7 +85,7 @@ class IdempotentPublisherTest extends ClientFixture
     void shouldFollowTheGrantOfEachAnswer()
     {
         edit(SendAckEncoder.TEMPLATE_ID, 1, (frame) -> new SendAckEncoder().wrap(frame, 0).maxIdempotentInFlight(0));
-        for (final int window : new int[]{1024, 4096})
+        for (final int window : new int[]{1024, 16_384})
         {
             publisher.offer(body, 0, 5);
             assertTrue(publisher.awaitAnswers(TIMEOUT));

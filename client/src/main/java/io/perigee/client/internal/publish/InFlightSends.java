@@ -30,14 +30,16 @@ final class InFlightSends
     private static final long ANSWERED = 0;
     private static final long UNSENT = -1;
     private static final int REPEATS_PER_CALL = 64;
+    /** The arrays are longer only if more sends have been in flight at once. */
+    private static final int INITIAL_SLOTS = 4096;
 
     private final SendCopies copies;
     private final StepEpoch stepEpoch = new StepEpoch();
-    private final long[] sequences;
-    private final long[] publicSequences;
-    private final long[] copyPositions;
-    private final int mask;
     private final int capacity;
+    private long[] sequences;
+    private long[] publicSequences;
+    private long[] copyPositions;
+    private int mask;
     /** Sends that may be unanswered in this session; 0 without one. */
     private int window;
     private long head;
@@ -57,7 +59,7 @@ final class InFlightSends
     {
         this.copies = copies;
         this.capacity = capacity;
-        sequences = new long[BitUtil.findNextPositivePowerOfTwo(capacity)];
+        sequences = new long[BitUtil.findNextPositivePowerOfTwo(Math.min(capacity, INITIAL_SLOTS))];
         publicSequences = new long[sequences.length];
         copyPositions = new long[sequences.length];
         Arrays.fill(copyPositions, NO_COPY);
@@ -104,6 +106,11 @@ final class InFlightSends
     /** A send was written. Returns its public sequence. */
     long add(final long sequence, final long copyPosition)
     {
+        if (size() == sequences.length)
+        {
+            grow();
+        }
+
         final int slot = (int)tail & mask;
         sequences[slot] = sequence;
         publicSequences[slot] = sequenceBase + sequence;
@@ -154,13 +161,25 @@ final class InFlightSends
     /** Do not write a send again: its outcome is unknown when its session ends. */
     void giveUp(final long publicSequence)
     {
-        for (long index = head; index < tail; index++)
+        long low = head;
+        long high = tail;
+        while (low < high)
         {
-            final int slot = (int)index & mask;
-            if (publicSequence == publicSequences[slot] && copyPositions[slot] >= 0)
+            final long middle = low + high >>> 1;
+            if (publicSequences[(int)middle & mask] < publicSequence)
             {
-                copyPositions[slot] = ~copyPositions[slot];
+                low = middle + 1;
             }
+            else
+            {
+                high = middle;
+            }
+        }
+
+        final int slot = (int)low & mask;
+        if (low < tail && publicSequence == publicSequences[slot] && copyPositions[slot] >= 0)
+        {
+            copyPositions[slot] = ~copyPositions[slot];
         }
     }
 
@@ -376,6 +395,13 @@ final class InFlightSends
 
     private long indexOf(final long sequence, final long from)
     {
+        // Sequences are mostly consecutive, and a search for each send of a full window would take long.
+        final long guess = from + sequence - sequences[(int)from & mask];
+        if (guess >= from && guess < tail && sequence == sequences[(int)guess & mask])
+        {
+            return guess;
+        }
+
         long index = from;
         while (index < tail && sequences[(int)index & mask] != sequence)
         {
@@ -383,6 +409,23 @@ final class InFlightSends
         }
 
         return index;
+    }
+
+    /** Each array is repeated, so that every index finds its value under the wider mask. */
+    private void grow()
+    {
+        sequences = doubled(sequences);
+        publicSequences = doubled(publicSequences);
+        copyPositions = doubled(copyPositions);
+        mask = sequences.length - 1;
+    }
+
+    private static long[] doubled(final long[] values)
+    {
+        final long[] longer = Arrays.copyOf(values, 2 * values.length);
+        System.arraycopy(values, 0, longer, values.length, values.length);
+
+        return longer;
     }
 
     private void report(

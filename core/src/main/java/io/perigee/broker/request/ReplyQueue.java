@@ -1,39 +1,29 @@
 package io.perigee.broker.request;
 
-import org.agrona.BitUtil;
-
-import java.util.Arrays;
-
 /**
- * Answers of one session that were not sent yet, in the order of the requests. It starts small, because few sessions
- * need more, and grows to as many rows as the session may have requests in flight, so that it is never full. Owned by
- * the ack stage.
+ * Answers of one session that were not sent yet, in the order of the requests: a list of rows from the
+ * {@link ReplyPool}. Owned by the ack stage.
  */
-public final class ReplyRing
+public final class ReplyQueue
 {
-    private static final int INITIAL_ROWS = 64;
+    private final ReplyPool pool;
+    private Reply first;
+    private Reply last;
 
-    private final int maxRows;
-    private Reply[] rows;
-    private int head;
-    private int tail;
-
-    public ReplyRing(final int maxInFlight)
+    public ReplyQueue(final ReplyPool pool)
     {
-        maxRows = BitUtil.findNextPositivePowerOfTwo(maxInFlight);
-        rows = new Reply[Math.min(INITIAL_ROWS, maxRows)];
-        Arrays.setAll(rows, (i) -> new Reply());
+        this.pool = pool;
     }
 
     public boolean isEmpty()
     {
-        return head == tail;
+        return null == first;
     }
 
-    /** How many rows there are; a run of sends is one. */
-    public int size()
+    /** The oldest row; null if there is none. A run of sends is one row. */
+    public Reply first()
     {
-        return tail - head;
+        return first;
     }
 
     /** Add the answer to a send that is done. */
@@ -67,8 +57,7 @@ public final class ReplyRing
         final long position,
         final int recordLength)
     {
-        final Reply last = row(size() - 1);
-        if (head != tail && last.isOpen && 0 == (status | last.status) &&
+        if (null != last && last.isOpen && 0 == (status | last.status) &&
             queueId == last.queueId && recordLength == last.recordLength &&
             requestSequence == last.requestSequence + last.runLength &&
             queueOffset == last.queueOffset + last.runLength &&
@@ -82,28 +71,20 @@ public final class ReplyRing
     }
 
     /**
-     * A row that was not sent yet.
-     *
-     * @param i from 0 to {@link #size()} less one.
-     * @return the row, until it is removed.
-     */
-    public Reply row(final int i)
-    {
-        return rows[head + i & rows.length - 1];
-    }
-
-    /**
      * Remove the first rows, which have been sent.
      *
-     * @param rowCount of them.
+     * @param rowCount of them, at least one.
      * @return how many requests they answer.
      */
     public int remove(final int rowCount)
     {
+        final Reply removed = first;
+        Reply row = null;
         int requests = 0;
         for (int i = 0; i < rowCount; i++)
         {
-            final Reply row = row(i);
+            row = first;
+            first = row.next;
             requests += row.runLength;
             if (null != row.request)
             {
@@ -111,9 +92,19 @@ public final class ReplyRing
                 row.request = null;
             }
         }
-        head += rowCount;
+        last = null == first ? null : last;
+        pool.release(removed, row, rowCount);
 
         return requests;
+    }
+
+    /** Drop the rows of a session that has ended. */
+    public void clear()
+    {
+        while (!isEmpty())
+        {
+            remove(1);
+        }
     }
 
     private Reply addRow(
@@ -125,12 +116,17 @@ public final class ReplyRing
         final long position,
         final int recordLength)
     {
-        if (size() == rows.length)
+        final Reply row = pool.take();
+        if (null == last)
         {
-            grow();
+            first = row;
         }
-        tail++;
-        final Reply row = row(size() - 1);
+        else
+        {
+            last.next = row;
+        }
+        last = row;
+
         row.requestSequence = requestSequence;
         row.runLength = count;
         row.status = status;
@@ -140,18 +136,5 @@ public final class ReplyRing
         row.recordLength = recordLength;
 
         return row;
-    }
-
-    private void grow()
-    {
-        if (rows.length == maxRows)
-        {
-            throw new IllegalStateException("more answers than requests in flight: " + maxRows);
-        }
-        final Reply[] longer = new Reply[2 * rows.length];
-        Arrays.setAll(longer, (i) -> i < rows.length ? row(i) : new Reply());
-        tail = rows.length;
-        head = 0;
-        rows = longer;
     }
 }

@@ -3,14 +3,19 @@ package io.perigee.broker.request;
 import io.perigee.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-class ReplyRingTest
+class ReplyQueueTest
 {
     private static final int MAX_IN_FLIGHT = 8;
 
-    private final ReplyRing replies = new ReplyRing(MAX_IN_FLIGHT);
+    private final ReplyPool pool = new ReplyPool();
+    private final ReplyQueue replies = new ReplyQueue(pool);
 
     @Test
     void shouldGatherEvenStridesInOneRow()
@@ -19,8 +24,8 @@ class ReplyRingTest
         replies.add(send(2, 1240, 6, 240));
         replies.add(send(3, 1480, 7, 240));
 
-        assertEquals(1, replies.size());
-        final Reply row = replies.row(0);
+        assertEquals(1, size());
+        final Reply row = replies.first();
         assertEquals(3, row.runLength);
         assertEquals(1, row.requestSequence);
         assertEquals(1000, row.position);
@@ -38,7 +43,7 @@ class ReplyRingTest
         replies.add(send(5, 1736, 9, 248));
         replies.add(send(6, 9999, 10, 248));
 
-        assertEquals(5, replies.size());
+        assertEquals(5, size());
     }
 
     @Test
@@ -51,7 +56,7 @@ class ReplyRingTest
         replies.add(first);
         replies.add(second);
 
-        assertEquals(2, replies.size());
+        assertEquals(2, size());
     }
 
     @Test
@@ -65,10 +70,40 @@ class ReplyRingTest
                 replies.add(send(sequence, sequence * 1000, sequence * 2, 240));
                 sequence++;
             }
-            assertEquals(MAX_IN_FLIGHT, replies.size());
-            assertEquals(sequence - MAX_IN_FLIGHT, replies.row(0).requestSequence);
+            assertEquals(MAX_IN_FLIGHT, size());
+            assertEquals(sequence - MAX_IN_FLIGHT, replies.first().requestSequence);
             assertEquals(MAX_IN_FLIGHT, replies.remove(MAX_IN_FLIGHT));
         }
+    }
+
+    @Test
+    void shouldLimitAllWindowsWhileClientsLeaveTooManyAnswersUnread()
+    {
+        final ReplyQueue unread = new ReplyQueue(pool);
+        for (int sequence = 1; sequence < ReplyPool.SHARED_ROWS; sequence++)
+        {
+            unread.add(send(sequence, 0, 0, 240));
+        }
+        assertEquals(Integer.MAX_VALUE, pool.windowLimit());
+
+        replies.add(send(1, 1000, 5, 240));
+        replies.add(send(2, 2000, 9, 240));
+        assertEquals(1024, pool.windowLimit());
+
+        unread.clear();
+        replies.add(send(3, 3000, 7, 240));
+        assertEquals(Integer.MAX_VALUE, pool.windowLimit());
+        assertEquals(List.of(5L, 9L, 7L), rows().map((row) -> row.queueOffset).toList());
+    }
+
+    private Stream<Reply> rows()
+    {
+        return Stream.iterate(replies.first(), Objects::nonNull, Reply::next);
+    }
+
+    private long size()
+    {
+        return rows().count();
     }
 
     private static BrokerEvent send(
