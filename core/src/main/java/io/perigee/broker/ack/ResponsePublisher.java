@@ -84,8 +84,10 @@ final class ResponsePublisher
         final Link link = session.link();
         final int rowLimit = (link.maxFrameLengthBytes() - ACK_HEADER_LENGTH) / ACK_ROW_LENGTH;
         int rowCount = 0;
-        for (Reply row = replies.first(); rowCount < rowLimit && null != row && null == row.request; row = row.next())
+        Reply row = replies.first();
+        while (rowCount < rowLimit && null != row && null == row.request)
         {
+            row = replies.after(row);
             rowCount++;
         }
 
@@ -101,8 +103,8 @@ final class ResponsePublisher
             .level(level.ordinal())
             .maxIdempotentInFlight(maxIdempotentInFlight.getAsInt())
             .resultsCount(rowCount);
-        Reply row = replies.first();
-        for (int i = 0; i < rowCount; i++, row = row.next())
+        row = replies.first();
+        for (int i = 0; i < rowCount; i++, row = replies.after(row))
         {
             results.next()
                 .requestSequence(row.requestSequence)

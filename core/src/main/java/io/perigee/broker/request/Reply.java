@@ -20,11 +20,14 @@ public final class Reply
     public int runLength;
     /** Whether the answers to further sends may join it. */
     boolean isOpen;
+    /** The following row of its block. After the last one, the first row of its queue's next block. */
     Reply next;
+    boolean endsBlock;
+    final Reply firstOfBlock;
 
-    /** The following row of its {@link ReplyQueue}; null for the last one. */
-    public Reply next()
+    /** @param firstOfBlock null if this is that row. */
+    Reply(final Reply firstOfBlock)
     {
-        return next;
+        this.firstOfBlock = null == firstOfBlock ? this : firstOfBlock;
     }
 }

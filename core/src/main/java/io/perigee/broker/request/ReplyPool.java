@@ -2,26 +2,31 @@ package io.perigee.broker.request;
 
 import io.perigee.protocol.ProducerSequence;
 
+import java.util.ArrayList;
+
 /**
  * The rows that the {@link ReplyQueue}s of all sessions share. The pool grows to the most rows that have waited at
  * once, and limits the windows of the sessions so that clients that do not read cannot fill the heap. Owned by the ack
  * stage.
+ * <p>
+ * Rows are handed out in blocks, which are lists that stay neighbours in memory.
  */
 public final class ReplyPool
 {
     /** Rows that may wait before the windows shrink; each takes about 56 bytes. */
     static final int SHARED_ROWS = 16 * ProducerSequence.MAX_GRANTED;
+    static final int BLOCK_ROWS = 64;
 
-    private static final int INITIAL_ROWS = 1024;
+    private static final int INITIAL_BLOCKS = 16;
 
-    private Reply free;
-    private int rowCount;
-    private int takenCount;
+    /** The first row of each free block. */
+    private final ArrayList<Reply> free = new ArrayList<>();
+    private int blockCount;
     private volatile boolean isExhausted;
 
     public ReplyPool()
     {
-        grow(INITIAL_ROWS);
+        grow(INITIAL_BLOCKS);
     }
 
     /** The most unanswered requests that a session may have now, whatever it was granted. Any thread. */
@@ -30,44 +35,50 @@ public final class ReplyPool
         return isExhausted ? ProducerSequence.MAX_UNANSWERED : Integer.MAX_VALUE;
     }
 
+    /** Returns the first row of a block. */
     Reply take()
     {
-        if (null == free)
+        if (free.isEmpty())
         {
-            grow(Math.min(rowCount, ProducerSequence.MAX_GRANTED));
-        }
-        if (++takenCount == SHARED_ROWS)
-        {
-            isExhausted = true;
+            grow(Math.min(blockCount, ProducerSequence.MAX_GRANTED / BLOCK_ROWS));
         }
 
-        final Reply row = free;
-        free = row.next;
-        row.next = null;
+        final Reply first = free.remove(free.size() - 1);
+        checkExhausted();
 
-        return row;
+        return first;
     }
 
-    /** Return a list of rows that hold no request. */
-    void release(final Reply first, final Reply last, final int count)
+    /** Return the block of a row. None of its rows holds a request. */
+    void release(final Reply row)
     {
-        last.next = free;
-        free = first;
-        takenCount -= count;
-        if (isExhausted && takenCount < SHARED_ROWS)
+        free.add(row.firstOfBlock);
+        checkExhausted();
+    }
+
+    private void checkExhausted()
+    {
+        final boolean areAllTaken = blockCount - free.size() >= SHARED_ROWS / BLOCK_ROWS;
+        if (isExhausted != areAllTaken)
         {
-            isExhausted = false;
+            isExhausted = areAllTaken;
         }
     }
 
     private void grow(final int count)
     {
+        blockCount += count;
+        free.ensureCapacity(blockCount);
         for (int i = 0; i < count; i++)
         {
-            final Reply row = new Reply();
-            row.next = free;
-            free = row;
+            Reply row = new Reply(null);
+            free.add(row);
+            for (int n = 1; n < BLOCK_ROWS; n++)
+            {
+                row.next = new Reply(row.firstOfBlock);
+                row = row.next;
+            }
+            row.endsBlock = true;
         }
-        rowCount += count;
     }
 }

@@ -26,6 +26,12 @@ public final class ReplyQueue
         return first;
     }
 
+    /** The row that follows one of this queue; null after the last. */
+    public Reply after(final Reply row)
+    {
+        return last == row ? null : row.next;
+    }
+
     /** Add the answer to a send that is done. */
     public void add(final BrokerEvent event)
     {
@@ -73,27 +79,28 @@ public final class ReplyQueue
     /**
      * Remove the first rows, which have been sent.
      *
-     * @param rowCount of them, at least one.
+     * @param rowCount of them.
      * @return how many requests they answer.
      */
     public int remove(final int rowCount)
     {
-        final Reply removed = first;
-        Reply row = null;
         int requests = 0;
         for (int i = 0; i < rowCount; i++)
         {
-            row = first;
-            first = row.next;
+            final Reply row = first;
+            first = after(row);
             requests += row.runLength;
             if (null != row.request)
             {
                 row.request.release();
                 row.request = null;
             }
+            if (row.endsBlock || null == first)
+            {
+                pool.release(row);
+            }
         }
         last = null == first ? null : last;
-        pool.release(removed, row, rowCount);
 
         return requests;
     }
@@ -116,17 +123,17 @@ public final class ReplyQueue
         final long position,
         final int recordLength)
     {
-        final Reply row = pool.take();
         if (null == last)
         {
-            first = row;
+            first = pool.take();
         }
-        else
+        else if (last.endsBlock)
         {
-            last.next = row;
+            last.next = pool.take();
         }
-        last = row;
 
+        final Reply row = null == last ? first : last.next;
+        last = row;
         row.requestSequence = requestSequence;
         row.runLength = count;
         row.status = status;

@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ReplyQueueTest
 {
-    private static final int MAX_IN_FLIGHT = 8;
+    private static final int MAX_IN_FLIGHT = 200;
 
     private final ReplyPool pool = new ReplyPool();
     private final ReplyQueue replies = new ReplyQueue(pool);
@@ -80,7 +80,7 @@ class ReplyQueueTest
     void shouldLimitAllWindowsWhileClientsLeaveTooManyAnswersUnread()
     {
         final ReplyQueue unread = new ReplyQueue(pool);
-        for (int sequence = 1; sequence < ReplyPool.SHARED_ROWS; sequence++)
+        for (int sequence = 1; sequence <= ReplyPool.SHARED_ROWS - ReplyPool.BLOCK_ROWS; sequence++)
         {
             unread.add(send(sequence, 0, 0, 240));
         }
@@ -98,7 +98,7 @@ class ReplyQueueTest
 
     private Stream<Reply> rows()
     {
-        return Stream.iterate(replies.first(), Objects::nonNull, Reply::next);
+        return Stream.iterate(replies.first(), Objects::nonNull, replies::after);
     }
 
     private long size()
