@@ -13,9 +13,9 @@ final class TopicAttributes
     static final List<String> TYPES = List.of("NORMAL", "FIFO", "DELAY", "TRANSACTION", "MIXED", "UNSPECIFIED");
 
     private static final String SET_TYPE = "+message.type=";
-    /** Changes that choose RocketMQ's defaults, which hold for every topic. */
+    /** Changes that hold for every topic: RocketMQ's defaults, and its queue type for batches. */
     private static final Set<String> DEFAULTS = Set.of("", "+cleanup.policy=DELETE", "-cleanup.policy",
-        "+queue.type=SimpleCQ", "-queue.type", "+reserve.time=-1", "-reserve.time");
+        "+queue.type=SimpleCQ", "+queue.type=BatchCQ", "-queue.type", "+reserve.time=-1", "-reserve.time");
 
     private TopicAttributes()
     {

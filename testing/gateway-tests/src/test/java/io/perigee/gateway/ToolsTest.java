@@ -290,8 +290,8 @@ class ToolsTest
             .forEach((change) -> assertRefused(change, update.with("attributes", "+message.type=FIFO," + change)));
         assertEquals(1, api.getTopicConfig(broker, topic, WAIT_MS).getReadQueueNums());
 
-        assertEquals(ResultCode.SUCCESS,
-            consumer.raw.call(update.with("attributes", "+cleanup.policy=DELETE,-reserve.time")).code());
+        assertEquals(ResultCode.SUCCESS, consumer.raw.call(
+            update.with("attributes", "+cleanup.policy=DELETE,+queue.type=BatchCQ,-reserve.time")).code());
     }
 
     @Test

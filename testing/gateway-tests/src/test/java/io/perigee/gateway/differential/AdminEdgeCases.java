@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import static io.perigee.gateway.differential.Side.BROKER;
 import static io.perigee.gateway.differential.Side.CLUSTER;
@@ -100,6 +101,7 @@ final class AdminEdgeCases extends AdminSteps
         create("retention", (config) -> config.getAttributes().put("+reserve.time", "1"));
         create("mixed", (config) -> config.setAttributes(Map.of("+message.type", "MIXED")));
         create("unsetType", (config) -> config.setAttributes(Map.of("-message.type", "")));
+        batchQueue();
 
         final String closed = create("closed", (config) -> config.setPerm(4));
         run.perform("sendClosed", "",
@@ -108,6 +110,22 @@ final class AdminEdgeCases extends AdminSteps
         run.perform("sendShrunk", "",
             () -> side.producer().send(new Message(shrunk, new byte[1]), new MessageQueue(shrunk, BROKER, 1)));
         run.perform("putValue.long", "", () -> side.admin().createAndUpdateKvConfig(topic, "a", "x".repeat(600)));
+    }
+
+    private void batchQueue()
+    {
+        final String name = create("batchQueue", (config) -> config.getAttributes().put("+queue.type", "BatchCQ"));
+        final MessageQueue only = new MessageQueue(name, BROKER, 0);
+        topicConfig(".batchQueue", name);
+        for (final int count : new int[]{3, 2})
+        {
+            final List<Message> batch = Stream.generate(() -> new Message(name, new byte[1])).limit(count).toList();
+            run.observe("sendBatchQueue", "", () ->
+            {
+                final SendResult result = side.producer().send(batch, only);
+                return Map.of("queueOffset", result.getQueueOffset(), "ids", result.getMsgId().split(",").length);
+            });
+        }
     }
 
     private String create(final String circumstance, final Consumer<TopicConfig> setup)
