@@ -156,7 +156,7 @@ final class BrokerQueues implements MessageHandler
             arriving = open(subscriber.topic(topicId), topicId, queueId);
             activate(arriving);
         }
-        arriving.hold(view, subscriber);
+        arriving.hold(view, subscriber, reader);
     }
 
     /** Call a listener between the messages of a queue that have arrived and the later ones. */

@@ -6,7 +6,6 @@ import io.perigee.common.message.MessageExt;
 import io.perigee.protocol.watch.KeyPattern;
 import io.perigee.protocol.watch.WatchList;
 import io.perigee.protocol.watch.WatchedPattern;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.charset.StandardCharsets;
@@ -65,12 +64,7 @@ final class ConsumerKeys
     boolean accepts(final MessageExt message)
     {
         final byte[] key = Objects.requireNonNullElse(message.getKeys(), "").getBytes(StandardCharsets.UTF_8);
-        return accepts(new UnsafeBuffer(key), 0, key.length);
-    }
-
-    boolean accepts(final DirectBuffer key, final int offset, final int length)
-    {
-        return WatchList.NEVER != list.since(key, offset, length);
+        return WatchList.NEVER != list.since(new UnsafeBuffer(key), 0, key.length);
     }
 
     private String[] add(final String... patterns)

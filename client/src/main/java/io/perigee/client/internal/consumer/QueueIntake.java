@@ -6,7 +6,6 @@ import io.perigee.client.internal.consumer.dispatch.QueueWindow;
 import io.perigee.client.internal.consumer.dispatch.Receipt;
 import io.perigee.common.message.MessageExt;
 import io.perigee.journal.record.RecordView;
-import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayDeque;
 import java.util.List;
@@ -15,34 +14,22 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Decides when the records of a queue become messages of its window, a run at a time. Until then a record waits as it
- * was stored, so the credit of the queue bounds those that a limit or the pull interval holds back, and other queues go
- * on. Belongs to the I/O thread.
+ * Decides when the messages of a queue enter its window, a run at a time. Until then a message waits with its body as
+ * it was stored, so the credit of the queue bounds those that a limit or the pull interval holds back, and other queues
+ * go on. Belongs to the I/O thread.
  */
 final class QueueIntake
 {
     private static final long DECODE_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
-
-    /**
-     * A copy of a record that waits.
-     *
-     * @param head        of the record, up to its body; null in the place of a {@link SnapshotMark}.
-     * @param body        which the message will have, unless it is compressed.
-     * @param queueOffset of its message.
-     * @param lengthBytes of the record.
-     * @param whenDone    null for nothing.
-     * @param receipt     null unless the queue may be reread.
-     */
-    record HeldRecord(byte[] head, byte[] body, long queueOffset, int lengthBytes, Runnable whenDone, Receipt receipt)
-    {
-    }
+    /** Waits in the place of a {@link SnapshotMark}. */
+    private static final MessageExt MARK = new MessageExt();
 
     private final QueueWindow window;
     private final ConsumerOptions settings;
     private final ConsumerLog log;
     private final CacheLimits.Share share;
-    private final ArrayDeque<HeldRecord> held = new ArrayDeque<>();
-    /** Each stands for the next held record that has no head. */
+    private final ArrayDeque<CachedMessage> held = new ArrayDeque<>();
+    /** Each stands for the next held {@link #MARK}. */
     private final ArrayDeque<SnapshotMark> marks = new ArrayDeque<>(0);
     /** Null unless added keys start at the offset of the application. */
     private final Receipts receipts;
@@ -52,8 +39,8 @@ final class QueueIntake
     private int pullCount;
     private long pullBytes;
     private boolean isActive;
-    /** The record that could not be decoded; null for none. */
-    private HeldRecord undecodable;
+    /** The message that could not be decoded; null for none. */
+    private CachedMessage undecodable;
     private long retryNs;
 
     QueueIntake(
@@ -91,7 +78,7 @@ final class QueueIntake
         return !held.isEmpty();
     }
 
-    void hold(final RecordView view, final Subscriber subscriber)
+    void hold(final RecordView view, final Subscriber subscriber, final QueueReader reader)
     {
         final Receipt receipt =
             null == receipts ? null : receipts.add(view, subscriber.nextOffset(view.topicId(), view.queueId()));
@@ -100,60 +87,49 @@ final class QueueIntake
             window.skipped(view.length());
             return;
         }
-        final Runnable whenDone = subscriber.deferHandled(view.position());
-        final int bodyOffset = view.bodyOffset();
-        final byte[] head = new byte[bodyOffset - view.offset()];
-        final byte[] body = new byte[view.bodyLength()];
-        final HeldRecord record = new HeldRecord(head, body, view.queueOffset(), view.length(), whenDone, receipt);
-        view.buffer().getBytes(view.offset(), head);
-        view.buffer().getBytes(bodyOffset, body);
-        held.addLast(record);
+        final CachedMessage message = reader.copy(view, subscriber, window);
+        message.receipt(receipt);
+        held.addLast(message);
         receivedCount++;
-        heldBytes += record.lengthBytes;
+        heldBytes += message.lengthBytes();
     }
 
     /** @param queueOffset before which the queue is consumed when the mark is reached. */
     void hold(final SnapshotMark mark, final long queueOffset)
     {
         marks.addLast(mark);
-        held.addLast(new HeldRecord(null, null, queueOffset, 0, null, null));
+        held.addLast(new CachedMessage(MARK, queueOffset, 0, null));
     }
 
     /**
-     * Put the records that the limits let pass into the window. Only while it {@link #isHolding()}.
+     * Put the messages that the limits let pass into the window. Only while it {@link #isHolding()}.
      *
-     * @param run empty; gets their messages.
+     * @param run empty; gets them.
      */
     void admit(final QueueReader reader, final List<CachedMessage> run, final int limit, final long nowNs)
     {
         updateShare();
-        if (null == held.getFirst().head)
+        if (MARK == held.getFirst().message())
         {
             passMark();
             return;
         }
 
         final CachedMessage oldest = window.first();
-        final long spanEnd = settings.maxSpan() + (null == oldest ? held.getFirst().queueOffset : oldest.queueOffset());
+        final long spanEnd = settings.maxSpan() + (null == oldest ? held.getFirst() : oldest).queueOffset();
         // The span lets one batch pass: the messages of a rare tag lie far apart.
         final long minCount = settings.getPullBatchSize() - (null == oldest ? 0 : window.countFrom(oldest));
         try
         {
-            HeldRecord record;
-            while (run.size() < limit && null != (record = held.peekFirst()) && null != record.head &&
-                share.hasRoom() && (record.queueOffset <= spanEnd || run.size() < minCount) &&
-                tryPull(record.lengthBytes, nowNs))
+            CachedMessage message;
+            while (run.size() < limit && null != (message = held.peekFirst()) && MARK != message.message() &&
+                share.hasRoom() && (message.queueOffset() <= spanEnd || run.size() < minCount) &&
+                tryPull(message.lengthBytes(), nowNs) && tryComplete(reader, message, nowNs))
             {
-                final CachedMessage message = decode(reader, record, nowNs);
-                if (null == message)
-                {
-                    break;
-                }
-                message.receipt(record.receipt);
                 run.add(message);
                 held.removeFirst();
-                heldBytes -= record.lengthBytes;
-                share.onAdmitted(message.heapBytes() - record.lengthBytes);
+                heldBytes -= message.lengthBytes();
+                share.onAdmitted(message.heapBytes() - message.lengthBytes());
             }
         }
         finally
@@ -174,7 +150,7 @@ final class QueueIntake
     {
         // The receipts are read first: an abandoned message is done, and counts in the window.
         final long limit = null == receipts ? Long.MAX_VALUE : receipts.unfinishedOffset(nextOffset);
-        return Math.min(limit, window.commitOffset(held.isEmpty() ? nextOffset : held.peekFirst().queueOffset));
+        return Math.min(limit, window.commitOffset(held.isEmpty() ? nextOffset : held.peekFirst().queueOffset()));
     }
 
     /** Keys are about to be added: move the subscriber back to the offset of the application. */
@@ -187,7 +163,7 @@ final class QueueIntake
             return;
         }
         final long offset = receipts.rewind(ahead.queueOffset(), isOrderly);
-        retainHeld((record) -> !record.receipt.isRecalled());
+        retainHeld((message) -> !message.receipt().isRecalled());
         if (offset < ahead.queueOffset())
         {
             subscriber.seek(window.topicId(), queueId, new Subscriber.Position(offset, ahead.logId(), ahead.term()));
@@ -209,30 +185,29 @@ final class QueueIntake
     /** Drop the waiting records of other keys, and return such messages of the window that are not recalled. */
     List<MessageExt> retain(final ConsumerKeys keys)
     {
-        final RecordView view = new RecordView();
-        retainHeld((record) ->
-            keys.accepts(view.wrap(new UnsafeBuffer(record.head), 0).buffer(), view.keysOffset(), view.keysLength()));
+        retainHeld((it) -> keys.accepts(it.message()));
+
         return window.cached().stream().filter((it) -> !keys.accepts(it.message()))
             .filter((it) -> null == it.receipt() || !it.receipt().tryRecall()).map(CachedMessage::message).toList();
     }
 
-    private void retainHeld(final Predicate<HeldRecord> isKept)
+    private void retainHeld(final Predicate<CachedMessage> isKept)
     {
         for (int i = held.size(); i > 0; i--)
         {
-            final HeldRecord record = held.removeFirst();
-            if (null == record.head || isKept.test(record))
+            final CachedMessage message = held.removeFirst();
+            if (MARK == message.message() || isKept.test(message))
             {
-                held.addLast(record);
+                held.addLast(message);
             }
             else
             {
                 receivedCount--;
-                heldBytes -= record.lengthBytes;
-                window.skipped(record.lengthBytes);
-                if (null != record.receipt && record.receipt.tryRecall())
+                heldBytes -= message.lengthBytes();
+                window.skipped(message.lengthBytes());
+                if (null != message.receipt() && message.receipt().tryRecall())
                 {
-                    record.receipt.done();
+                    message.receipt().done();
                 }
             }
         }
@@ -261,29 +236,29 @@ final class QueueIntake
         share.update(0, 0);
     }
 
-    /** Returns null while the queue waits at a record that cannot be decoded: no message is skipped. */
-    private CachedMessage decode(final QueueReader reader, final HeldRecord record, final long nowNs)
+    /** Returns false while the queue waits at a message that cannot be decoded: no message is skipped. */
+    private boolean tryComplete(final QueueReader reader, final CachedMessage message, final long nowNs)
     {
-        if (record == undecodable && nowNs - retryNs < 0)
+        if (message == undecodable && nowNs - retryNs < 0)
         {
-            return null;
+            return false;
         }
 
         try
         {
-            final CachedMessage message = reader.read(record);
+            reader.complete(message);
             undecodable = null;
-            return message;
+            return true;
         }
         catch (final Throwable ex)
         {
-            if (record != undecodable)
+            if (message != undecodable)
             {
-                log.onUndecodable(window.queue(), record.queueOffset, ex);
+                log.onUndecodable(window.queue(), message.queueOffset(), ex);
             }
-            undecodable = record;
+            undecodable = message;
             retryNs = nowNs + DECODE_RETRY_NS;
-            return null;
+            return false;
         }
     }
 

@@ -1,6 +1,5 @@
 package io.perigee.client.internal.consumer;
 
-import io.perigee.client.BrokerInfo;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.Namespace;
@@ -12,22 +11,17 @@ import io.perigee.client.internal.message.MessageReader;
 import io.perigee.common.message.MessageClientExt;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.RecordView;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Makes messages of the records that wait in a queue, with the properties that a consumer adds. Belongs to the I/O
- * thread.
+ * Copies records into messages as they arrive. When a message leaves its {@link QueueIntake}, it gets its decompressed
+ * body and the properties that a consumer adds. Belongs to the I/O thread.
  */
 final class QueueReader
 {
     private final MessageReader reader = new MessageReader();
     private final DecimalText minOffsetText = new DecimalText();
     private final DecimalText maxOffsetText = new DecimalText();
-    private final UnsafeBuffer head = new UnsafeBuffer(0, 0);
-    private final RecordView view = new RecordView();
     private final Namespace namespace;
-    private BrokerInfo broker;
-    private String topic;
     private boolean isRetryTopic;
     private long minOffset;
     private long maxOffset;
@@ -37,28 +31,32 @@ final class QueueReader
         this.namespace = namespace;
     }
 
-    /** The next records are of this queue. */
+    CachedMessage copy(final RecordView view, final Subscriber subscriber, final QueueWindow window)
+    {
+        final MessageClientExt message = reader.readAsStored(view, window.queue().getTopic(), subscriber.broker());
+        return new CachedMessage(message, view.queueOffset(), view.length(), subscriber.deferHandled(view.position()));
+    }
+
+    /** The next messages to {@link #complete} are of this queue. */
     void begin(final Subscriber subscriber, final QueueWindow window)
     {
-        broker = subscriber.broker();
-        topic = window.queue().getTopic();
-        isRetryTopic = topic.startsWith(Subscription.RETRY_TOPIC_PREFIX);
+        isRetryTopic = window.queue().getTopic().startsWith(Subscription.RETRY_TOPIC_PREFIX);
         minOffset = Math.max(0, subscriber.minOffset(window.topicId(), window.queue().getQueueId()));
         maxOffset = subscriber.maxOffset(window.topicId(), window.queue().getQueueId());
     }
 
-    CachedMessage read(final QueueIntake.HeldRecord record)
+    void complete(final CachedMessage cached)
     {
-        head.wrap(record.head());
-        final MessageClientExt message = reader.read(view.wrap(head, 0), record.body(), topic, broker);
-        final long queueOffset = record.queueOffset();
+        final MessageClientExt message = (MessageClientExt)cached.message();
+        reader.restoreBody(message);
+        cached.measureBody();
+
+        final long queueOffset = cached.queueOffset();
         CommonProperty.MIN_OFFSET.put(message, minOffsetText.of(Math.min(minOffset, queueOffset)));
         CommonProperty.MAX_OFFSET.put(message, maxOffsetText.of(Math.max(maxOffset, queueOffset + 1)));
         final String originalTopic = isRetryTopic ? message.getProperty(MessageConst.PROPERTY_RETRY_TOPIC) : null;
         if (null != originalTopic)
         {
             message.setTopic(namespace.strip(originalTopic));
-        }
-        return new CachedMessage(message, queueOffset, record.lengthBytes(), record.whenDone());
-    }
+        }    }
 }

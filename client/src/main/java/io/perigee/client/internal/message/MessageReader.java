@@ -38,18 +38,14 @@ public final class MessageReader
      */
     public MessageClientExt read(final RecordView view, final String topic, final BrokerInfo broker)
     {
-        final byte[] storedBody = new byte[view.bodyLength()];
-        view.buffer().getBytes(view.bodyOffset(), storedBody);
-        return read(view, storedBody, topic, broker);
+        final MessageClientExt message = readAsStored(view, topic, broker);
+        restoreBody(message);
+
+        return message;
     }
 
-    /**
-     * Make a message whose body is copied already.
-     *
-     * @param view of the record, whose buffer may end before the body.
-     */
-    public MessageClientExt read(
-        final RecordView view, final byte[] storedBody, final String topic, final BrokerInfo broker)
+    /** Copy a message with its body as it is stored. It is complete after {@link #restoreBody}. */
+    public MessageClientExt readAsStored(final RecordView view, final String topic, final BrokerInfo broker)
     {
         if (lastBroker != broker)
         {
@@ -70,12 +66,21 @@ public final class MessageReader
         message.setCommitLogOffset(view.position());
         message.setReconsumeTimes(view.reconsumeCount());
 
-        final byte[] body = restore(message, storedBody);
+        final byte[] body = new byte[view.bodyLength()];
+        view.buffer().getBytes(view.bodyOffset(), body);
+        message.setBody(body);
+
+        return message;
+    }
+
+    /** Decompress the body of a message, and set its CRC. The message is unchanged if this throws. */
+    public void restoreBody(final MessageClientExt message)
+    {
+        final byte[] body = restore(message, message.getBody());
         crc.reset();
         crc.update(body);
         message.setBodyCRC((int)crc.getValue() & Integer.MAX_VALUE);
         message.setBody(body);
-        return message;
     }
 
     /** Messages carry the IP address 0.0.0.0 while the name of their broker's host is not known here. */

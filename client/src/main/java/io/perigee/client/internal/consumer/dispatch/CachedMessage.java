@@ -21,9 +21,9 @@ public final class CachedMessage
     private final MessageExt message;
     private final long queueOffset;
     private final int lengthBytes;
-    private final int heapBytes;
     private final long position;
     private final Runnable whenDone;
+    private int heapBytes;
     private Receipt receipt;
     private volatile int done;
     private boolean isSentBack;
@@ -38,8 +38,14 @@ public final class CachedMessage
         this.message = message;
         this.queueOffset = queueOffset;
         this.lengthBytes = lengthBytes;
-        this.heapBytes = Math.max(lengthBytes, null == message.getBody() ? 0 : message.getBody().length);
         this.position = message.getCommitLogOffset();
+        measureBody();
+    }
+
+    /** Update {@link #heapBytes()} after a change of the body. Called before the message is added to its window. */
+    public void measureBody()
+    {
+        heapBytes = Math.max(lengthBytes, null == message.getBody() ? 0 : message.getBody().length);
     }
 
     public MessageExt message()
@@ -64,7 +70,8 @@ public final class CachedMessage
         receipt = newReceipt;
     }
 
-    int lengthBytes()
+    /** Length of its record. */
+    public int lengthBytes()
     {
         return lengthBytes;
     }
