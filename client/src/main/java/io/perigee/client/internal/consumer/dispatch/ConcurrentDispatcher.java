@@ -42,11 +42,10 @@ public final class ConcurrentDispatcher implements MessageDispatcher
     @Override
     public void submitRun(final QueueWindow window, final List<CachedMessage> run, final int batchMaxSize)
     {
-        final Runnable[] tasks = new Runnable[(run.size() + batchMaxSize - 1) / batchMaxSize];
+        final Batch[] tasks = new Batch[(run.size() + batchMaxSize - 1) / batchMaxSize];
         for (int i = 0; i < tasks.length; i++)
         {
-            final List<CachedMessage> batch = MessageDispatcher.batchOf(run, i * batchMaxSize, batchMaxSize);
-            tasks[i] = threads.newTask(() -> consume(window, batch), () -> sendBack(window, batch, 0));
+            tasks[i] = new Batch(window, MessageDispatcher.batchOf(run, i * batchMaxSize, batchMaxSize));
         }
         threads.executeAll(tasks);
     }
@@ -187,6 +186,32 @@ public final class ConcurrentDispatcher implements MessageDispatcher
             LOGGER.log(System.Logger.Level.WARNING, "a listener threw; its messages of " + window.queue() +
                 " will be consumed again", ex);
             return 0;
+        }
+    }
+
+    /** The messages of one call of the listener. */
+    private final class Batch extends ConsumeThreads.Task
+    {
+        private final QueueWindow window;
+        private final List<CachedMessage> messages;
+
+        Batch(final QueueWindow window, final List<CachedMessage> messages)
+        {
+            super(threads);
+            this.window = window;
+            this.messages = messages;
+        }
+
+        @Override
+        void call()
+        {
+            consume(window, messages);
+        }
+
+        @Override
+        void onSlow()
+        {
+            sendBack(window, messages, 0);
         }
     }
 }

@@ -46,10 +46,34 @@ public final class ConsumeThreads implements AutoCloseable
     {
     }
 
+    /** Work that runs in one of the threads, and is tracked while it runs. It has no effect after the end. */
+    abstract static class Task implements Runnable
+    {
+        private final ConsumeThreads threads;
+
+        Task(final ConsumeThreads threads)
+        {
+            this.threads = threads;
+        }
+
+        @Override
+        public final void run()
+        {
+            threads.run(this);
+        }
+
+        abstract void call();
+
+        /** Called, once, if the task takes longer than the consume timeout. Then it is interrupted. */
+        void onSlow()
+        {
+        }
+    }
+
     private final Queue<Delayed> added = new ConcurrentLinkedQueue<>();
     /** The I/O thread only. */
     private final Queue<Delayed> delayed = new PriorityQueue<>((a, b) -> Long.signum(a.dueNs - b.dueNs));
-    /** Of each thread that runs a task. */
+    /** Of each thread that runs a task, or has run one since the last check for slow calls. */
     private final Map<Thread, Calls> calls = new ConcurrentHashMap<>();
     private final String group;
     private final EpochClock epochClock;
@@ -120,23 +144,18 @@ public final class ConsumeThreads implements AutoCloseable
      */
     void execute(final Runnable task)
     {
-        threads.execute(newTask(task, NOTHING));
+        threads.execute(new Task(this)
+        {
+            @Override
+            void call()
+            {
+                task.run();
+            }
+        });
     }
 
-    /**
-     * A task for {@link #executeAll}.
-     *
-     * @param whenSlow called, once, if the task takes longer than the consume timeout. Then it is interrupted.
-     */
-    Runnable newTask(final Runnable task, final Runnable whenSlow)
-    {
-        return () -> run(task, whenSlow);
-    }
-
-    /**
-     * Run tasks of {@link #newTask}, each in any of the threads. Has no effect after the end.
-     */
-    void executeAll(final Runnable[] tasks)
+    /** Run tasks, each in any of the threads. */
+    void executeAll(final Task[] tasks)
     {
         threads.executeAll(tasks);
     }
@@ -178,6 +197,7 @@ public final class ConsumeThreads implements AutoCloseable
             nextSlowCheckNs = nowNs + SLOW_CHECK_INTERVAL_NS;
             reportSlowCalls();
             warnOfLongCall(nowNs);
+            calls.values().removeIf(Calls::tryRetire);
         }
         int workCount = 0;
         while (!delayed.isEmpty() && nowNs - delayed.peek().dueNs >= 0)
@@ -244,7 +264,7 @@ public final class ConsumeThreads implements AutoCloseable
     /** Called by a task before each call of the listener, so that a warning can name the input. */
     void onCall(final List<CachedMessage> messages)
     {
-        ownCalls().input = messages.get(0).message();
+        calls.get(Thread.currentThread()).input = messages.get(0).message();
     }
 
     /** Called by a task that calls the listener several times, after each call. The next has the whole timeout. */
@@ -286,18 +306,24 @@ public final class ConsumeThreads implements AutoCloseable
         others().forEach(Calls::interrupt);
     }
 
-    private void run(final Runnable task, final Runnable whenSlow)
+    private void run(final Task task)
     {
-        final Calls own = ownCalls();
-        final boolean isNested = own.isRunning();
-        final long outerStartNs = own.startNs;
-        own.begin(whenSlow);
+        Calls own = calls.get(Thread.currentThread());
+        final Task outer = null == own ? null : own.task;
+        final long outerStartNs = null == own ? 0 : own.startNs;
+        if (null == own || !own.tryBegin(task))
+        {
+            own = new Calls(Thread.currentThread());
+            own.tryBegin(task);
+            calls.put(own.thread, own);
+        }
+
         try
         {
             // A closing thread sets the flag before it checks the running calls.
             if (!isClosed)
             {
-                task.run();
+                task.call();
             }
         }
         catch (final RuntimeException ex)
@@ -307,22 +333,13 @@ public final class ConsumeThreads implements AutoCloseable
         finally
         {
             end(own);
-            if (isNested)
+            if (null != outer)
             {
                 // A simulation has run this task while an earlier one of the thread waits.
-                own.begin(NOTHING);
+                own.tryBegin(outer);
                 own.startNs = outerStartNs;
             }
-            else
-            {
-                calls.remove(own.thread);
-            }
         }
-    }
-
-    private Calls ownCalls()
-    {
-        return calls.computeIfAbsent(Thread.currentThread(), Calls::new);
     }
 
     private void end(final Calls own)
@@ -412,13 +429,15 @@ public final class ConsumeThreads implements AutoCloseable
     {
         private static final long IDLE = 0;
         private static final long INTERRUPTED = -1;
+        /** The thread has no call, and makes a new object for its next one. */
+        private static final long RETIRED = -2;
 
         private final Thread thread;
         /** The number of the running call, or one of the constants. */
         private final AtomicLong state = new AtomicLong(IDLE);
         private long number;
         private long startNs;
-        private Runnable whenSlow;
+        private Task task;
         private MessageExt input;
 
         Calls(final Thread thread)
@@ -428,14 +447,22 @@ public final class ConsumeThreads implements AutoCloseable
 
         boolean isRunning()
         {
-            return IDLE != state.get();
+            return isCall(state.get());
         }
 
-        void begin(final Runnable action)
+        /** Returns false if this object is retired. */
+        boolean tryBegin(final Task next)
         {
-            whenSlow = action;
+            task = next;
             startNs = roughNowNs;
-            state.set(++number);
+            final long last = state.get();
+
+            return RETIRED != last && state.compareAndSet(last, ++number);
+        }
+
+        boolean tryRetire()
+        {
+            return state.compareAndSet(IDLE, RETIRED);
         }
 
         void restart()
@@ -447,7 +474,7 @@ public final class ConsumeThreads implements AutoCloseable
         void end()
         {
             leave(number, IDLE);
-            whenSlow = null;
+            task = null;
             input = null;
         }
 
@@ -456,6 +483,11 @@ public final class ConsumeThreads implements AutoCloseable
             final MessageExt first = input;
             return null == first ? "" : " at offset " + first.getQueueOffset() + " of queue " + first.getQueueId() +
                 " of '" + first.getTopic() + "'";
+        }
+
+        private static boolean isCall(final long state)
+        {
+            return IDLE != state && RETIRED != state;
         }
 
         private void leave(final long call, final long next)
@@ -474,7 +506,7 @@ public final class ConsumeThreads implements AutoCloseable
         /** Interrupt the running call. The lock keeps the interrupt from reaching a call of another client. */
         synchronized void interrupt()
         {
-            if (IDLE != state.getAndUpdate((call) -> IDLE == call ? IDLE : INTERRUPTED))
+            if (isCall(state.getAndUpdate((call) -> isCall(call) ? INTERRUPTED : call)))
             {
                 thread.interrupt();
             }
@@ -493,7 +525,7 @@ public final class ConsumeThreads implements AutoCloseable
             {
                 return 0;
             }
-            whenSlow.run();
+            task.onSlow();
             thread.interrupt();
             resize(1);
             return durationNs;

@@ -61,7 +61,20 @@ class ConsumeThreadsTest
         final AtomicLong nowNs = new AtomicLong();
         final AtomicInteger reports = new AtomicInteger();
         final ConsumeThreads threads = new ConsumeThreads(settings, SystemEpochClock.INSTANCE, nowNs::get);
-        threads.executeAll(new Runnable[]{threads.newTask(this::call, reports::incrementAndGet)});
+        threads.executeAll(new ConsumeThreads.Task[]{new ConsumeThreads.Task(threads)
+        {
+            @Override
+            void call()
+            {
+                ConsumeThreadsTest.this.call();
+            }
+
+            @Override
+            void onSlow()
+            {
+                reports.incrementAndGet();
+            }
+        }});
         isRunning.await();
         threads.reportSlowCalls();
         assertEquals(0, reports.get());
