@@ -36,6 +36,8 @@ public abstract class SendQueue<S extends SendQueue.Entry> implements AckHandler
     private final ArrayDeque<S> inFlight = new ArrayDeque<>();
     /** Sent with the id of a deleted topic, the last one first. They wait for a lookup: it may be recreated. */
     private final ArrayDeque<S> outdated = new ArrayDeque<>();
+    /** No send in flight is due for a review before this time. */
+    private long inFlightReviewNs;
 
     @SuppressWarnings("this-escape")
     protected SendQueue(final Publisher publisher)
@@ -236,6 +238,10 @@ public abstract class SendQueue<S extends SendQueue.Entry> implements AckHandler
     {
         if (result > 0)
         {
+            if (inFlight.isEmpty() || send.reviewNs() - inFlightReviewNs < 0)
+            {
+                inFlightReviewNs = send.reviewNs();
+            }
             inFlight.add(send);
             onSent(send, result);
         }
@@ -280,6 +286,15 @@ public abstract class SendQueue<S extends SendQueue.Entry> implements AckHandler
             }
             queueTurn(list);
         }
+        if (nowNs - inFlightReviewNs >= 0 || !publisher.isConnected())
+        {
+            reviewInFlight(nowNs);
+        }
+    }
+
+    private void reviewInFlight(final long nowNs)
+    {
+        inFlightReviewNs = nowNs + REVIEW_INTERVAL_NS;
         for (final Iterator<S> unanswered = inFlight.iterator(); unanswered.hasNext();)
         {
             final S send = unanswered.next();
@@ -288,6 +303,10 @@ public abstract class SendQueue<S extends SendQueue.Entry> implements AckHandler
                 publisher.giveUp(send.sequence());
                 unanswered.remove();
                 onGivenUp(send, nowNs);
+            }
+            else if (send.reviewNs() - inFlightReviewNs < 0)
+            {
+                inFlightReviewNs = send.reviewNs();
             }
         }
     }
