@@ -7,11 +7,8 @@ import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.thread.PollingTurn;
 import io.perigee.client.internal.thread.SharedRunner;
 import io.perigee.client.producer.DefaultMQProducer;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
 
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -27,9 +24,6 @@ public final class ClientInstance
     private final ProducerAgent agent;
     private final SharedRunner runner;
     private final ToIntFunction<SendOperation> offer;
-    /** Whether a thread polls for the answer to its send; one at a time, so that many do not take all cores. */
-    private final AtomicBoolean isPolled = new AtomicBoolean();
-    private final Waiter poller = new Waiter(WaitPlan.YIELD);
     /** Null before the first request. Written under the lock of this. */
     private volatile ReplyAgent replies;
     private volatile boolean isClosed;
@@ -119,19 +113,9 @@ public final class ClientInstance
     void sendAndPoll(final SendOperation send)
     {
         offer(send);
-        if (!send.isDone() && isPolled.compareAndSet(false, true))
-        {
-            runtime.poll(poller, WaitPlan.MIN_TICK_NS, () ->
-            {
-                runner.tryStep(ProducerAgent::exchange, agent);
-                return send.isDone();
-            });
-            isPolled.set(false);
-        }
         if (!send.isDone())
         {
-            runner.pollingTurn().leave();
-            runner.wake();
+            runner.pollBriefly(ProducerAgent::exchange, agent, send::isDone);
         }
     }
 

@@ -9,6 +9,7 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToIntFunction;
@@ -41,6 +42,9 @@ public final class SharedRunner
 
     private final ReentrantLock cycle = new ReentrantLock();
     private final PollingTurn pollingTurn = new PollingTurn(this);
+    /** Whether a caller polls for its answer; one at a time, so that many do not take all cores. */
+    private final AtomicBoolean isPolled = new AtomicBoolean();
+    private final Waiter poller = new Waiter(WaitPlan.YIELD);
     private final Agent agent;
     private final BooleanSupplier isExpecting;
     private final SharedTransport.Lease transport;
@@ -140,6 +144,41 @@ public final class SharedRunner
         }
     }
 
+    /**
+     * Run steps in the calling thread for a moment, until its answer has come, unless another caller does so. The
+     * caller may then block: that other caller or an I/O thread reads all answers that are still due.
+     * <p>
+     * While a caller polls, the I/O thread neither polls for answers nor sleeps on the doorbell, which would ring for
+     * each of them.
+     */
+    public <T> void pollBriefly(final ToIntFunction<T> step, final T argument, final BooleanSupplier isAnswered)
+    {
+        if (isPolled.compareAndSet(false, true))
+        {
+            try
+            {
+                ClientRuntime.current().poll(poller, WaitPlan.MIN_TICK_NS, () ->
+                {
+                    tryStep(step, argument);
+                    return isAnswered.getAsBoolean();
+                });
+            }
+            finally
+            {
+                isPolled.set(false);
+            }
+        }
+
+        if (!isAnswered.getAsBoolean())
+        {
+            pollingTurn.leave();
+        }
+        if (isExpecting())
+        {
+            wake();
+        }
+    }
+
     /** Give the agent a cycle soon. Any thread; a call within a cycle allows a short sleep first. */
     public void wake()
     {
@@ -211,7 +250,7 @@ public final class SharedRunner
     /** Whether all its work comes with a ring of the doorbell, with {@link #wake()}, or at the end of a rest. */
     boolean maySleep()
     {
-        return Wake.NONE == wake && !pollingTurn.isTaken() && null != transport && !transport.needsPolling(true);
+        return Wake.NONE == wake && !isServedByCaller() && null != transport && !transport.needsPolling(true);
     }
 
     /** One cycle, unless another thread has one. */
@@ -244,7 +283,12 @@ public final class SharedRunner
 
     boolean isExpecting()
     {
-        return !pollingTurn.isTaken() && isExpecting.getAsBoolean();
+        return !isServedByCaller() && isExpecting.getAsBoolean();
+    }
+
+    private boolean isServedByCaller()
+    {
+        return pollingTurn.isTaken() || isPolled.get();
     }
 
     /** Returns null if the system has no more threads, and the caller has to close the agent. */
