@@ -13,6 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The I/O threads of the producers and consumers of a process: a fixed number of loops, each started when it is first
  * needed. An agent stays in its loop. The first loop also reads the trunks and sleeps on the doorbell.
+ * It runs the agents that publish, and gives them further cycles in a long round, so that many busy consumers do not
+ * hold up the sends.
  * <p>
  * A cycle can block: in the launch of a media driver, or in an executor or log handler of the application. A watchdog
  * then gives the loop a new thread. While many agents are all idle, the process is quiet, and they rest for longer.
@@ -62,6 +64,10 @@ final class IoThreads
         agentCount++;
         agent.onAdded(this, loop.waiter);
         loop.agents.add(agent);
+        if (!agent.isSpread())
+        {
+            loop.publishing.add(agent);
+        }
         loop.onActive(System.nanoTime());
         loop.waiter.wake();
     }
@@ -73,6 +79,7 @@ final class IoThreads
         synchronized (this)
         {
             loops.forEach((loop) -> loop.agents.remove(agent));
+            loops.forEach((loop) -> loop.publishing.remove(agent));
             if (--agentCount > 0)
             {
                 return;
@@ -107,6 +114,8 @@ final class IoThreads
     private final class Loop
     {
         private final List<SharedRunner> agents = new CopyOnWriteArrayList<>();
+        /** Those of the agents that are not spread. */
+        private final List<SharedRunner> publishing = new CopyOnWriteArrayList<>();
         private final Waiter waiter = new Waiter(WaitPlan.CLIENT);
         /** Odd during a round. The thread that ends the round has the loop. */
         private final AtomicLong step = new AtomicLong();
@@ -167,6 +176,7 @@ final class IoThreads
             int workCount = 0 == index ? SharedTransport.pollAll() : 0;
             boolean isAnyDue = false;
             boolean isExpecting = false;
+            long publishedNs = nowNs;
             for (final SharedRunner agent : agents)
             {
                 if (agent.isDue(nowNs))
@@ -180,6 +190,7 @@ final class IoThreads
                     {
                         onActive(nowNs);
                     }
+                    publishedNs = agentWorkCount > 0 && agent.isSpread() ? publishIfDue(publishedNs) : publishedNs;
                 }
             }
             if (!step.compareAndSet(begun, begun + 1))
@@ -192,6 +203,27 @@ final class IoThreads
             idle(workCount, isExpecting ? WaitPlan.EXPECTING : isActive ? WaitPlan.CLIENT : resting, nowNs);
             Thread.interrupted();
             return true;
+        }
+
+        /** Give the agents that publish a cycle if they have had none for a tick. Returns the time of their last. */
+        private long publishIfDue(final long lastNs)
+        {
+            final long nowNs = publishing.isEmpty() ? lastNs : System.nanoTime();
+            if (nowNs - lastNs < WaitPlan.MIN_TICK_NS)
+            {
+                return lastNs;
+            }
+
+            for (final SharedRunner agent : publishing)
+            {
+                if (agent.isDue(nowNs))
+                {
+                    cycles.setRelease(cycles.getPlain() + 1);
+                    agent.doWork(nowNs, isQuiet);
+                }
+            }
+
+            return System.nanoTime();
         }
 
         private void idle(final int workCount, final WaitPlan plan, final long nowNs)

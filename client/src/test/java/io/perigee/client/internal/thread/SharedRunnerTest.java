@@ -156,6 +156,33 @@ class SharedRunnerTest
     }
 
     @Test
+    void shouldRunAPublishingAgentWithinALongRoundOfConsumers()
+    {
+        final IoThreads threads = new IoThreads(1);
+        final Probe producer = new Probe(() -> 1);
+        final AtomicInteger seenCycles = new AtomicInteger();
+        final Probe first = new Probe(() ->
+        {
+            final long startNs = System.nanoTime();
+            seenCycles.set(producer.cycles.get());
+            await(() -> System.nanoTime() - startNs > SharedRunner.REST_NS / 10);
+            return 1;
+        });
+        final CompletableFuture<Integer> cyclesBetween = new CompletableFuture<>();
+        final Probe second = new Probe(() ->
+        {
+            cyclesBetween.complete(producer.cycles.get() - seenCycles.get());
+            return 0;
+        });
+        first.runner.spread();
+        second.runner.spread();
+        probes.addAll(List.of(producer, first, second));
+        probes.forEach((probe) -> threads.add(probe.runner));
+
+        assertTrue(cyclesBetween.join() > 0);
+    }
+
+    @Test
     void shouldCloseCompletelyOnAnInterruptedThreadAndKeepTheFlag()
     {
         final Probe probe = start(() -> 0);
