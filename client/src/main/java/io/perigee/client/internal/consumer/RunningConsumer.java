@@ -113,7 +113,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
         this.consumers =
             new BrokerConsumers(routes, this::consume, client.context().get(ClientContext.CLOSE_TIMEOUT));
         this.watches = new ConsumerWatches(settings, consumers, threadOnDemand("WatchListener_"));
-        this.runner = new SharedRunner(this, client.context(), () -> false).spread();
+        this.runner = new SharedRunner(this, client.context(), () -> !isStarted()).spread();
         this.lastWorkNs = clock.nanoTime();
         this.startDeadlineNs = lastWorkNs + TimeUnit.MILLISECONDS.toNanos(settings.getMqClientApiTimeout());
 

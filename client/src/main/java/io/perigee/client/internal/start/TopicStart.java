@@ -16,10 +16,11 @@ public final class TopicStart
     /** How long a new group waits for a broker that may have its start. A later answer can move the group back. */
     private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(1);
     /**
-     * How long it waits at least. A time that is carried to another broker becomes a few milliseconds earlier, and is
-     * still to lie within the member's connect.
+     * The start follows the member's first attempt to connect by this time for each broker, for at most two. A time
+     * becomes a few milliseconds earlier when it is stored, and again when it is carried to another broker. It must
+     * still lie within the member's connect.
      */
-    private static final long MARGIN_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long MARGIN_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final int ownId;
     private final Set<String> expectedBrokers = new HashSet<>();
@@ -29,12 +30,21 @@ public final class TopicStart
     private StartPoint own;
     private StartPoint stored;
     private boolean isGroupOlder;
+    private boolean isConnecting;
+    private long connectingNs;
     private long firstAnswerNs;
 
     /** For a member that has not expected messages yet. */
     public TopicStart(final long memberId)
     {
         ownId = StartPoint.idOf(memberId);
+    }
+
+    /** The member begins to connect to a broker of the topic. Only the first call counts. */
+    public void onConnecting(final long nowNs)
+    {
+        connectingNs = isConnecting ? connectingNs : nowNs;
+        isConnecting = true;
     }
 
     /** These brokers have the topic. */
@@ -97,8 +107,9 @@ public final class TopicStart
     /** Whether to choose now; only after an answer. */
     public boolean isDecided(final long nowNs)
     {
-        return null != stored && stored.isDated() ||
-            nowNs - firstAnswerNs >= (answeredBrokers.containsAll(expectedBrokers) ? MARGIN_NS : WAIT_NS);
+        final long marginNs = Math.min(2, answeredBrokers.size()) * MARGIN_NS;
+        return null != stored && stored.isDated() || nowNs - firstAnswerNs >= WAIT_NS ||
+            nowNs - connectingNs >= marginNs && answeredBrokers.containsAll(expectedBrokers);
     }
 
     /** Whether a broker has shown that the group is not new. */

@@ -105,6 +105,7 @@ public final class BrokerStart
         this.start = membership.assignment().start(topic.name());
         this.endScan = new OffsetScan(connection.calls(), RequestProxy.OFFSET_MAX, this::onEnd);
         this.request = connection.calls().bind((ignore, answer) -> onReply(answer.start()));
+        start.onConnecting(context.nanoClock().nanoTime());
     }
 
     /** Take over the time that the application has named, if it has one by now. Returns whether the start is set. */
