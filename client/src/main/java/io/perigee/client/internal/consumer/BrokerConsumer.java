@@ -172,7 +172,7 @@ public final class BrokerConsumer
             commit();
             log.onFault(subscriber.fault());
             logRefusals();
-            log.reportStarts();
+            log.reportTotals();
         }
         return workCount;
     }

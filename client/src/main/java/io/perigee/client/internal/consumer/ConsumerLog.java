@@ -25,6 +25,8 @@ final class ConsumerLog
     private final String group;
     /** For each topic the number of queues, and of messages before the start. */
     private final Map<String, long[]> starts = new TreeMap<>();
+    /** For each topic and code, the number of refused queues after the one that was logged. */
+    private final Map<String, Integer> refusedQueues = new TreeMap<>();
     private final Set<String> accessRefusals = new HashSet<>();
     private ErrorCode lastRefusal = ErrorCode.OK;
     private ErrorCode lastCopyRefusal = ErrorCode.OK;
@@ -49,13 +51,18 @@ final class ConsumerLog
         }
     }
 
-    /** Write where the group has started: once for each topic, although it is found out for each queue. */
-    void reportStarts()
+    /** Write one line for each topic about the events of its queues: the start of the group, and further refusals. */
+    void reportTotals()
     {
         starts.forEach((topic, start) -> info(
             "is new in " + topic + " (" + start[0] + (1 == start[0] ? " queue" : " queues") + "): it starts " +
             (0 == start[1] ? "at the first message" : "after " + start[1] + " messages that are stored there")));
         starts.clear();
+
+        refusedQueues.values().removeIf((count) -> 0 == count);
+        refusedQueues.forEach((topic, count) -> warn(
+            "cannot read " + count + (1 == count ? " further queue of " : " further queues of ") + topic));
+        refusedQueues.clear();
     }
 
     /**
@@ -93,7 +100,7 @@ final class ConsumerLog
 
     void onConnected()
     {
-        reportStarts();
+        reportTotals();
         if (isDisconnected)
         {
             isDisconnected = false;
@@ -155,8 +162,13 @@ final class ConsumerLog
         {
             return; // logged once for its topic
         }
-        warn("cannot read " + name(queue) + " at " + queue.getBrokerName() + ", and tries again: " +
-            describe(code, explanation));
+
+        final String topic = queue.getTopic() + " at " + queue.getBrokerName() + " (" + code.label() + ")";
+        if (0 == refusedQueues.merge(topic, 0, (count, first) -> count + 1))
+        {
+            warn("cannot read " + name(queue) + " at " + queue.getBrokerName() + ", and tries again: " +
+                describe(code, explanation));
+        }
         lastFault = code;
     }
 
