@@ -26,7 +26,7 @@ public interface Admin extends AutoCloseable
 {
     /** Timeout of each method, unless {@link #timeout(Duration)} sets another one. */
     Duration TIMEOUT_DEFAULT = Duration.ofSeconds(5);
-    /** The permission for {@link #alterTopic} that leaves the topic's permission as it is. */
+    /** The value to pass to {@link #alterTopic} as the permission, if the topic's permission is to stay as it is. */
     int UNCHANGED = -1;
     /** Largest number of messages that a search finds. */
     int MAX_FOUND = 64;
@@ -92,7 +92,8 @@ public interface Admin extends AutoCloseable
      * @param retentionTimeMs      for which messages are kept, unless the disk is nearly full; 0 for no bound.
      * @param retentionLengthBytes beyond which the oldest messages are deleted; 0 for no bound.
      * @param delayedMessages      delayed messages and retries that are not due yet, which retention keeps.
-     * @param storedSteps          steps that the replica has appended as a master or leader since its start.
+     * @param storedSteps          the number of steps (atomic multi-message sends) that the replica has appended as a
+     *                             master or leader since its start.
      * @param refusedSteps         steps that the replica has refused since its start.
      * @param logOrderReaders      subscribers that read this replica in log order.
      * @param logOrderLagBytes     the lag of the slowest subscriber in log order. A subscriber stops if its lag reaches
@@ -110,7 +111,10 @@ public interface Admin extends AutoCloseable
         int logOrderReaders,
         long logOrderLagBytes)
     {
-        /** Create the storage state of a replica that has had no steps, and has no subscribers in log order. */
+        /**
+         * Create the storage state of a replica with zero counts for steps (atomic multi-message sends), and for
+         * subscribers that read in log order.
+         */
         public Storage(
             final long logLengthBytes,
             final long diskUsedBytes,
@@ -290,8 +294,8 @@ public interface Admin extends AutoCloseable
     }
 
     /**
-     * List the waiting delayed messages of a topic whose keys contain a text, from a due time on. Only the first
-     * matches are returned.
+     * List a topic's delayed messages that are not delivered yet, are due at the given time or later, and have keys
+     * that contain the given text. Only the first matches are returned.
      */
     @Internal
     default RecordList listDelayed(final String topic, final String keyPart, final long fromTimestampMs)
@@ -367,7 +371,7 @@ public interface Admin extends AutoCloseable
      */
     Backlog backlog(int topicId, int queueId, long queueOffset);
 
-    /** Locate the message at an offset of a queue, which is the first message of that offset's {@link #backlog}. */
+    /** Get the log position and the store time of the message at an offset of a queue. */
     @Internal
     default MessageLocation locate(final int topicId, final int queueId, final long queueOffset)
     {
@@ -556,10 +560,10 @@ public interface Admin extends AutoCloseable
     FoundMessages queryByUniqueId(String topic, String uniqueId);
 
     /**
-     * Get the message that an offset message id names. Such an id encodes an address and a log position.
+     * Get a message by the two parts of its offset message id, which encodes where the message is stored.
      *
-     * @param address  the address in the decoded id, which identifies the log or is the address of the broker.
-     * @param position of its record in that log.
+     * @param address  the address part of the id: either the broker's address, or a value that identifies its log.
+     * @param position the position of the message's record in the broker's log.
      */
     StoredMessage messageAt(InetSocketAddress address, long position);
 
@@ -584,8 +588,8 @@ public interface Admin extends AutoCloseable
     AdminRequest requestCreateTopic(String topic, int queueCount);
 
     /**
-     * Start to create a topic with one queue. If the client may not change topics, the broker is requested to create
-     * the topic automatically instead.
+     * Start to create a topic with one queue that the client needs for itself, without waiting for the answer. If the
+     * client lacks the right to create topics, it falls back on the broker's automatic topic creation.
      */
     @Internal
     default AdminRequest requestOwnTopic(final String topic)

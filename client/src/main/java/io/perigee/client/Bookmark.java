@@ -17,8 +17,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * @param logId       of the broker's log.
  * @param term        of the record at the position; 0 at the start of the log, before any record was read.
  * @param position    of the last message that was read or skipped. Reading continues after it.
- * @param lastTopicId highest id of the topics that were read. A newer topic is refused, because it may replace a
- *                    deleted one; 0 accepts all topics.
+ * @param lastTopicId the highest id among the topics that were read. Reading does not resume in a topic with a higher
+ *                    id, because that topic may have been deleted and recreated since; 0 turns this check off.
  */
 public record Bookmark(long logId, long term, long position, int lastTopicId)
 {
@@ -100,8 +100,8 @@ public record Bookmark(long logId, long term, long position, int lastTopicId)
     }
 
     /**
-     * A copy of this bookmark that accepts all topics, for a subscription that adds a newer topic or accepts the loss
-     * of a deleted one.
+     * A copy of this bookmark with which reading may also resume in topics that are newer than the bookmark. Use it
+     * after adding a new topic to the subscription, or if a subscribed topic was deleted and recreated.
      */
     public Bookmark forAnyTopics()
     {

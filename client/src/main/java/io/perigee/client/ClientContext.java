@@ -118,8 +118,8 @@ public class ClientContext extends Settings<ClientContext>
     @Internal
     public static final Setting<Long> MAX_FOUND_BYTES = internal(Long.MAX_VALUE);
     /**
-     * Whether this client tolerates that brokers pause between their polls of its connection, which saves each broker a
-     * CPU core.
+     * Whether this client is insensitive to latency. A broker that has only such clients may sleep between polls of
+     * their connections, instead of keeping a CPU core busy.
      */
     @Internal
     public static final Setting<Boolean> IS_PATIENT = internal(false);
@@ -211,8 +211,8 @@ public class ClientContext extends Settings<ClientContext>
         {
             aeron.set(AeronClientContext.CREDENTIALS, credentials.toAbsolutePath().toString());
         }
-        // Shared links use the Aeron settings of the first client in the process. A client with Aeron settings of its
-        // own therefore gets its own links by default.
+        // Connections that several clients share use the Aeron settings of the first client in the process. So by
+        // default a client with its own Aeron settings gets unshared connections.
         final ClientTransport launched = aeronLauncher.apply(
             aeron, LinkSharing.AUTO == get(LINKS) && null != aeronContext ? LinkSharing.OWN : get(LINKS));
         return LinkSharing.AUTO == get(LINKS) && launched instanceof AeronClientTransport ?
@@ -227,7 +227,10 @@ public class ClientContext extends Settings<ClientContext>
         }
     }
 
-    /** The monitor that supervises the publishers, subscribers and other objects that use this context's transport. */
+    /**
+     * The monitor that detects calls of this client that do not return, and that delays the release of the transport
+     * until no call uses it.
+     */
     @Internal
     public ClientMonitor monitor()
     {

@@ -3,7 +3,8 @@ package io.perigee.client;
 import io.perigee.settings.Setting;
 
 /**
- * The constants and accessors for times that {@code PerigeeClient.Context} had in version 0.1.
+ * The old constants and accessors for the client's timeouts and intervals. They exist so that code written for version
+ * 0.1 still compiles.
  *
  * @param <C> the context.
  * @deprecated use {@code get} and {@code set} with the settings of {@link ClientContext}.

@@ -20,10 +20,10 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Divides the queues of a consumer group among its members. Every member computes the result for itself; all have the
- * same lists and the same strategy, so they agree. Each member has one instance, which its subscribers at all brokers
- * share. Through it they also pass the point at which a new group starts reading from one broker to another. Belongs to
- * one thread.
+ * Divides the queues of a consumer group among its members. Each member computes its own share; the results agree
+ * because all members use the same lists of queues and members, and the same strategy. A member has one instance, which
+ * its subscribers at all brokers share. The instance also holds the point at which a new group starts reading, so that
+ * the group starts at the same point at every broker. Belongs to one thread.
  */
 public final class GroupAssignment
 {
@@ -79,8 +79,8 @@ public final class GroupAssignment
     private final Map<String, TopicStart> starts = new HashMap<>();
     private ErrorCode refusal = ErrorCode.SUBSCRIPTION_DIFFERS;
     /**
-     * The broker that has refused this member because the group commits its offsets in atomic steps and this member
-     * does not; null if no broker has.
+     * The broker that has refused this member because the group processes messages exactly once (it commits offsets
+     * atomically with its outputs) and this member does not; null if no broker has.
      */
     private String barringBroker;
     private OrderlyLeases orderlyLeases;
@@ -112,8 +112,8 @@ public final class GroupAssignment
     }
 
     /**
-     * Report that the member has another subscription, or that its strategy has another result. If
-     * {@link #subscriptionHash()} changes by this, the member must join the group again.
+     * Update this member's strategy name and subscription, and recompute its queues. Also call this if the strategy
+     * would select other queues than before. If {@link #subscriptionHash()} changes, the member must rejoin the group.
      */
     public void change(final String strategyName, final Subscription subscription)
     {
@@ -168,8 +168,8 @@ public final class GroupAssignment
     }
 
     /**
-     * The point at which the group starts reading a topic, as far as this member has learned it. All subscribers of the
-     * member share the result.
+     * The point at which a new consumer group starts reading a topic: the earliest start that this member has learned
+     * from any broker. The member's subscribers at all brokers share the returned object.
      */
     @Internal
     public TopicStart start(final String topic)
@@ -177,7 +177,10 @@ public final class GroupAssignment
         return starts.computeIfAbsent(topic, (name) -> new TopicStart(memberId));
     }
 
-    /** The queue leases that this member holds for its orderly listener; null if it has no such listener. */
+    /**
+     * The leases (time-limited exclusive rights) that this member holds on its queues, so that it can consume them in
+     * order; null if the member has no orderly message listener.
+     */
     @Internal
     public OrderlyLeases orderlyLeases()
     {
@@ -201,7 +204,7 @@ public final class GroupAssignment
         return version;
     }
 
-    /** The {@link #version()} after the last change of the members. */
+    /** The value that the change counter {@link #version()} had after the list of the group's members last changed. */
     @Internal
     public long membersVersion()
     {
@@ -257,8 +260,9 @@ public final class GroupAssignment
     }
 
     /**
-     * Whether this member must never join again, because the group commits its offsets in atomic steps and this member
-     * does not. It would otherwise take over all queues whenever the other members reconnect.
+     * Whether this member is excluded from the group for good, because the group processes messages exactly once and
+     * this member does not. If it kept trying to join, it would take over all queues whenever the other members
+     * reconnect.
      */
     @Internal
     public boolean isBarred()
@@ -267,9 +271,9 @@ public final class GroupAssignment
     }
 
     /**
-     * The broker that keeps this member out of the whole group. Among the brokers that have answered, the first in
-     * alphabetical order decides, so that members with different subscriptions never divide the brokers among
-     * themselves.
+     * The broker whose refusal keeps this member from joining the group at any broker. If brokers disagree, the one
+     * whose name sorts first decides. Otherwise members with different subscriptions could each be accepted by
+     * different brokers.
      *
      * @return null if this member may join at all brokers.
      */
@@ -365,8 +369,8 @@ public final class GroupAssignment
     }
 
     /**
-     * Whether all known members of the group have also joined at this broker. A member that has not could not read the
-     * broker's queues yet.
+     * Whether all known members of the group have joined it at the given broker. A member can read a broker's queues
+     * only after it has joined there.
      */
     @Internal
     public boolean isComplete(final String broker)
@@ -425,8 +429,8 @@ public final class GroupAssignment
         own.addAll(select(members()));
         for (final String broker : separateBrokers)
         {
-            // The queues of all brokers are divided first and then filtered, so that a member that reaches only this
-            // broker computes the same result.
+            // This broker's queues are divided only among the members that have joined there. The strategy still gets
+            // the queues of all brokers, so that a member that reaches only this broker computes the same shares.
             own.removeIf((queue) -> broker.equals(queue.broker()));
             select(membersByBroker.getOrDefault(broker, Map.of())).stream()
                 .filter((queue) -> broker.equals(queue.broker())).forEach(own::add);

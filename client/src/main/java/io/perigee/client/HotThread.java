@@ -7,11 +7,11 @@ import io.perigee.transport.thread.PlacementSettings;
 import io.perigee.transport.thread.ThreadPlacement;
 
 /**
- * Pins a thread that sends or polls to the hot cores, which are the CPU cores reserved for latency-critical threads. It
- * keeps all other threads of the process off them: those of the JVM and of the application, and later ones. The I/O
- * threads of producers and consumers run on the same cores as the placed thread. Give the broker on this host the same
- * choice with {@code --cores}. Producers and consumers need no call: the system property {@code perigee.cores} places
- * their I/O threads.
+ * Pins a thread that sends or polls messages to the hot cores, which are the CPU cores reserved for latency-critical
+ * threads. All other threads of the process, including the JVM's and those started later, are kept off these cores. A
+ * broker on the same host should get the same choice of cores with {@code --cores}. The RocketMQ-style producers and
+ * consumers do not need this class: their I/O threads run on the same cores as a pinned thread, and the system property
+ * {@code perigee.cores} pins them without any call.
  * <pre>{@code
  * HotThread.place();
  * while (isRunning)

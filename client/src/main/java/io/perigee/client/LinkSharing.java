@@ -7,11 +7,11 @@ package io.perigee.client;
 public enum LinkSharing
 {
     /**
-     * The client chooses. It shares all links if there is less than 256 MiB of shared memory, as in a container by
-     * default, and it has no {@link ClientContext#aeronContext}. Otherwise each session in shared memory has its own
-     * link. Over UDP, publishers and processors send on their own links. A client has up to two further unshared links
-     * for each broker and lane (requests or deliveries), and its other sessions there share one link. Two clients do
-     * not share that link.
+     * The client decides whether its sessions share links (transport connections). All links are shared if there is
+     * less than 256 MiB of shared memory, as in a container by default, and no {@link ClientContext#aeronContext} is
+     * set. Otherwise a session over shared memory has its own link. Over UDP, publishers and processors send on their
+     * own links. Of the client's other sessions with a broker, up to two have their own link for requests, and up to
+     * two for deliveries; the rest share one link of each kind. Two clients do not share these links.
      */
     AUTO,
     /**

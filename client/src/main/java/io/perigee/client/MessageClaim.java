@@ -98,9 +98,7 @@ public final class MessageClaim
         end().abortClaim();
     }
 
-    /**
-     * Open the claim. Called by its publisher.
-     */
+    /** Point this claim at the space that a publisher has reserved for one message. Only that publisher calls this. */
     @Internal
     public void wrap(
         final Owner newOwner,

@@ -356,7 +356,7 @@ public final class OutgoingMessage
     }
 
     /**
-     * Remove the properties that were added last.
+     * Shorten the encoded properties to an earlier length, which removes the properties that were added since.
      *
      * @param length that {@link #propertiesLength()} has returned before.
      */

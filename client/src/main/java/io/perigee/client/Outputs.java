@@ -4,11 +4,15 @@ import org.agrona.DirectBuffer;
 
 /**
  * The interface through which a {@link Service} sends messages and sets timers. It is valid only during a call of the
- * service. No method reveals the role of the instance or back-pressure, so all instances behave alike.
+ * service. It hides back-pressure, and whether the service instance is active or a standby, so that all instances
+ * compute the same outputs.
  */
 public interface Outputs
 {
-    /** The highest store time of the inputs so far, in milliseconds since the epoch. It never goes back. */
+    /**
+     * The service's deterministic clock: the highest store timestamp among its input messages so far, in milliseconds
+     * since the epoch. It never goes back.
+     */
     long timeMs();
 
     /** The topic of the current message; null in {@link Service#onTime}. */

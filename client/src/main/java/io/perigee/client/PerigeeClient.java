@@ -66,8 +66,8 @@ import java.util.random.RandomGenerator;
 public final class PerigeeClient implements AutoCloseable
 {
     /**
-     * The message length limit of the auxiliary client for traces and replies. The high limit costs no memory, because
-     * buffers only grow to the length of the messages that arrive.
+     * The message length limit of the second, internal client that carries message traces and request replies. The high
+     * limit costs no memory, because buffers only grow to the length of the messages that arrive.
      */
     private static final int LONGEST_MESSAGE_BYTES = 64 * 1024 * 1024;
 
@@ -226,7 +226,10 @@ public final class PerigeeClient implements AutoCloseable
         return processor;
     }
 
-    /** Open a processor whose outputs are computed by other threads than the one that polls it. */
+    /**
+     * Open a subscriber that commits its offsets atomically with its output messages, like a {@link Processor}. Unlike
+     * there, the outputs may be computed outside the polling thread.
+     */
     @Internal
     public StepSubscriber addStepSubscriber(final Subscription subscription)
     {
@@ -365,7 +368,9 @@ public final class PerigeeClient implements AutoCloseable
         }
     }
 
-    /** The administrative sessions that all threads share; they close with this client. */
+    /**
+     * The agent that keeps one session with each broker for the admin calls of all threads. It closes with this client.
+     */
     @Internal
     public AdminAgent adminAgent()
     {
@@ -482,8 +487,8 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Create a publisher that has no error reporter yet. If it gets none, the object that contains it reports its
-     * errors.
+     * Create a publisher that does not log its own errors yet. The caller either turns that on, or embeds the publisher
+     * in another object that reports the errors.
      */
     private BrokerPublisher newPublisher(
         final String topic, final String brokerName, final int queueId, final boolean isIdempotent)

@@ -73,8 +73,8 @@ public interface Processor extends AutoCloseable
     }
 
     /**
-     * Skip a failed input, so that its offset is committed without outputs. If the processor or its broker ends before
-     * that commit is stored, the input is delivered again.
+     * Skip an input message that the processor has failed on: its offset is committed without any outputs. If the
+     * processor or its broker stops before that commit is stored, the input is delivered again.
      *
      * @return false if it is not one of the {@link #failedInputs()} any more.
      */
@@ -120,10 +120,10 @@ public interface Processor extends AutoCloseable
     void awaitConnected(Duration timeout);
 
     /**
-     * Poll, without taking inputs, until the processor has a session and no outputs or offsets are
-     * {@linkplain #inFlight() in flight}.
+     * Poll, without processing new messages, until the processor is connected and the broker has answered all outputs
+     * and offset commits {@linkplain #inFlight() in flight}.
      *
-     * @return false after the timeout, or if a step was refused or has lost its session during the wait.
+     * @return false after the timeout, or if outputs were refused or their session was lost during the wait.
      */
     boolean awaitStored(Duration timeout);
 

@@ -3,10 +3,10 @@ package io.perigee.client;
 import io.perigee.protocol.ErrorCode;
 
 /**
- * Receives the outcomes of a {@link Processor}'s steps, for handlers with state or with effects outside the log. A step
- * is an atomic send of outputs and input offsets. Only the processor's poll calls the listener, which must not throw.
- * After {@link SubscriptionListener#onQueueLost} no outcome of that queue follows. Other members may have processed
- * inputs before each {@link SubscriptionListener#onQueueAcquired}.
+ * Is notified when the outputs of a {@link Processor} are stored, and when its inputs will be delivered again. Handlers
+ * that keep state or have side effects need this. Only the processor's poll calls the listener, which must not throw.
+ * After {@link SubscriptionListener#onQueueLost} it gets no more calls for that queue, and other members of the group
+ * may process inputs of the queue until the next {@link SubscriptionListener#onQueueAcquired}.
  */
 public interface ProcessorListener
 {

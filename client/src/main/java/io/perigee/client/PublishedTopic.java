@@ -65,8 +65,8 @@ public interface PublishedTopic
     }
 
     /**
-     * Explain an access error, which is a {@link #refusal()} or the status of an acknowledgement. The text names the
-     * missing right, for instance.
+     * Return a text that explains why the broker has refused a send to this topic, such as the missing access right.
+     * The argument is the result of {@link #refusal()}, or the error code of an acknowledgement.
      */
     default String explanation(final ErrorCode refusal)
     {
@@ -82,10 +82,10 @@ public interface PublishedTopic
     }
 
     /**
-     * Discard the topic's id, because the broker no longer has it. Offers are not accepted until the topic is looked up
-     * again, as it may have been recreated.
+     * Discard the cached id of this topic, because the broker reports it as unknown. The topic may have been recreated
+     * with a new id, so no message can be sent to it until it is looked up again.
      *
-     * @return whether a lookup follows.
+     * @return whether the topic will be looked up again.
      */
     @Internal
     default boolean forgetId()
@@ -93,7 +93,10 @@ public interface PublishedTopic
         return false;
     }
 
-    /** The client's limit for the length of a message or step, in bytes. A broker's limit can be lower. */
+    /**
+     * The largest length that the client allows for a message, or for an atomic multi-message send, in bytes. A
+     * broker's limit can be lower.
+     */
     @Internal
     default int maxLengthBytes()
     {
@@ -107,7 +110,10 @@ public interface PublishedTopic
         return 0;
     }
 
-    /** The id of the queue that a key maps to at the publisher's broker, or a negative result of {@link Publisher}. */
+    /**
+     * The id of the queue that a message key maps to. If the message cannot be sent to that queue, the result is a
+     * negative code of {@link Publisher}, such as {@link Publisher#KEY_AT_OTHER_BROKER}.
+     */
     @Internal
     default int queueOfKey(final DirectBuffer key, final int offset, final int length)
     {

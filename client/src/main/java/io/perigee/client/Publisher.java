@@ -40,8 +40,8 @@ public interface Publisher extends AutoCloseable
     /** The broker's version does not support transactions. Only {@link TransactionPublisher} returns this result. */
     long TRANSACTIONS_UNSUPPORTED = -14;
     /**
-     * Access control refuses the session or the topic: see {@link PublishedTopic#refusal()}. Later polls request access
-     * again.
+     * The offer has failed because the broker's access control denies the connection or the topic;
+     * {@link PublishedTopic#refusal()} has the reason. Later polls request access again.
      */
     long REFUSED = -15;
     /** The broker's version does not support steps, which are atomic sends of several messages. */

@@ -52,7 +52,10 @@ public interface Responder extends AutoCloseable
         return subscriber().isClosed();
     }
 
-    /** The subscriber of the requests, for its commits and offsets. Only this responder may poll it. */
+    /**
+     * The subscriber that reads the requests. The application may use it to commit and to query offsets, but must not
+     * poll it.
+     */
     Subscriber subscriber();
 
     /**

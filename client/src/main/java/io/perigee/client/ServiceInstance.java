@@ -17,7 +17,8 @@ public interface ServiceInstance extends AutoCloseable
         /** The instance connects, loads a snapshot, or replays the inputs after the snapshot. */
         STARTING,
         /**
-         * The instance checks the stored outputs, and can take over. All instances are standbys until an input arrives.
+         * The instance is a hot standby: it compares its own outputs with those that the active instance has stored,
+         * and can take over. All instances have this role until the first input message arrives.
          */
         STANDBY,
         /**
@@ -45,7 +46,10 @@ public interface ServiceInstance extends AutoCloseable
     /** Position in the log of the last input that the state includes; 0 before the first one. */
     long position();
 
-    /** Whether the instance has finished starting, and the outputs of all inputs that it has applied are stored. */
+    /**
+     * Whether the instance has finished starting, and the broker has stored the output messages of all inputs that the
+     * service has processed so far.
+     */
     boolean isConfirmed();
 
     /**
@@ -56,7 +60,7 @@ public interface ServiceInstance extends AutoCloseable
      */
     long snapshotPosition();
 
-    /** Number of damaged snapshots that were passed over for older ones. */
+    /** The number of damaged state snapshots that the instance has skipped while loading, in favour of older ones. */
     int damagedSnapshots();
 
     /** Why the instance has failed or is waiting; OK while no error is known. A reason that persists is also logged. */

@@ -44,7 +44,8 @@ public final class Step
         long topicId(PublishedTopic topic, int queueId, int attributesLength);
 
         /**
-         * Report that a message's key maps to no usable queue of its topic. Returns the negative result for the offer.
+         * Called if the key of a message maps to no queue that the publisher can send to. The resolver notes the topic
+         * as the cause, and returns the given negative result, with which the offer fails.
          */
         long refuse(PublishedTopic topic, long result);
     }
@@ -57,7 +58,10 @@ public final class Step
     private long term;
     private boolean isOfProcessor;
 
-    /** Create the step of a processor. It collects the outputs of several inputs, so a handler may not clear it. */
+    /**
+     * Create the step in which a {@link Processor} collects the output messages of several inputs. Its {@link #clear()}
+     * throws, so that the handler of one input cannot drop the outputs of the others.
+     */
     @Internal
     public static Step ofProcessor()
     {
@@ -119,8 +123,9 @@ public final class Step
     }
 
     /**
-     * Store the step only if a queue ends at an offset; otherwise the answer is CONDITION_FAILED. The end includes the
-     * messages of earlier steps in flight, but not those of this one.
+     * Add a condition: the broker stores this step only if the given queue ends at the given offset, and otherwise
+     * answers CONDITION_FAILED. The queue's end includes the messages of earlier steps in flight, but not those of this
+     * step.
      *
      * @param endOffset that the next message of the queue gets; 0 for a queue that has never had one.
      */
@@ -139,9 +144,9 @@ public final class Step
     }
 
     /**
-     * Store the step only if the broker has this log id and term; otherwise the answer is LOG_CHANGED or TERM_CHANGED.
-     * No message is lost within a term. So if a step expects the term in which its inputs were read, its outputs cannot
-     * survive a loss of these inputs.
+     * Add a condition: the broker stores this step only if it still has the given log id and leadership term, and
+     * otherwise answers LOG_CHANGED or TERM_CHANGED. A broker can lose messages only when its term ends. So by passing
+     * the term in which it has read its inputs, an application avoids storing outputs for inputs that were lost.
      *
      * @param expectedLogId 0 for any.
      * @param expectedTerm  0 for any.
@@ -166,9 +171,9 @@ public final class Step
     }
 
     /**
-     * The length that counts against {@link Publisher#maxMessageLengthBytes()}. It is the sum of the lengths of the
-     * messages (see {@link #lengthOf}), 16 bytes per expectation about the log, such as {@link #expectEnd}, and 40
-     * bytes per input queue.
+     * The encoded length of this step in bytes, which counts against {@link Publisher#maxMessageLengthBytes()}. It is
+     * the sum of the lengths of the messages (see {@link #lengthOf}), 16 bytes for each call of {@link #expectEnd}, and
+     * 40 bytes for each queue in which the step commits a consumer group's offset.
      */
     public int lengthBytes()
     {
@@ -186,7 +191,8 @@ public final class Step
     }
 
     /**
-     * Add an input queue, in which the consumer group's offset advances atomically with the step.
+     * Add an offset commit to this step: the consumer group's offset in the given queue advances only if the step's
+     * messages are stored.
      *
      * @param expectedOffset that the group has now; -1 for none.
      */
@@ -246,8 +252,8 @@ public final class Step
     }
 
     /**
-     * Look up the topic and queue ids of the messages and conditions from these indexes on, and write them into the
-     * encoded step.
+     * Look up the topic id and queue id of each message and condition, and write them into the encoded step. The two
+     * indexes name the first message and the first condition to process.
      *
      * @return 0, or the first negative result of the resolver.
      */
@@ -334,8 +340,8 @@ public final class Step
     }
 
     /**
-     * The encoded messages, conditions or inputs of a step, one row each as {@link StepLayout} describes, with their
-     * topics.
+     * A growable buffer with the encoded messages, conditions or offset commits of a step, and the topic of each. One
+     * row holds one of them, in the format of {@link StepLayout}.
      */
     private static final class Rows
     {

@@ -16,8 +16,8 @@ import java.time.Duration;
 public interface Subscriber extends AutoCloseable
 {
     /**
-     * A queue offset together with the log id and term, which keep it valid across restarts of the subscriber and the
-     * broker.
+     * A reading position that an application can store, to resume a queue after a restart. Besides the queue offset it
+     * holds the broker's log id and leadership term, by which the broker detects whether it has lost messages since.
      *
      * @param queueOffset of the next message.
      * @param logId       log of the broker that the offset belongs to; 0 for the log of the session.
@@ -77,8 +77,9 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Whether a key pattern is in effect: the subscriber is connected, the pattern is on the topic's watch list, and,
-     * if the topic is read from its last values, the values of the matching keys have been delivered.
+     * Whether the subscriber is receiving the messages whose keys match a pattern. That requires a connection, and the
+     * pattern on the topic's watch list (its key filter). If the topic is read from its last values, the current values
+     * of the matching keys must also have been delivered.
      */
     default boolean isWatching(final String topic, final String pattern)
     {
@@ -119,7 +120,8 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * What {@link #fault()} is about: the queue, topic or group, and a limit with its value and setting.
+     * Details of the last error, {@link #fault()}: the queue, topic or group that it concerns and, if a limit was
+     * reached, the limit's value and setting.
      *
      * @return may be empty.
      */
@@ -260,7 +262,7 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Position of the {@link #bookmark()}.
+     * The position in the broker's log up to which this subscriber has read; see {@link #bookmark()}.
      *
      * @return -1 if there is none.
      */
@@ -281,8 +283,8 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * The term in which a master or leader has accepted this subscriber's bookmark (its position in the log); 0 while
-     * the subscriber does not read from a master or leader.
+     * The leadership term of the master or leader that this subscriber reads from in log order, and that has confirmed
+     * its reading position; 0 while the subscriber is disconnected or reads from another replica.
      */
     @Internal
     default long confirmedTerm()
@@ -312,9 +314,9 @@ public interface Subscriber extends AutoCloseable
     void returnCredit(int topicId, int queueId, int recordLengthBytes);
 
     /**
-     * Delay the end of the latency measurement for a message. A handler calls this if it passes the message to another
-     * thread, so that the stage {@code handled} of {@link Admin#stageLatencies()} includes the work of that thread.
-     * Allocates for a sampled message only.
+     * Keep measuring the latency of a message after the handler has returned. The broker samples some messages for
+     * {@link Admin#stageLatencies()}. A handler that passes a message to another thread calls this, so that the stage
+     * {@code handled} includes the work of that thread. Allocates for a sampled message only.
      *
      * @param position {@code message.position()}.
      * @return to be run once, by any thread, when the message is done; null if the message is not sampled.
@@ -373,8 +375,9 @@ public interface Subscriber extends AutoCloseable
     boolean awaitCommits(Duration timeout);
 
     /**
-     * Leave the group, and keep each queue until {@link SubscriptionListener#onQueueWanted} allows its release. Close
-     * the subscriber after that, or as soon as it is not connected.
+     * Start to leave the consumer group gracefully. This member keeps each of its queues until
+     * {@link SubscriptionListener#onQueueWanted} returns true for it. Close the subscriber once all queues are
+     * released, or as soon as it is disconnected.
      *
      * @return false if the broker is not connected, or older than version 0.4.
      */
@@ -385,8 +388,8 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Release the queues whose messages are finished, after {@link #leaveGroup()}. Returns whether the broker has
-     * confirmed the release.
+     * After {@link #leaveGroup()}, hand back to the broker each queue whose messages the application has finished.
+     * Returns whether the broker has answered all requests to release a queue.
      */
     @Internal
     default boolean tryRelease()
@@ -395,8 +398,8 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Close like {@link #closeNow()}, but keep the leases on the queues until they time out, as if this member had lost
-     * its connection.
+     * Close like {@link #closeNow()}, but without notifying the broker. As after a lost connection, the other members
+     * of the group get this member's queues only when its leases on them have expired.
      */
     @Internal
     default void closeKeepingLeases()

@@ -37,7 +37,10 @@ public final class Subscription implements Cloneable
     private boolean returnsCredit;
     private boolean tracksMinOffsets;
     private boolean directRead;
-    /** Whether compressed bodies are decompressed for the handler; null for the default of the kind of reader. */
+    /**
+     * Whether compressed bodies are decompressed for the handler. Null selects the default: no for a plain subscriber,
+     * and yes for processors, services and responders.
+     */
     private Boolean decompress;
     private boolean isInLogOrder;
     private Bookmark bookmark;
@@ -114,8 +117,8 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Like {@link #fromLatest()}, but a queue that the subscriber starts to read only later also delivers the messages
-     * that were stored since a given time.
+     * Start at the latest message like {@link #fromLatest()}, but count "latest" from a time that the application
+     * supplies. Messages stored since that time are delivered even if the subscriber reaches their queue only later.
      *
      * @param sinceMs supplies the time since which the application expects messages, in milliseconds since the epoch; 0
      *                while it expects none yet.
@@ -227,9 +230,9 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Like {@link #conflate()}, but with a given credit, which limits the bytes in flight. More credit gives more
-     * throughput over a long distance. A value in flight cannot be replaced by a newer one, so the credit shrinks while
-     * values wait for a slow subscriber.
+     * Deliver only the newest value of each changed key to a slow subscriber, like {@link #conflate()}, with a given
+     * limit for the bytes in flight from the broker. A higher limit gives more throughput over a long distance. A value
+     * in flight cannot be replaced by a newer one, so the limit shrinks while values wait for a slow subscriber.
      *
      * @param creditBytes of records that may be on their way, for all queues of the topic together; 1 or more. Each
      *                    queue may always have one record on its way.
@@ -417,7 +420,8 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Set the mapper through which direct read opens the broker's log, in place of the file system.
+     * Replace the way in which the broker's log is memory-mapped for {@linkplain #directRead(boolean) direct read}.
+     * Simulations use this to avoid the file system.
      *
      * @return this.
      */
@@ -429,7 +433,8 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * The mapper through which direct read opens the broker's log; null if it uses the file system.
+     * The replacement for memory-mapping the broker's log in {@linkplain #directRead(boolean) direct read}, as
+     * simulations set it; null if the real file is mapped.
      */
     @Internal
     public WindowMapper windowMapper()

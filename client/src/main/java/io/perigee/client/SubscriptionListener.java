@@ -83,7 +83,8 @@ public interface SubscriptionListener
     }
 
     /**
-     * The broker has refused a pattern of {@link Subscriber#watch}, which is no longer on the list.
+     * Called when the broker has refused a key pattern that was added with {@link Subscriber#watch}. The pattern is
+     * removed from the subscriber's watch list.
      *
      * @param code        why, such as TOO_MANY_PATTERNS.
      * @param explanation names the limit and its setting.
@@ -184,8 +185,8 @@ public interface SubscriptionListener
     }
 
     /**
-     * The broker explains the end of the last session, which it could not do at {@link #onDisconnected}. Called before
-     * {@link #onConnected()}.
+     * Called after a reconnect, with the broker's reason for ending the previous session. That reason was not available
+     * yet at {@link #onDisconnected}. The call precedes {@link #onConnected()}.
      *
      * @param code why, such as SESSION_EXPIRED or SESSION_TOO_SLOW.
      */

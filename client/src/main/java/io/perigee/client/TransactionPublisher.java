@@ -14,8 +14,8 @@ import java.time.Duration;
 public interface TransactionPublisher extends AutoCloseable
 {
     /**
-     * Largest number of commits and rollbacks that can wait for their answers. Once half as many wait, the publisher
-     * starts no new transactions and accepts no checks from the broker.
+     * Largest number of commits and rollbacks that can wait for the broker's answer. Once half as many wait, the
+     * publisher starts no new transactions, and does not take the broker's queries about undecided transactions.
      */
     int MAX_PENDING_ENDS = 8192;
 

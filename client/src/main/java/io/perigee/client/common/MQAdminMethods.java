@@ -186,9 +186,9 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     }
 
     /**
-     * Find messages by an id: first as an offset message id, which encodes a log position, and then as a producer's
-     * unique id. The second search also follows an access denial, because a unique id can look like a position that the
-     * client may not read.
+     * Find messages by an id of either kind. The id is first tried as an offset message id, which encodes a log
+     * position, and then as the unique id from a producer. The second search is also made if the first was denied
+     * access, because a unique id can look like a position that the client may not read.
      *
      * @param topic null for any; then only an offset message id is found.
      */
@@ -235,7 +235,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     }
 
     /**
-     * The client that {@link #connect} has made.
+     * The underlying low-latency client of this producer or consumer, which {@link #connect} has created.
      *
      * @throws MQClientException before the start and after the shutdown.
      */
@@ -314,7 +314,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         }
     }
 
-    /** Notify the client observers that this producer or consumer has started to use a client. */
+    /** Notify the registered {@link ClientObserver}s of this process that this producer or consumer has started. */
     protected final void onConnected(final PerigeeClient client)
     {
         ClientObserver.ALL.forEach((observer) -> observer.onStarted(this, client.context(), this::isRunning));
@@ -459,8 +459,9 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     }
 
     /**
-     * Log that a configured setting does not apply to this API, and name the setter that replaces it. The level is
-     * INFO, because the setting may be meant for low-latency clients of the same process.
+     * Log that a configured setting applies only to the low-latency API, and name the setter to use with the
+     * RocketMQ-style API instead. The level is only INFO, because the setting may be meant for a low-latency client in
+     * the same process.
      */
     private static void noteReplaced(final Setting<?> setting, final String setter)
     {

@@ -124,8 +124,9 @@ abstract class ConsumerSettings extends MQAdminMethods
     }
 
     /**
-     * Whether the consumer commits its offsets atomically with its outputs, in steps. Such a consumer starts at the
-     * first message by default, because only that start is the same for all members and brokers.
+     * Whether the consumer processes messages exactly once, by committing its offsets atomically with its output
+     * messages. Such a consumer starts at the first message by default, because only that start is the same for all
+     * members and brokers.
      */
     boolean hasSteps()
     {
@@ -187,8 +188,8 @@ abstract class ConsumerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the largest number of cached messages of a queue. In addition, the broker sends records in advance, which
-     * wait in their stored form. The limit for these is 1 KiB times this number, but at least 64 KiB.
+     * Set how many messages of one queue the consumer may cache. Besides these, the broker sends messages ahead that
+     * wait undecoded; they may take 1 KiB times this number, or 64 KiB if that is more.
      *
      * @param pullThresholdForQueue 1 to 65,535.
      */
@@ -218,8 +219,8 @@ abstract class ConsumerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the number of messages in a pull batch. It limits the messages of one poll, of one pull interval, and between
-     * two commits of a push consumer.
+     * Set the pull batch size. It is the largest number of messages that one poll returns, and that a queue delivers in
+     * one pull interval. A push consumer also commits the offset of a queue after that many consumed messages.
      *
      * @param pullBatchSize 1 to 1,024.
      */
@@ -244,7 +245,10 @@ abstract class ConsumerSettings extends MQAdminMethods
         this.awaitTerminationMillisWhenShutdown = awaitTerminationMillisWhenShutdown;
     }
 
-    /** Run a hook around each call of the listener, or at each pull or poll with messages, from now on. */
+    /**
+     * Register a hook that runs before and after each call of the message listener. In a pull consumer it runs for each
+     * pull or poll that returns messages.
+     */
     public void registerConsumeMessageHook(final ConsumeMessageHook hook)
     {
         hooks.updateAndGet((current) -> current.with(hook));
@@ -288,7 +292,7 @@ abstract class ConsumerSettings extends MQAdminMethods
         return hooks.get().around(context, listener, failed, timeoutMs, epochClock);
     }
 
-    /** Run the hooks for the messages of a pull or poll, which are of one queue. */
+    /** Run the consume hooks for the messages that a pull or poll returns, which all belong to one queue. */
     final List<MessageExt> onPulled(final List<MessageExt> messages)
     {
         if (hasHooks() && !messages.isEmpty())

@@ -449,7 +449,8 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
         }
         catch (final MQClientException ignored)
         {
-            // The end of the queue is unknown. That is safe, because a message is never committed before it was polled.
+            // The broker could not report the end of the queue, so the offset stays unchecked. That is safe, because
+            // the consumer never commits past the messages that it has polled.
         }
         LOGGER.log(System.Logger.Level.WARNING, "group " + getConsumerGroup() + " commits offset " + offset + " of " +
             queue + " only when it has polled that far: seek() skips messages");

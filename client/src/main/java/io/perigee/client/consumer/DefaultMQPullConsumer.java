@@ -363,8 +363,8 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         final PulledQueue pulled = queues.computeIfAbsent(queue, (key) -> new PulledQueue());
         synchronized (pulled)
         {
-            // The position is compared at each pull, because another member may have owned the queue since the last
-            // pull.
+            // The requested offset is compared with the consumer's position at every pull, because another member of
+            // the group may have read the queue since the last pull.
             if (null == pulled.stored || filter != pulled.filter || offset != running().position(queue))
             {
                 checkTopic(queue);
@@ -449,7 +449,10 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         }
     }
 
-    /** Assign all queues that were pulled so far to the consumer, and continue the given queue at an offset. */
+    /**
+     * Move the underlying consumer to an offset in the given queue. The other queues that were pulled before stay
+     * assigned to it.
+     */
     private void seek(final MessageQueue queue, final long offset) throws MQClientException
     {
         synchronized (queues)
@@ -476,7 +479,10 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         return await(queue, () -> running().position(queue) >= endOffset, maxCount, timeoutMs, 0);
     }
 
-    /** Wait for messages until a condition holds, and then for some more time. */
+    /**
+     * Wait for messages of a queue. Once the condition holds, wait at most {@code waitNs} longer, and return an empty
+     * list if none arrives. Throws if the timeout expires before a message arrives or the condition holds.
+     */
     private List<MessageExt> await(
         final MessageQueue queue, final Condition isOver, final int maxCount, final long timeoutMs, final long waitNs)
         throws MQClientException, InterruptedException

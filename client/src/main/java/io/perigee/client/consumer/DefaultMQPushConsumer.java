@@ -48,7 +48,9 @@ import java.util.concurrent.TimeUnit;
 public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPushConsumer
 {
     private final Map<String, SubscriptionExpression> subscription = new LinkedHashMap<>();
-    /** Topics of the last {@link #setSubscription(Map)}, which the next one replaces. */
+    /**
+     * The topics that the last call of {@link #setSubscription(Map)} has subscribed to. The next call replaces them.
+     */
     private final Set<String> setTopics = new HashSet<>();
     private final Object shutdownLock = new Object();
     private volatile RunningConsumer running;

@@ -79,7 +79,7 @@ public final class MessageSelector
         return copy;
     }
 
-    /** The patterns of {@link #byKeys}; null for another selector. */
+    /** The key patterns by which this selector filters messages; null unless it was created by {@link #byKeys}. */
     public String[] getKeys()
     {
         return null == keys ? null : keys.clone();

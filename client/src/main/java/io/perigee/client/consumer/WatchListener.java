@@ -15,7 +15,8 @@ public interface WatchListener
     void onWatching(String topic, String pattern);
 
     /**
-     * A broker has refused a pattern, which is no longer on the list. The consumer also logs the reason.
+     * Called when a broker has refused a key pattern. The pattern is removed from the consumer's watch list, and the
+     * reason is logged.
      */
     default void onWatchRefused(final String topic, final String pattern, final MQClientException reason)
     {

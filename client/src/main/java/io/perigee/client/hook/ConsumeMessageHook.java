@@ -13,6 +13,9 @@ public interface ConsumeMessageHook
     /** Called before the application gets the messages of the context. */
     void consumeMessageBefore(ConsumeMessageContext context);
 
-    /** Called with the context of {@link #consumeMessageBefore}, which now has the outcome. */
+    /**
+     * Called after the listener has run, with the same context as {@link #consumeMessageBefore}. The context then holds
+     * the outcome.
+     */
     void consumeMessageAfter(ConsumeMessageContext context);
 }

@@ -67,7 +67,10 @@ public class SendMessageContext
         this.mq = mq;
     }
 
-    /** HOST:PORT of the broker of {@link #getMq()} in the last route; null while that is not known. */
+    /**
+     * HOST:PORT of the broker that has the queue {@link #getMq()}, according to the topic's latest route; null while it
+     * is not known.
+     */
     public String getBrokerAddr()
     {
         return brokerAddr;

@@ -1,4 +1,2 @@
-/**
- * Code of the application that runs around each send and each call of a listener.
- */
+/** Hooks, with which an application runs its own code before and after each send and each call of a listener. */
 package io.perigee.client.hook;

@@ -287,7 +287,8 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Set how long a broker is avoided after each {@link #setLatencyMax latency}.
+     * Set how long the producer avoids a broker after a slow send, with one duration for each
+     * {@linkplain #setLatencyMax latency threshold}.
      *
      * @param notAvailableDuration milliseconds.
      */

@@ -10,6 +10,9 @@ public interface RequestCallback
     /** The first reply has arrived. */
     void onSuccess(Message message);
 
-    /** The send has failed, or there is a {@link io.perigee.client.exception.RequestTimeoutException}. */
+    /**
+     * Called if the request could not be sent, or with a {@link io.perigee.client.exception.RequestTimeoutException} if
+     * no reply has arrived in time.
+     */
     void onException(Throwable e);
 }

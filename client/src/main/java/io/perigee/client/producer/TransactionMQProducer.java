@@ -107,7 +107,10 @@ public class TransactionMQProducer extends DefaultMQProducer
         return transactionListener;
     }
 
-    /** Set the listener that runs and checks local transactions. Without any listener the producer takes no checks. */
+    /**
+     * Set the listener that runs local transactions, and reports their outcome when the broker asks for it. A producer
+     * without any listener does not answer these queries.
+     */
     public void setTransactionListener(final TransactionListener transactionListener)
     {
         this.transactionListener = transactionListener;

@@ -15,7 +15,7 @@ public final class ExpressionType
     }
 
     /**
-     * Whether the type means tags, as null and an empty type do.
+     * Whether an expression type is {@link #TAG}. Null and the empty string also count as that type.
      *
      * @param type to look at, may be null.
      * @return true for tags.

@@ -61,8 +61,8 @@ public final class MessageAccessor
     }
 
     /**
-     * Get the properties of a message in their compact form; null if the message holds them in another form, or is of
-     * an application's subclass.
+     * Get a message's properties if it holds them in the memory-saving array form, {@link CompactProperties}. Returns
+     * null if it holds them in an ordinary map, or if an application has subclassed the message.
      */
     @Internal
     public static CompactProperties compactProperties(final Message msg)

@@ -47,9 +47,7 @@ public class MessageClientExt extends MessageExt
         return null == id && null != getProperty(MessageConst.PROPERTY_PRODUCER_GROUP) ? getMsgId() : id;
     }
 
-    /**
-     * Has no effect: the id is a property of the message.
-     */
+    /** This setter has no effect, because {@link #getMsgId()} returns the unique id from the message's properties. */
     @Override
     public void setMsgId(final String msgId)
     {

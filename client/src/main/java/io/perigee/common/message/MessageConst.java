@@ -130,7 +130,7 @@ public class MessageConst
     /** Algorithm and original length of a compressed body. */
     public static final String PROPERTY_COMPRESSED = "__COMPRESSED";
 
-    /** Stands between the keys of a message. */
+    /** The separator between the keys of a message. */
     public static final String KEY_SEPARATOR = " ";
 
     /** The names that are refused as user properties. */

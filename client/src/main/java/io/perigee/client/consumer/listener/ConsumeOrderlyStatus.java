@@ -5,11 +5,20 @@ package io.perigee.client.consumer.listener;
  */
 public enum ConsumeOrderlyStatus
 {
-    /** The messages are consumed; without automatic commit, they come again unless {@link #COMMIT} follows. */
+    /**
+     * The messages are consumed. If automatic commit is off, they stay uncommitted until the listener returns
+     * {@link #COMMIT}.
+     */
     SUCCESS,
-    /** Without automatic commit: retry all messages since the last commit later. */
+    /**
+     * All messages since the last commit are to be retried later. This status is meant for listeners that turn
+     * automatic commit off.
+     */
     ROLLBACK,
-    /** Without automatic commit: commit all messages so far. */
+    /**
+     * All messages consumed so far are to be committed. This status is meant for listeners that turn automatic commit
+     * off.
+     */
     COMMIT,
     /** Retry these messages in a moment; the queue waits for them. */
     SUSPEND_CURRENT_QUEUE_A_MOMENT

@@ -17,9 +17,9 @@ public interface ConsumeStepContext
     MessageQueue getMessageQueue();
 
     /**
-     * The reason why the broker refused the outputs of an earlier call for this input; null if it did not. After a
-     * refusal, the call has only that one input. The listener can send the outputs again, skip the input by sending
-     * none, or throw until the input becomes a dead letter.
+     * The error with which the broker has refused the output messages of an earlier attempt at this input message; null
+     * if there was no refusal. After a refusal, the listener gets that input message alone. It can send the outputs
+     * again, skip the input by sending none, or throw until the input becomes a dead letter.
      */
     default PerigeeException getRefusal()
     {
@@ -36,9 +36,10 @@ public interface ConsumeStepContext
     void send(Message msg) throws MQClientException;
 
     /**
-     * Send to a given queue.
+     * Send an output message to a given queue.
      *
-     * @throws MQClientException also if the queue is of another topic, or at another broker than the inputs.
+     * @throws MQClientException in the same cases as {@link #send(Message)}, and if the queue belongs to another topic
+     *                           than the message, or to another broker than the input messages.
      */
     void send(Message msg, MessageQueue mq) throws MQClientException;
 }
