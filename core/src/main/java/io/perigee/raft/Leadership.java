@@ -31,16 +31,17 @@ public final class Leadership
     private boolean isTransferSent;
 
     /**
-     * The conditions under which a member that may have lost data counts towards majorities again.
+     * The conditions under which a member that may have lost its data counts towards majorities again.
      *
-     * @param id       the recovery id that the member has sent.
-     * @param position up to which the member must have forced its log; it cannot have acknowledged more before the
-     *                 loss.
-     * @param round    the heartbeat round that must be confirmed, which proves that the member has not elected a newer
-     *                 leader before the loss.
+     * @param id       the number with which the member identifies this recovery; it changes with each start of the
+     *                 member.
+     * @param position up to which the member's log must be durable again. This covers all that the member can have
+     *                 acknowledged before the loss.
+     * @param round    the heartbeat round that the group must answer, which proves that the member's lost votes have
+     *                 not elected a newer leader.
      * @param sinceNs  when the leader first saw this recovery.
-     * @param isLate   whether all elections that may count the member's lost vote were over before that round. A quorum
-     *                 is then enough to confirm the round; otherwise all voters must answer.
+     * @param isLate   whether that round starts so late that no election can still count a lost vote of the member. The
+     *                 answers of a quorum are then enough; otherwise all voters must answer.
      */
     record Recovery(long id, long position, long round, long sinceNs, boolean isLate)
     {
@@ -149,9 +150,9 @@ public final class Leadership
     }
 
     /**
-     * The highest log position up to which a majority of the voters is responsive and has disk space for messages.
-     * Messages past it would use up the space that these members reserve for offsets and terms, and then nothing could
-     * be committed.
+     * The log position up to which the leader may append messages: the highest position for which a majority of the
+     * voters both responds and has disk space. More messages would use up the space that these members reserve for
+     * offset commits and new terms, and then nothing could be committed.
      *
      * @return {@code Long.MAX_VALUE} if no majority answers.
      */
@@ -270,7 +271,10 @@ public final class Leadership
         return confirmedRound > before;
     }
 
-    /** The recovery id of a member that had lost data, if it now meets the conditions to count again; otherwise 0. */
+    /**
+     * Check whether a member that had lost its data has caught up far enough to count towards majorities again. Returns
+     * the id of its recovery if so, and otherwise 0.
+     */
     long completedRecovery(final int memberId)
     {
         final Quorum.Report report = quorum.of(memberId);
@@ -296,8 +300,8 @@ public final class Leadership
         if (hasNews)
         {
             hasNews = false;
-            // A membership change commits only when it is forced, at every acknowledgement level, so that a power loss
-            // cannot bring back former members.
+            // A membership change is committed only once a quorum has it on disk, even if messages need only be
+            // received. Otherwise a power loss could bring back removed members.
             final boolean isForced = config.isDurable() || log.isChanging();
             final long position = quorum.reached(log.members(), isForced ? Quorum.DURABLE : Quorum.RECEIVED);
             if (position > startPosition)
@@ -312,7 +316,8 @@ public final class Leadership
         final Recovery known = quorum.of(memberId).recovery;
         if (null == known || known.id != id)
         {
-            // A learner does not vote, so no running election can count a vote that it has lost.
+            // A voter that has lost its data may have forgotten a vote that a running election still counts. A learner
+            // never votes, so its recovery need not wait for such elections to end.
             return new Recovery(id, Math.max(log.endPosition(), startPosition + 1), round + 1, nowNs,
                 !log.members().isVoter(memberId));
         }

@@ -5,9 +5,10 @@ import org.agrona.collections.Int2ObjectHashMap;
 import java.util.function.ToLongFunction;
 
 /**
- * Holds the reports of the members in one election or term, and counts them. A quorum is either a majority of the
- * voters, in which voters that recover from a data loss do not count, or all voters. With the second rule a new group
- * starts, and a group whose majority has lost data restarts from the best remaining log.
+ * Holds the reports of the members in one election or term, and counts them. A quorum is a majority of the voters,
+ * where voters that are recovering from a data loss do not count. All voters together are also a quorum, even if they
+ * are recovering. This lets a new group start, and lets a group whose majority has lost data restart from the best
+ * remaining log.
  */
 final class Quorum
 {
@@ -48,8 +49,8 @@ final class Quorum
     }
 
     /**
-     * Discard the report of a member. The state of its recovery is kept, because the recovery id identifies one start
-     * of the member.
+     * Discard all that a member has reported, except the progress of its recovery from a data loss. That cannot become
+     * stale, because a restarted member reports a new recovery id.
      */
     void forget(final int memberId)
     {

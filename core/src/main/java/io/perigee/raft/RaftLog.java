@@ -83,7 +83,7 @@ public final class RaftLog
         return changes.getLast().members;
     }
 
-    /** Whether the log has a record of an elected leader. */
+    /** Whether the Raft group has ever elected a leader, as shown by a term in this log that names its leader. */
     public boolean isFounded()
     {
         for (int i = terms.size() - 1; i >= 0; i--)
@@ -140,8 +140,8 @@ public final class RaftLog
     }
 
     /**
-     * Whether enough terms are kept for {@link #conflict} to compare this log with another one that ends in the given
-     * term.
+     * Whether the kept term history reaches back to the given term. Only then can {@link #conflict} compare this log
+     * with another one whose last record has that term.
      */
     public boolean covers(final long term)
     {
@@ -168,8 +168,8 @@ public final class RaftLog
     public void cut(final Conflict leader)
     {
         final Conflict own = endOf(leader.term);
-        // If this log lacks the leader's term, that term's end position may lie inside a record here, so it cannot be
-        // used for the cut.
+        // The leader has reported where one of its terms ends. If this log does not have that term, the position may
+        // lie inside a record here, so the cut is made at the end of this log's preceding term instead.
         final long position = own.term == leader.term ? Math.min(own.endPosition, leader.endPosition) : own.endPosition;
         if (position < commitPosition || position >= endPosition)
         {

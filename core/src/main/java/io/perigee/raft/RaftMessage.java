@@ -41,8 +41,8 @@ public final class RaftMessage
     /** The number of a heartbeat round or of an election campaign. A reply carries the number of its request. */
     public long round;
     /**
-     * The id of the sender's current start if it is recovering from a data loss, and otherwise 0. The leader returns
-     * this id in a heartbeat to end the recovery.
+     * A random id of the sender's current run if it is recovering from a data loss, and otherwise 0. The leader echoes
+     * this id in a heartbeat to confirm that the recovery is complete.
      */
     public long recoveryId;
     /** The log position up to which the sender has disk space for messages. */

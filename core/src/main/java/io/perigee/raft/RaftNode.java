@@ -101,7 +101,10 @@ public final class RaftNode
     private long nowNs;
     private long lastBeatNs;
     private long deadlineNs;
-    /** End of the time in which all followers may campaign at once, because all have found that the leader is gone. */
+    /**
+     * Until this time, other followers may be campaigning together with this one, because all have detected the
+     * leader's end at once. Competing pre-votes are then decided by log and member id.
+     */
     private long raceEndNs;
 
     /** Create a follower from the vote that is on its disk. */
@@ -214,7 +217,10 @@ public final class RaftNode
         }
     }
 
-    /** Set the state of this member's storage, which all its further messages report; see {@link RaftMessage}. */
+    /**
+     * Set up to which log position this member has disk space, and whether it would be unable to accept messages as the
+     * leader. All its further Raft messages report these two values.
+     */
     public void onStorage(final long limitPosition, final boolean isUnfit)
     {
         outgoing.limitPosition = limitPosition;
@@ -275,8 +281,9 @@ public final class RaftNode
     }
 
     /**
-     * Whether this member may start an election. Only voters may. A member that recovers by copying another member's
-     * log may not while the member list names it as the only voter, because that list is outdated.
+     * Whether this member may start an election. Only voters may. One exception applies while a member rebuilds its log
+     * from another member: if the part copied so far names it as the only voter, that member list is outdated, and it
+     * must not elect itself.
      */
     private boolean mayCampaign()
     {
@@ -408,8 +415,8 @@ public final class RaftNode
     {
         if (isRecovering() && recoveryId == completedId)
         {
-            // The member may have voted in this term before it lost its data. A vote for the leader is stored in that
-            // place, so that the member cannot vote a second time.
+            // Before it lost its data, this member may have voted in the current term. Unless it has a vote, it records
+            // one for the current leader, so that it cannot vote a second time in this term.
             store(new Vote(term(), 0 == vote.candidateId() ? leaderId : vote.candidateId(), false));
         }
     }

@@ -107,7 +107,8 @@ public final class AckStage implements Duty, Clients
     {
         int workCount = 0;
         cycleNs = nowNs;
-        // The term is read before the events. If the previous term has ended, all its events are then in the ring.
+        // The current term is read before the ring is polled. If it shows that the previous term has ended, all events
+        // of that term are certain to be in the ring already.
         final Term currentTerm = positions.term();
         if (stage.hasNext())
         {
@@ -115,8 +116,8 @@ public final class AckStage implements Duty, Clients
             while (workCount < FRAMES_PER_CYCLE && stage.hasNext())
             {
                 final BrokerEvent event = ring.get(stage.next());
-                // The commit position may belong to a later term than the event. So the check whether the event's term
-                // has ended comes after that position was read.
+                // The commit position says nothing about this event if a later term has advanced it. So this check,
+                // whether the event's term has ended without committing it, must follow the read of that position.
                 if (isUndecided(event))
                 {
                     event.status = undecidedStatus(event).status();
@@ -264,8 +265,9 @@ public final class AckStage implements Duty, Clients
     }
 
     /**
-     * Notify the standby sessions that they may send, once this broker serves as the leader. A client opens such a
-     * session at a follower, in case that follower is elected. Returns the number of sessions that were activated.
+     * Once this broker has become the leader, notify the clients of its standby sessions that they may send. A standby
+     * session is one that a client opens at a follower in advance, for a fast failover. Returns the number of sessions
+     * that were notified.
      */
     private int activateStandbys()
     {
@@ -296,8 +298,9 @@ public final class AckStage implements Duty, Clients
      */
     private boolean awaitsSlaves(final BrokerEvent event)
     {
-        // The agent that ships the log to the slaves writes visiblePosition before lacksSlaves, so the two fields are
-        // read in the opposite order.
+        // The replication thread first writes the position that the slaves have reached (visiblePosition), and then
+        // whether too few slaves are available (lacksSlaves). Reading them in the opposite order ensures that the
+        // position is at least as new as the flag.
         final boolean lacksSlaves = replica.lacksSlaves;
         if (event.endPosition <= replica.visiblePosition)
         {
@@ -404,7 +407,8 @@ public final class AckStage implements Duty, Clients
     {
         slowClients.add(session.clientId);
         end(session, ErrorCode.SESSION_TOO_SLOW);
-        // The client does not read, so the link is closed at once instead of after the delivery of its last frame.
+        // The client has stopped reading, so its connection is closed at once, without waiting for the last frame to be
+        // delivered.
         session.link().close();
     }
 
@@ -477,8 +481,8 @@ public final class AckStage implements Duty, Clients
             }
             else if (session.isStandby && memberCount != lastMemberCount)
             {
-                // A client keeps a standby session with each follower of a Raft group. The group has changed its size,
-                // so this session ends: the client then looks the members up again, and connects to a new one too.
+                // The number of Raft members has changed. Ending this standby session (an idle session with a follower)
+                // makes the client look the members up again, so that it also connects to a new member.
                 end(session, ErrorCode.SESSION_EXPIRED);
             }
             else

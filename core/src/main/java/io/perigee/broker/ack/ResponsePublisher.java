@@ -16,7 +16,8 @@ import java.util.function.IntSupplier;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * Encodes answers, and notices that no request has asked for, into the transport's buffer. Part of the ack stage.
+ * Encodes the broker's answers to requests, and its unsolicited notices to clients, into the transport's buffer. Part
+ * of the ack stage.
  * <ol>
  * <li>Consecutive results of sends share a SendAck frame, and any other answer has a frame of its own.
  * <li>The session's notice follows when no answer is left.
@@ -32,7 +33,10 @@ final class ResponsePublisher
     private static final int ACK_HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH +
         SendAckEncoder.BLOCK_LENGTH + SendAckEncoder.ResultsEncoder.HEADER_SIZE;
     private static final int ACK_ROW_LENGTH = SendAckEncoder.ResultsEncoder.sbeBlockLength();
-    /** An answer starts with session id, sequence and request sequence; a notice starts with the first two. */
+    /**
+     * The offset of the session id in an outgoing frame. The frame's sequence number follows it and then, in an answer,
+     * the sequence number of the request.
+     */
     private static final int SESSION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
     private static final int SEQUENCE_OFFSET = SESSION_ID_OFFSET + Long.BYTES;
     private static final int REQUEST_SEQUENCE_OFFSET = SEQUENCE_OFFSET + Long.BYTES;

@@ -83,17 +83,17 @@ public final class Flusher implements Duty
         }
         if (isCut)
         {
-            // A cut has overwritten the removed records with zeros. These zeros must be durable before a record of the
-            // new term can be committed.
+            // The log was truncated, which has overwritten the removed records with zeros in the mapped file. These
+            // zeros must be on the disk before a record of the new term can be committed.
             logFlusher.forceWindow();
             isCut = false;
         }
 
         final long appendPosition = append.get();
         final long durablePosition = durable.get();
-        // The first records of a term are forced at once: clients wait until they are durable, so that a crash cannot
-        // cause a term number to be used twice. A force is also due at once if slaves are required: slaves get only
-        // durable records, so a send that waits for them waits for the force, too.
+        // Two cases need a force (fsync) at once even in async flush. The first records of a term must be durable
+        // before clients are served, so that a crash cannot cause a term number to be used twice. And if sends wait for
+        // slaves, they also wait for the force, because slaves get only durable records.
         final boolean isDue = isSync && !gate.isHeld(durablePosition) ||
             replica.requiredSlaves > 0 || nowNs - nextFlushNs >= 0 ||
             appendPosition - durablePosition >= urgentLength || durablePosition < positions.term().readyPosition();

@@ -55,7 +55,10 @@ public final class Dispatcher implements Duty
     private final RecordVersions versions;
     private final LatencyTracer tracer;
     private final ArrayList<TopicQueue> passedQueues = new ArrayList<>();
-    /** Counts the rounds in which waiting pulls are woken. A round reports each queue with new messages once. */
+    /**
+     * The number of the current wake-up round for waiting pulls. A queue that gets a message is marked with this
+     * number, so that it is woken only once in a round, however many messages it gets.
+     */
     private long round = 1;
     private boolean isRecordPending;
     private long plainPosition;
@@ -97,8 +100,8 @@ public final class Dispatcher implements Duty
 
         if (isRecordPending && reader.isOvertaken())
         {
-            // The pending record is no longer in the in-memory tail window. It is reread, because its body would
-            // otherwise come from the segment file without being verified.
+            // The record that still waits to be indexed has left the in-memory end of the log. It is reread from the
+            // segment file, so that its bytes there are verified before they are used.
             reader.seek(reader.position());
             isRecordPending = false;
         }
@@ -116,7 +119,8 @@ public final class Dispatcher implements Duty
             workCount += count;
         }
         plainMessages.set(plainPosition, lastPosition);
-        // The dispatch position moves past padding, even if no record follows it yet.
+        // The published position also moves past the padding at the end of a segment, even if no record follows that
+        // padding yet.
         dispatch.set(isRecordPending ? reader.position() : reader.cursor());
         if (workCount > 0)
         {
@@ -243,8 +247,9 @@ public final class Dispatcher implements Duty
         final Topic topic = topics.byId(topicId);
         if (null == topic)
         {
-            // The topic was deleted, perhaps by a later record. No consume queue holds this message's offset, so the
-            // next metadata snapshot must read the record from the log.
+            // The topic was deleted, perhaps by a later record. Metadata snapshots normally take the offsets of
+            // messages from the consume queues. This message enters none, so the next snapshot must read the log up to
+            // here.
             plainPosition = reader.cursor();
             return null;
         }

@@ -28,8 +28,9 @@ final class CycleBudget
     }
 
     /**
-     * Whether enough budget is left to start a step (an atomic multi-message send) in this duty cycle. Timers are
-     * served only between steps, so a cycle must not always end in the middle of one.
+     * Whether this duty cycle has enough budget left to start a step (an atomic multi-message send). Delayed messages
+     * cannot be delivered while a step is partly appended, so a step that does not fit waits for the next cycle instead
+     * of being split.
      */
     boolean covers(final BrokerEvent step)
     {

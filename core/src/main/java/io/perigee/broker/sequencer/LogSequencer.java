@@ -151,7 +151,10 @@ public final class LogSequencer
         return count;
     }
 
-    /** Serve or refuse the ring's events while another broker leads. Returns the number of events. */
+    /**
+     * Process the client requests in the event ring while this broker is a slave or follower: serve those that its role
+     * allows, and refuse the others. Returns the number of events.
+     */
     public int follow(final Server follower, final long nowNs)
     {
         if (!stage.hasNext())
@@ -169,7 +172,8 @@ public final class LogSequencer
     }
 
     /**
-     * Let the timed features of a follower do their standby work, so that the follower is ready to lead at any time.
+     * On a follower, let time-driven components (such as the delivery of delayed messages) warm up, so that they are
+     * ready if this broker is elected.
      */
     public void standBy()
     {
@@ -197,8 +201,8 @@ public final class LogSequencer
     }
 
     /**
-     * Append the TERM record that opens a term, and then the records with which each feature starts the term. If the
-     * log has no space for all of them, a later call continues.
+     * Append the first records of a new term: the TERM record, and then the initial records of the broker's components
+     * (its {@link Feature}s). If the log has no space for all of them, a later call continues.
      */
     public int appendFirstRecords(final long nowNs)
     {
@@ -221,8 +225,8 @@ public final class LogSequencer
     }
 
     /**
-     * Run one duty cycle as the leader: process the ring's events, and let the timed features do their due work. The
-     * first records of the term must have been appended.
+     * Run one duty cycle as the leader: process the sends and requests in the event ring, and run the due work of
+     * time-driven components, such as delayed messages. The first records of the term must have been appended.
      */
     public int lead(final long nowNs)
     {
@@ -238,8 +242,8 @@ public final class LogSequencer
         {
             writer.clock().tryAppend(termBody);
         }
-        // While too few slaves are available, the messages that wait for them may fill half of the in-memory tail
-        // window. New messages are refused beyond that.
+        // While too few slaves are available, stored messages stay undelivered. New messages are refused once that
+        // backlog fills half of the tail window, the in-memory end of the log.
         sends.beginCycle(
             replica.lacksSlaves && writer.appendPosition() - positions.dispatch().get() > windowLength / 2);
         int workCount = loop.take(server, term, leadership, nowNs);
@@ -261,12 +265,15 @@ public final class LogSequencer
         return !chain.isOpen();
     }
 
-    /** Append the state that features hold only in memory, such as group offsets. No send may be partly appended. */
+    /**
+     * Append the state that the broker's components hold only in memory, such as group offsets, to the log. The caller
+     * must ensure that no send is partly appended.
+     */
     public void flush()
     {
         Invariant.check(isBetweenEvents(), "no feature is flushed inside a chain");
-        // A record that a feature cannot append now is not retried. So the appender overwrites the oldest part of the
-        // in-memory tail window, even if background readers have yet to read it.
+        // This flush is not retried, so its appends must not wait for slow background readers. The appender may
+        // therefore overwrite old records in the in-memory end of the log that these readers have yet to read.
         writer.appender().overtakesReaders(true);
         for (final Feature feature : features)
         {
@@ -323,8 +330,8 @@ public final class LogSequencer
     }
 
     /**
-     * Undo the effects of the records from a position on in the metadata tables, and let the features drop their state
-     * of the ended term.
+     * Undo the changes that the uncommitted records from a position on have made to the metadata tables. The broker's
+     * components then drop their in-memory state of the ended term.
      */
     public void revert(final long position)
     {
@@ -348,7 +355,8 @@ public final class LogSequencer
     }
 
     /**
-     * Remove a partly appended send from the log, and append the features' in-memory state, because the master stops.
+     * Prepare the log for the master's shutdown: remove a partly appended send, and append the state that the broker's
+     * components hold only in memory.
      */
     void close()
     {

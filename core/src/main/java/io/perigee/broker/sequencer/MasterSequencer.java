@@ -134,8 +134,8 @@ public final class MasterSequencer implements Duty
     private int lead(final long nowNs)
     {
         final int workCount = sequencer.lead(nowNs);
-        // Group commit delays a force to wait for more sends. With required slaves it is off, because a producer's next
-        // send comes too long after a force to be worth the wait.
+        // Group commit delays an fsync so that it covers more sends. It is off if sends wait for slaves, because a
+        // producer's next send then arrives too late to be worth the wait.
         if (isSync && 0 == replica.requiredSlaves)
         {
             groupCommit.update(positions.append().get(), positions.durable().get(), nowNs);

@@ -88,8 +88,8 @@ final class MessageAppender
     }
 
     /**
-     * Append the next message of a step (an atomic multi-message send) as a record of its own, with the next offset of
-     * its queue. The record continues the step's open chain of records.
+     * Append the next message of a step (an atomic multi-message send) as a separate record, with the next offset of
+     * its queue. The step's first record must have been appended already.
      */
     AppendResult appendToChain(
         final BrokerEvent step, final TopicQueue queue, final UnsafeBuffer source, final int entry)

@@ -21,8 +21,8 @@ public final class ObstacleMonitor
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(1500);
     /**
-     * The time between two samples counts as a stall only up to this limit, because the whole process may have been
-     * paused.
+     * The most that one interval between two samples can add to the measured duration of a stall. A longer interval may
+     * mean that the whole process was paused, and not that requests are stuck.
      */
     private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(200);
 

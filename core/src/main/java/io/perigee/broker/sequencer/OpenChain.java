@@ -30,7 +30,8 @@ final class OpenChain
     private final LogAppender log;
     private final LastValueKeys lastValues;
     /**
-     * One entry for each queue offset that {@link #takeOffset} has assigned in this chain: the queue that has advanced.
+     * The queue of each message that got an offset from {@link #takeOffset} in the current send, so that these offsets
+     * can be taken back if the send is undone.
      */
     private final TopicQueue[] advancedQueues = new TopicQueue[StepLayout.MAX_MESSAGES];
     private int advancedCount;
@@ -79,7 +80,10 @@ final class OpenChain
         return NO_CLAIM != claimedPayload;
     }
 
-    /** The offset in the log's buffer at which the payload of the claimed record starts, with its keys. */
+    /**
+     * The offset in the log's buffer at which the payload (keys, properties and body) of the record that is being
+     * written starts.
+     */
     int claimedPayload()
     {
         return claimedPayload;
@@ -117,7 +121,8 @@ final class OpenChain
     }
 
     /**
-     * Assign the next offset of a queue to a message of the current step. {@link #takeBack()} undoes the assignment.
+     * Assign the next offset of a queue to a message of the atomic send that is being appended. {@link #takeBack()}
+     * undoes the assignment.
      */
     void takeOffset(final TopicQueue queue)
     {
@@ -133,7 +138,8 @@ final class OpenChain
     }
 
     /**
-     * Check that the send that continues the open chain is the suspended one, and that nothing was appended meanwhile.
+     * Continue a send that an earlier duty cycle has left partly appended. Checks that it is the same send, and that
+     * nothing else was appended meanwhile.
      */
     void resume(final BrokerEvent send)
     {

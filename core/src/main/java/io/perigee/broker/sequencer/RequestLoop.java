@@ -130,8 +130,9 @@ final class RequestLoop
         if (EventKind.CONNECT == event.kind)
         {
             event.session.term = term;
-            // The reply to a Connect names the term, so it waits until the term's first records are committed. A crash
-            // could otherwise lose them, and the next start would reuse a term number that a client has received.
+            // The answer to a connect request contains the term number, so it is held until the term's first records
+            // are committed. Otherwise a crash could lose them, and the restarted broker would reuse a term number that
+            // a client has seen.
             event.endPosition = term.readyPosition();
             // A follower with an empty log refuses sessions, because it does not have the group's log id yet.
             event.status = Server.FOLLOWER == server && 0 == append.get() ? server.refusal().status() : event.status;
@@ -153,8 +154,9 @@ final class RequestLoop
     }
 
     /**
-     * Whether this broker serves a request. Requests from a session of an ended term are refused, because their client
-     * connects again and must not see their effects afterwards. A slave still serves those that change nothing.
+     * Whether this broker serves a request in its current role. A request from a session of an ended term is refused,
+     * because its client reconnects and does not expect it to take effect later. As an exception, a slave still serves
+     * such a request if it changes nothing.
      */
     private static boolean isServed(final Request request, final Server server, final Term term)
     {

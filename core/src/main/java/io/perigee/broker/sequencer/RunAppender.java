@@ -56,8 +56,8 @@ final class RunAppender
     private final BatchPacker packer = new BatchPacker();
     private final BrokerEvent single = new BrokerEvent();
     /**
-     * The queue of each message of the run (consecutive sends of one session) that is being appended. Not filled for a
-     * run with a stride, whose entries have equal length and share one queue.
+     * The target queue of each message in the run (consecutive sends of one session) that is being appended. The array
+     * is not filled if all messages of the run have the same length and the same queue.
      */
     private final TopicQueue[] queues = new TopicQueue[BatchLayout.MAX_LENGTH / BatchLayout.SHORT_HEADER_LENGTH];
 

@@ -51,8 +51,8 @@ public final class SendAdmission
     private final SendPayloads payloads;
     private TopicQueue target;
     /**
-     * The keys with last values in the topic of the message that was admitted last; null if that topic keeps no last
-     * values.
+     * The key table of the last admitted message's topic, if that topic keeps the last value of each key; otherwise
+     * null.
      */
     private TopicKeys targetKeys;
     private boolean areSlavesBehind;
@@ -98,7 +98,7 @@ public final class SendAdmission
         return target;
     }
 
-    /** Whether the topic of {@link #target()} keeps last values. */
+    /** Whether the topic of the message that was admitted last keeps the last value of each key. */
     boolean keepsLastValues()
     {
         return null != targetKeys;
@@ -120,8 +120,8 @@ public final class SendAdmission
     }
 
     /**
-     * Whether one message of a step (an atomic multi-message send) may enter the queue that the event names.
-     * {@link LastValueKeys#beginCheck} must have been called for the step.
+     * Whether one message of a step (an atomic multi-message send) may be appended to its queue, whose ids the caller
+     * has put into the event. {@link LastValueKeys#beginCheck} must have been called for the step.
      */
     boolean admitEntry(final BrokerEvent step, final DirectBuffer source, final int entry)
     {
@@ -158,8 +158,9 @@ public final class SendAdmission
     }
 
     /**
-     * Whether a send of an idempotent producer is answered without an append: it is a duplicate, its outcome is
-     * forgotten, a later send is stored, or another instance of the producer has taken over.
+     * Whether a send from an idempotent producer must be answered without being appended. That is so if it is a
+     * duplicate, if the broker can no longer determine whether it is one, if a later send of the producer is stored
+     * already, or if a newer instance of the producer has taken over.
      */
     boolean isDecided(final BrokerEvent event)
     {
@@ -203,8 +204,8 @@ public final class SendAdmission
     AppendResult checkRoomForChain(
         final BrokerEvent event, final long recordsLength, final long longestLength, final int count)
     {
-        // The records may cross into a new segment. The padding at the end of the old one is shorter than the longest
-        // record.
+        // If the records do not fit the current segment, the rest of that segment is padded. This padding is shorter
+        // than the longest record, so that length is added to the space needed.
         final long length = recordsLength + longestLength;
         // The flusher writes the records of a send only once all are appended, so they must fit the in-memory tail
         // window together.
@@ -216,7 +217,10 @@ public final class SendAdmission
         return checkSpace(event, length, count);
     }
 
-    /** Turn a negative result of the {@link RecordWriter} into NOT_READY, or into a refusal for a full disk. */
+    /**
+     * Handle a send for which the {@link RecordWriter} has no space. Returns NOT_READY if the space is only not
+     * prepared yet, and otherwise refuses the send because the disk is full.
+     */
     static AppendResult onNoRoom(final BrokerEvent event, final int writerResult)
     {
         return RecordWriter.NOT_READY == writerResult ? NOT_READY : refuse(event, ErrorCode.STORAGE_FULL);
@@ -262,8 +266,8 @@ public final class SendAdmission
                 event.position = producer.position(send);
                 event.queueOffset = producer.queueOffset(send);
                 event.recordLength = producer.recordLength(send);
-                // The original send may not be committed yet, so the answer to the duplicate waits for the commit of
-                // the same position.
+                // This send is a duplicate. Its original may not be committed yet, so the answer waits until the
+                // original's end position is committed.
                 event.endPosition = producer.endPosition(send);
                 return true;
             }
@@ -306,7 +310,10 @@ public final class SendAdmission
         return areSlavesBehind ? ErrorCode.SLAVES_BEHIND : target.writeStatus();
     }
 
-    /** Whether the messages of an event are within the limits of their topic's last values, if it keeps any. */
+    /**
+     * Whether a send respects the limits on the number of keys and on the message length, which apply if its topic
+     * keeps the last value of each key.
+     */
     private boolean fitsKeys(final BrokerEvent event)
     {
         if (null != targetKeys)

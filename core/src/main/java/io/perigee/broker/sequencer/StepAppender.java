@@ -81,8 +81,8 @@ final class StepAppender
     {
         final UnsafeBuffer payload = payloads.buffer(step);
         final int offset = payloads.offset(step);
-        // A stored step has moved the queue ends that its conditions expect. A duplicate would fail these conditions,
-        // so it must be detected before any other check.
+        // Duplicates are detected first. A step can require that a queue ends at a given offset, and storing the step
+        // moves that end, so its duplicate would fail the check instead of getting the original result.
         final boolean isNew = chain.isOpen() || !sends.isDecided(step);
         final AppendResult result = isNew ? appendNew(step, payload, offset) : REFUSED;
         if (result.isPending())
@@ -106,9 +106,9 @@ final class StepAppender
     }
 
     /**
-     * Record that a step was refused. The steps that the client sends before it receives this refusal carry the same
-     * epoch number, and are refused too. The position field of the answer holds the id of the topic that has caused the
-     * refusal.
+     * Record that a step (an atomic multi-message send) was refused, so that the client's later steps that are already
+     * in flight are refused too; they carry the same epoch number. The answer's position field is set to the id of the
+     * topic that has caused the refusal.
      */
     void onRefused(final BrokerEvent step)
     {
@@ -191,8 +191,8 @@ final class StepAppender
     }
 
     /**
-     * Check that the log has space for all records of a step. Unlike other offset commits, a step may not use the space
-     * that is reserved on a full disk, because steps are too frequent.
+     * Check that the log has space for all records of a step (an atomic send with offset commits). On a full disk some
+     * space is reserved for offset commits, but steps may not use it, because they are too frequent.
      */
     private AppendResult checkRoom(final BrokerEvent step)
     {
@@ -207,7 +207,10 @@ final class StepAppender
             1 + recordCount);
     }
 
-    /** Whether the messages of a step go into one batch record. They take as many bytes there as in the request. */
+    /**
+     * Whether the messages of a step (an atomic multi-message send) are stored together in one batch record: there must
+     * be several, and they must fit its maximum length.
+     */
     private static boolean isBatch(final BrokerEvent step)
     {
         return step.messageCount > 1 &&
@@ -243,8 +246,8 @@ final class StepAppender
         }
         Invariant.checkEqual(length, step.stepMessagesLength(), "the entries of a step fill its batch record");
         step.endPosition = writer.publish();
-        // Each message of the batch uses the budget of a whole record. Otherwise steps could be appended faster than
-        // the dispatcher indexes their messages.
+        // Each message in the batch record counts as a whole record against the duty cycle's limit. Otherwise messages
+        // could be appended faster than the dispatcher indexes them.
         budget.spend(step.messageCount);
         sends.lastValues().onAppended(log.buffer(), record, position);
 

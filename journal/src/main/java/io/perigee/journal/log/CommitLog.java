@@ -169,7 +169,7 @@ public final class CommitLog implements AutoCloseable
         return scrub;
     }
 
-    /** The source of repairs for any reader that meets a damaged record. */
+    /** The service through which a reader that meets a damaged record has it repaired from another replica. */
     public LogRepairs repairs()
     {
         return repairs;
@@ -197,9 +197,9 @@ public final class CommitLog implements AutoCloseable
     }
 
     /**
-     * The position up to which records are prefetched from the disk for catch-up readers. It lies inside the in-memory
-     * tail window, because a reader that stopped at the window's moving start would never enter the window. Any agent
-     * may call this.
+     * The position up to which records are prefetched from the disk for readers that are catching up. It lies somewhat
+     * past the start of the tail window (the in-memory end of the log), because that start keeps moving and a reader
+     * would otherwise never reach it. Any agent may call this.
      */
     public long prefetchLimit()
     {
@@ -250,8 +250,9 @@ public final class CommitLog implements AutoCloseable
      */
     public long shareWindow()
     {
-        // The epoch must differ between starts. It is made of the end of the log and the id that a new log would get,
-        // which is the start time by default. The shift keeps a change of one from cancelling a change of the other.
+        // The epoch must differ between starts of the broker. It combines the end position of the log with NEW_LOG_ID,
+        // which is the start time by default. The position is shifted so that changes of the two values do not cancel
+        // out.
         final long epoch = (context.get(NEW_LOG_ID) + (tail.position() << Short.SIZE)) | Long.MIN_VALUE;
         window.share(epoch);
         return epoch;
@@ -267,8 +268,9 @@ public final class CommitLog implements AutoCloseable
     }
 
     /**
-     * Find how many neighbouring messages of a batch record can be sent in one piece, a {@link BatchExcerpt}. Returns
-     * false if the record is not in the in-memory tail window. Any agent may call this.
+     * Determine how many consecutive messages of a batch record can be sent to a reader in one piece, within the given
+     * limits, and store the result in the {@link BatchExcerpt}. Returns false if the record is not in the in-memory end
+     * of the log. Any agent may call this.
      */
     public boolean measureInWindow(
         final BatchExcerpt excerpt,
@@ -332,7 +334,8 @@ public final class CommitLog implements AutoCloseable
     }
 
     /**
-     * Find out how much of another log this one shares, because one is a branch of the other.
+     * Find up to which term this log and another log have the same records. Two logs share their start if one was
+     * derived from the other, for example by restoring a copy.
      *
      * @param otherLogId id of the other log.
      * @return last term of the records that both share: {@link Long#MAX_VALUE} for this log itself, 0 if it is not
@@ -398,8 +401,8 @@ public final class CommitLog implements AutoCloseable
         window.restart(position, endPosition, segments.segmentAt(position));
         appender.forgetReservation();
         flusher.rewind(position);
-        // The checkpoint is written twice, to fill both slots of its file. If one slot is damaged later, recovery from
-        // the other one must not repeat the cut.
+        // The checkpoint file has two slots, and writing twice fills both. Neither then records a truncation as
+        // pending, so a recovery that finds one slot damaged does not truncate the log again.
         checkpoints.rewrite(lowered);
         checkpoints.rewrite(lowered);
     }
@@ -450,7 +453,8 @@ public final class CommitLog implements AutoCloseable
         try
         {
             examine(recovery, start);
-            // Recovery has only read the directory so far, and changes it from here on.
+            // Up to here the data directory was only read. The first change to it is this one, which writes the process
+            // id into the lock file.
             lock.sign();
             identify(recovery);
             storageIo.createDirectories(directory, true);
@@ -486,8 +490,8 @@ public final class CommitLog implements AutoCloseable
     }
 
     /**
-     * Read or create the identity of the log, and store it. A log that continues a copy of another log, or whose end is
-     * cut off, gets a new id as a branch of the old log before it is changed.
+     * Read or create the log's identity file, and store it. If the log is a copy of another log, or recovery will cut
+     * off its end, it gets a new log id before any record is changed; the identity notes the old id as its origin.
      */
     private void identify(final LogRecovery recovery)
     {
@@ -520,8 +524,8 @@ public final class CommitLog implements AutoCloseable
     }
 
     /**
-     * Let recovery examine the log. A segment may seem to be missing because a slot of the checkpoint file is
-     * unreadable, so an error also reports such slots.
+     * Run the read-only phase of recovery. If it fails, the error also names any damaged slot of the checkpoint file,
+     * because such damage can be the reason why a segment seems to be missing.
      */
     private void examine(final LogRecovery recovery, final ReplayStart start)
     {

@@ -310,7 +310,10 @@ public final class LogAppender
         moveTo(recordPosition);
     }
 
-    /** Forget the space that was reserved in the tail window, because the window has restarted after a cut. */
+    /**
+     * Discard the appender's reservation of space in the tail window (the in-memory end of the log), because the window
+     * was reset when the log was truncated.
+     */
     void forgetReservation()
     {
         reserved = 0;
@@ -350,8 +353,8 @@ public final class LogAppender
     {
         if (NOT_READY != lastOffset)
         {
-            // A padding record must carry at least the term of the last record. That term is read only here, instead of
-            // at each append.
+            // The term of a padding record must not be lower than that of the record before it. That term is read from
+            // the last record here, so that ordinary appends need not track it.
             term = Math.max(term, RecordLayout.term(buffer, lastOffset));
         }
         final int offset = window.offset(position);
