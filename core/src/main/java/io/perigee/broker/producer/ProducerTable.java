@@ -37,6 +37,8 @@ public final class ProducerTable implements ReplicatedTable
     public static final int MAX_SENDS = 1024 * Producer.NARROW_SENDS;
     /** The busy producers are counted after so many sends. */
     private static final int SENDS_PER_REVIEW = Producer.MAX_SENDS;
+    /** A producer is busy if this much of the log, up to its end, holds half a narrow ring of its sends. */
+    private static final long BUSY_LENGTH = 256L * 1024 * 1024;
     private static final int SENDS_PER_ROW = 128;
     private static final long NONE_FORGOTTEN = -1;
     /** No client may use it. */
@@ -50,7 +52,6 @@ public final class ProducerTable implements ReplicatedTable
     /** The room that the widened rings take beyond {@link #capacity}. */
     private int extraCapacity;
     private int sendsUntilReview = SENDS_PER_REVIEW;
-    private long reviewedPosition;
     private volatile int window;
     /** A full table narrows one ring for each that it widens, and then allocates none. */
     private long[] spareRing;
@@ -123,18 +124,7 @@ public final class ProducerTable implements ReplicatedTable
         final int recordLength,
         final long endPosition)
     {
-        final Producer producer = begin(producerId, epoch, isIncomplete() ? sequence - 1 : NONE_FORGOTTEN);
-        if (producer.needsWidening(window))
-        {
-            resize(producer, producer.count() < Producer.WIDE_SENDS ? Producer.WIDE_SENDS : Producer.MAX_SENDS);
-        }
-        final int capacityBefore = producer.narrowCapacity();
-        producer.add(sequence, position, queueOffset, recordLength, endPosition);
-        capacity += producer.narrowCapacity() - capacityBefore;
-        while (capacity + extraCapacity > maxSends && oldest != newest)
-        {
-            shrink();
-        }
+        enter(producerId, epoch, sequence, position, queueOffset, recordLength, endPosition);
         if (0 == --sendsUntilReview)
         {
             reviewWindow(position);
@@ -226,8 +216,6 @@ public final class ProducerTable implements ReplicatedTable
         }
 
         begin(producerId, row.id(), forgottenSequence);
-        // The sends of a snapshot are not in the order of the log, so they do not show which producers are busy.
-        sendsUntilReview = SENDS_PER_REVIEW;
         while (row.hasMore())
         {
             final long sequence = row.getLong();
@@ -236,8 +224,7 @@ public final class ProducerTable implements ReplicatedTable
             final int recordLength = row.getInt();
             final int length = row.getInt();
             row.check(position >= 0 && queueOffset >= 0 && recordLength > 0 && recordLength <= length);
-            add(producerId, row.id(), sequence, position, queueOffset, recordLength, position + length);
-            reviewedPosition = Math.max(reviewedPosition, position + length);
+            enter(producerId, row.id(), sequence, position, queueOffset, recordLength, position + length);
         }
 
         return true;
@@ -257,6 +244,31 @@ public final class ProducerTable implements ReplicatedTable
             }
         }
         while (send < producer.count());
+    }
+
+    /** As {@link #add}, without a review of the window: the sends of a snapshot are not in the order of the log. */
+    private void enter(
+        final long producerId,
+        final int epoch,
+        final long sequence,
+        final long position,
+        final long queueOffset,
+        final int recordLength,
+        final long endPosition)
+    {
+        final Producer producer = begin(producerId, epoch, isIncomplete() ? sequence - 1 : NONE_FORGOTTEN);
+        if (producer.needsWidening(window) && (producer.count() < Producer.WIDE_SENDS || isBusy(producer, position)))
+        {
+            sendsUntilReview = 1;
+            resize(producer, producer.count() < Producer.WIDE_SENDS ? Producer.WIDE_SENDS : Producer.MAX_SENDS);
+        }
+        final int capacityBefore = producer.narrowCapacity();
+        producer.add(sequence, position, queueOffset, recordLength, endPosition);
+        capacity += producer.narrowCapacity() - capacityBefore;
+        while (capacity + extraCapacity > maxSends && oldest != newest)
+        {
+            shrink();
+        }
     }
 
     /** A leader has entered this send when it appended it, and perhaps later ones. */
@@ -356,22 +368,25 @@ public final class ProducerTable implements ReplicatedTable
         }
     }
 
-    /** The widest rings are allowed if those of all busy producers fit half of the table. */
+    /** The widest rings are allowed if those of all busy producers fit beside the producers that shrink() keeps. */
     private int windowFor(final int busyCount)
     {
-        return busyCount <= maxSends / 2 / Producer.MAX_SENDS ? Producer.MAX_SENDS : Producer.WIDE_SENDS;
+        return busyCount <= maxSends / 8 * 3 / Producer.MAX_SENDS ? Producer.MAX_SENDS : Producer.WIDE_SENDS;
     }
 
-    /** A producer is busy if it has filled a narrow ring, and has sent since the last review. */
+    private static boolean isBusy(final Producer producer, final long position)
+    {
+        return producer.narrowedPosition() >= Math.max(0, position - BUSY_LENGTH);
+    }
+
     private void reviewWindow(final long position)
     {
         int busyCount = 0;
-        for (Producer it = newest; null != it && it.lastPosition() >= reviewedPosition; it = it.older)
+        for (int i = 0; i < widened.size(); i++)
         {
-            busyCount += it.count() >= Producer.NARROW_SENDS ? 1 : 0;
+            busyCount += isBusy(widened.get(i), position) ? 1 : 0;
         }
         window = windowFor(busyCount);
-        reviewedPosition = position;
         sendsUntilReview = SENDS_PER_REVIEW;
     }
 

@@ -15,7 +15,7 @@ public final class WindowGrant implements IntSupplier
     /** Brokers that support this record version remember {@link Producer#WIDE_SENDS} sends of a producer. */
     private static final int WIDE_RECORD_VERSION = 6;
     /** Brokers whose frames have this schema version remember {@link Producer#MAX_SENDS}. */
-    private static final int MAX_SCHEMA_VERSION = 14;
+    private static final int WIDEST_SCHEMA_VERSION = 14;
 
     private final BrokerContext ctx;
     private final ProducerTable producers;
@@ -42,7 +42,7 @@ public final class WindowGrant implements IntSupplier
             return ProducerSequence.MAX_UNANSWERED;
         }
         if (maxRecordVersion <= WIDE_RECORD_VERSION ||
-            isMember && ctx.replica().membersSchemaVersion < MAX_SCHEMA_VERSION)
+            isMember && ctx.replica().membersSchemaVersion < WIDEST_SCHEMA_VERSION)
         {
             return Producer.WIDE_SENDS;
         }

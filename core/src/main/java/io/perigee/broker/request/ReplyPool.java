@@ -13,7 +13,7 @@ import java.util.ArrayList;
  */
 public final class ReplyPool
 {
-    /** Rows that may wait before the windows shrink; each takes about 56 bytes. */
+    /** Rows that may wait before the windows shrink; each takes about 72 bytes. */
     static final int SHARED_ROWS = 16 * ProducerSequence.MAX_GRANTED;
     static final int BLOCK_ROWS = 64;
 

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class RunResults
 {
-    /** Twice the default window of a publisher; a power of two. */
+    /** Twice the widest window of a publisher; a power of two. */
     private static final int CAPACITY = 2 * ProducerSequence.MAX_GRANTED;
 
     private final Row[] rows = new Row[CAPACITY];

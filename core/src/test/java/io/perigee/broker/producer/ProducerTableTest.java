@@ -173,24 +173,30 @@ class ProducerTableTest
     }
 
     @Test
-    void shouldRememberItsWindowForEachBusyProducerWhileTheirNumberChanges()
+    void shouldRememberItsWindowForEachBusyProducerBesideManySilentOnes()
     {
         final ProducerTable shared = new ProducerTable();
-        final long[] sequences = new long[201];
-        for (final int busyCount : new int[]{32, 200, 33, 1})
+        for (int i = 0; i < ProducerTable.MAX_SENDS; i++)
         {
-            for (int run = 0; run < 2 * Producer.MAX_SENDS / 64; run++)
+            add(shared, 1000 + i / 1000, i % 1000);
+        }
+
+        final long[] sequences = new long[101];
+        for (final int busyCount : new int[]{24, 100, 25, 1})
+        {
+            position += 1L << 30;
+            for (int run = 0; run < 2 * Producer.MAX_SENDS / 1024; run++)
             {
                 for (int id = 1; id <= busyCount; id++)
                 {
-                    for (int i = 0; i < 64; i++)
+                    for (int i = 0; i < 1024; i++)
                     {
                         add(shared, id, sequences[id]++);
                     }
                 }
             }
 
-            assertEquals(busyCount > 32 ? 4096 : 16_384, shared.window());
+            assertEquals(busyCount > 24 ? 4096 : 16_384, shared.window());
             int count = 0;
             for (int id = 1; id <= busyCount; id++)
             {
