@@ -48,6 +48,7 @@ abstract class Send implements SendQueue.Entry
     @Override
     public long reviewNs()
     {
+        // A send is always due, because it moves as soon as its broker is found to be silent.
         return startNs;
     }
 

@@ -48,7 +48,7 @@ public final class CacheLimits
             add(0, count - ofQueue.count, lengthBytes - ofQueue.lengthBytes);
         }
 
-        /** A record that has waited is a message now, which is longer by so many bytes. */
+        /** A waiting message has entered its window, and its decompressed body has added so many bytes. */
         void onAdmitted(final int addedBytes)
         {
             add(0, 1, addedBytes);

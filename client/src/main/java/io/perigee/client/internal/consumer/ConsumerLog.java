@@ -25,7 +25,7 @@ final class ConsumerLog
     private final String group;
     /** For each topic the number of queues, and of messages before the start. */
     private final Map<String, long[]> starts = new TreeMap<>();
-    /** For each topic and code, the number of refused queues after the one that was logged. */
+    /** For each topic and code, the number of refused queues. Only the first is logged at once. */
     private final Map<String, Integer> refusedQueues = new TreeMap<>();
     private final Set<String> accessRefusals = new HashSet<>();
     private ErrorCode lastRefusal = ErrorCode.OK;
@@ -59,9 +59,8 @@ final class ConsumerLog
             (0 == start[1] ? "at the first message" : "after " + start[1] + " messages that are stored there")));
         starts.clear();
 
-        refusedQueues.values().removeIf((count) -> 0 == count);
-        refusedQueues.forEach((topic, count) -> warn(
-            "cannot read " + count + (1 == count ? " further queue of " : " further queues of ") + topic));
+        refusedQueues.values().removeIf((count) -> 1 == count);
+        refusedQueues.forEach((refusal, count) -> warn("cannot read " + count + " queues of " + refusal + " in all"));
         refusedQueues.clear();
     }
 
@@ -163,8 +162,8 @@ final class ConsumerLog
             return; // logged once for its topic
         }
 
-        final String topic = queue.getTopic() + " at " + queue.getBrokerName() + " (" + code.label() + ")";
-        if (0 == refusedQueues.merge(topic, 0, (count, first) -> count + 1))
+        final String refusal = queue.getTopic() + " at " + queue.getBrokerName() + " (" + code.label() + ")";
+        if (1 == refusedQueues.merge(refusal, 1, Integer::sum))
         {
             warn("cannot read " + name(queue) + " at " + queue.getBrokerName() + ", and tries again: " +
                 describe(code, explanation));

@@ -80,6 +80,8 @@ final class QueueIntake
 
     void hold(final RecordView view, final Subscriber subscriber, final QueueReader reader)
     {
+        // The copy comes first: if it throws, the record arrives again, and must not find its own receipt.
+        final MessageExt copy = reader.copy(view, subscriber, window);
         final Receipt receipt =
             null == receipts ? null : receipts.add(view, subscriber.nextOffset(view.topicId(), view.queueId()));
         if (null != receipts && null == receipt)
@@ -87,7 +89,8 @@ final class QueueIntake
             window.skipped(view.length());
             return;
         }
-        final CachedMessage message = reader.copy(view, subscriber, window);
+        final CachedMessage message =
+            new CachedMessage(copy, view.queueOffset(), view.length(), subscriber.deferHandled(view.position()));
         message.receipt(receipt);
         held.addLast(message);
         receivedCount++;

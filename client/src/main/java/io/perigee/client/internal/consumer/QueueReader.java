@@ -31,10 +31,9 @@ final class QueueReader
         this.namespace = namespace;
     }
 
-    CachedMessage copy(final RecordView view, final Subscriber subscriber, final QueueWindow window)
+    MessageClientExt copy(final RecordView view, final Subscriber subscriber, final QueueWindow window)
     {
-        final MessageClientExt message = reader.readAsStored(view, window.queue().getTopic(), subscriber.broker());
-        return new CachedMessage(message, view.queueOffset(), view.length(), subscriber.deferHandled(view.position()));
+        return reader.readAsStored(view, window.queue().getTopic(), subscriber.broker());
     }
 
     /** The next messages to {@link #complete} are of this queue. */
@@ -58,5 +57,6 @@ final class QueueReader
         if (null != originalTopic)
         {
             message.setTopic(namespace.strip(originalTopic));
-        }    }
+        }
+    }
 }

@@ -294,7 +294,7 @@ public abstract class SendQueue<S extends SendQueue.Entry> implements AckHandler
 
     private void reviewInFlight(final long nowNs)
     {
-        inFlightReviewNs = nowNs + REVIEW_INTERVAL_NS;
+        long nextReviewNs = nowNs + REVIEW_INTERVAL_NS;
         for (final Iterator<S> unanswered = inFlight.iterator(); unanswered.hasNext();)
         {
             final S send = unanswered.next();
@@ -304,11 +304,12 @@ public abstract class SendQueue<S extends SendQueue.Entry> implements AckHandler
                 unanswered.remove();
                 onGivenUp(send, nowNs);
             }
-            else if (send.reviewNs() - inFlightReviewNs < 0)
+            else if (send.reviewNs() - nextReviewNs < 0)
             {
-                inFlightReviewNs = send.reviewNs();
+                nextReviewNs = send.reviewNs();
             }
         }
+        inFlightReviewNs = nextReviewNs;
     }
 
     private void review(final Waiting<S> list, final long nowNs)

@@ -16,9 +16,9 @@ public final class TopicStart
     /** How long a new group waits for a broker that may have its start. A later answer can move the group back. */
     private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(1);
     /**
-     * The start follows the member's first attempt to connect by this time for each broker, for at most two. A time
-     * becomes a few milliseconds earlier when it is stored, and again when it is carried to another broker. It must
-     * still lie within the member's connect.
+     * A start lies at least this long after the member's first attempt to connect, or twice as long with several
+     * brokers. A time becomes a few milliseconds earlier when it is stored, and again when it is carried to another
+     * broker. It must still lie within the member's connect.
      */
     private static final long MARGIN_NS = TimeUnit.MILLISECONDS.toNanos(5);
 

@@ -38,6 +38,6 @@ class ConsumerLogTest
 
         assertEquals(2, lines.size(), lines::toString);
         assertTrue(lines.get(0).contains("cannot read queue 4096 of ticks at b0"), lines.get(0));
-        assertTrue(lines.get(1).contains("cannot read 5903 further queues of ticks at b0"), lines.get(1));
+        assertTrue(lines.get(1).contains("cannot read 5904 queues of ticks at b0"), lines.get(1));
     }
 }

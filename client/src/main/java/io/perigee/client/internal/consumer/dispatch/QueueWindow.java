@@ -282,7 +282,7 @@ public final class QueueWindow
     }
 
     /**
-     * Records were dropped before they became messages: their credit is due at once.
+     * Messages were dropped before they entered the window: their credit is due at once.
      */
     public void skipped(final int lengthBytes)
     {
