@@ -536,6 +536,7 @@ public final class PerigeeClient implements AutoCloseable
         public static final String NAMESERVERS_DEFAULT = "127.0.0.1:9876";
         public static final String CLIENT_ID_PROP_NAME = "perigee.client.id";
         public static final String MAX_IN_FLIGHT_PROP_NAME = "perigee.client.max.in.flight";
+        /** The default up to version 0.4. {@link ClientContext#MAX_IN_FLIGHT} has a higher one. */
         public static final int MAX_IN_FLIGHT_DEFAULT = 4096;
         public static final String MAX_MESSAGE_LENGTH_PROP_NAME = "perigee.client.max.message.length";
         public static final int MAX_MESSAGE_LENGTH_DEFAULT = 4 * 1024 * 1024;

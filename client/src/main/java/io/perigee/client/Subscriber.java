@@ -283,8 +283,9 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * The leadership term of the master or leader that this subscriber reads from in log order, and that has confirmed
-     * its reading position; 0 while the subscriber is disconnected or reads from another replica.
+     * For a subscription {@linkplain Subscription#inLogOrder() in log order}: the term of the master or leader from
+     * which this subscriber reads. It is 0 until that broker has accepted the subscriber's position, and while the
+     * subscriber is disconnected or reads from another replica.
      */
     @Internal
     default long confirmedTerm()

@@ -395,11 +395,13 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Set whether compressed bodies are decompressed for the handler, which allocates. By default they are for
-     * processors, services and responders. A {@link Subscriber} gets the stored bytes by default, and logs a warning
-     * unless this method was called. A poll throws MESSAGE_UNDECODABLE if a compression library is missing. A body that
-     * does not match its compression property is a failed input for a processor; other readers get it as stored, with
-     * that property and a warning.
+     * Set whether compressed bodies are decompressed before the handler gets them. Decompression allocates memory.
+     * <p>
+     * The default is on for processors, services and responders. It is off for a {@link Subscriber}, which logs a
+     * warning about a compressed body unless this method was called.
+     * <p>
+     * A poll throws MESSAGE_UNDECODABLE if a compression library is missing. A body that cannot be decompressed is a
+     * failed input for a processor; other readers log a warning, and get the body as it is stored.
      *
      * @return this.
      */

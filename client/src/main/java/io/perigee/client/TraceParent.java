@@ -141,7 +141,7 @@ public final class TraceParent
         return flags;
     }
 
-    /** The value of the property, in version 00. */
+    /** This trace context as the text of a W3C {@code traceparent} header, in version 00 of that format. */
     @Override
     public String toString()
     {

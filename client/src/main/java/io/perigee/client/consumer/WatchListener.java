@@ -9,8 +9,8 @@ import io.perigee.client.exception.MQClientException;
 public interface WatchListener
 {
     /**
-     * Called when a key pattern has taken effect at all brokers of its topic. If the topic is read from its last
-     * values, the values of the matching keys have been consumed by then.
+     * Called when a key pattern has taken effect at all brokers of its topic. If the subscription starts with the
+     * newest stored message of each key, those of the matching keys have been consumed by then.
      */
     void onWatching(String topic, String pattern);
 

@@ -39,7 +39,7 @@ public final class MessageAccessor
 
     /**
      * Get the properties in a form that is cheaper than {@link Message#getProperties()} for a few look-ups, puts and
-     * {@code forEach}. For an application's subclass that method is called instead, because it may be overridden.
+     * {@code forEach}. A subclass of {@link Message} may override {@code getProperties()}, so its result is used then.
      *
      * @return the live map.
      */

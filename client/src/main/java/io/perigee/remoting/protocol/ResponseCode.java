@@ -5,7 +5,7 @@ import io.perigee.protocol.ErrorCode;
 
 /**
  * Response codes of RocketMQ, as far as this client uses them. Perigee's own codes are in
- * {@link ErrorCode}; their label is part of every message of an exception.
+ * {@link ErrorCode}; the text of every exception includes one of those, such as PG-1002.
  */
 public class ResponseCode
 {
@@ -50,7 +50,7 @@ public class ResponseCode
     public static final int NOT_IN_CURRENT_UNIT = 205;
     /** No message was found. */
     public static final int NO_MESSAGE = 208;
-    /** A message cannot be recalled. */
+    /** The broker has refused to cancel (recall) a delayed message. */
     public static final int ILLEGAL_OPERATION = 604;
     /** The broker requests that the client uses another broker. */
     public static final int GO_AWAY = 1500;

@@ -107,8 +107,8 @@ final class StepAppender
 
     /**
      * Record that a step (an atomic multi-message send) was refused, so that the client's later steps that are already
-     * in flight are refused too; they carry the same epoch number. The answer's position field is set to the id of the
-     * topic that has caused the refusal.
+     * in flight are refused too. The answer reports the id of the topic that has caused the refusal; it uses the field
+     * that otherwise holds a log position.
      */
     void onRefused(final BrokerEvent step)
     {
