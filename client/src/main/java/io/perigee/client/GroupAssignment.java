@@ -168,6 +168,16 @@ public final class GroupAssignment
     }
 
     /**
+     * Report that the member begins to connect to the brokers of a topic. A new consumer group starts reading at least
+     * a few milliseconds after this time. Only the first call for a topic counts.
+     */
+    @Internal
+    public void onConnecting(final String topic, final long nowNs)
+    {
+        start(topic).onConnecting(nowNs);
+    }
+
+    /**
      * The point at which a new consumer group starts reading a topic: the earliest start that this member has learned
      * from any broker. The member's subscribers at all brokers share the returned object.
      */

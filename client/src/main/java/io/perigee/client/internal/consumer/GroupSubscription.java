@@ -179,7 +179,7 @@ final class GroupSubscription
         subscribedNs.keySet().retainAll(topics);
         for (final String topic : topics)
         {
-            assignment.start(topic).onConnecting(nowNs);
+            assignment.onConnecting(topic, nowNs);
             if (null == subscribedNs.putIfAbsent(topic, null) && isStarted)
             {
                 onSubscribed(topic, nowNs);

@@ -61,7 +61,7 @@ class ConsumeThreadsTest
         final AtomicLong nowNs = new AtomicLong();
         final AtomicInteger reports = new AtomicInteger();
         final ConsumeThreads threads = new ConsumeThreads(settings, SystemEpochClock.INSTANCE, nowNs::get);
-        threads.executeAll(new ConsumeThreads.Task[]{new ConsumeThreads.Task(threads)
+        final ConsumeThreads.Task task = new ConsumeThreads.Task(threads)
         {
             @Override
             void call()
@@ -74,7 +74,8 @@ class ConsumeThreadsTest
             {
                 reports.incrementAndGet();
             }
-        }});
+        };
+        threads.executeAll(new ConsumeThreads.Task[]{task});
         isRunning.await();
         threads.reportSlowCalls();
         assertEquals(0, reports.get());
