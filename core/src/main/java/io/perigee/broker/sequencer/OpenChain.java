@@ -139,7 +139,7 @@ final class OpenChain
 
     /**
      * Continue a send that an earlier duty cycle has left partly appended. Checks that it is the same send, and that
-     * nothing else was appended meanwhile.
+     * nothing else was appended since.
      */
     void resume(final BrokerEvent send)
     {
