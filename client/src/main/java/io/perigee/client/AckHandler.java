@@ -8,18 +8,20 @@ package io.perigee.client;
 public interface AckHandler
 {
     /**
-     * Report consecutive sends that have the same outcome. The n-th of them (from 0) has sequence {@code sequence + n},
-     * queue offset {@code queueOffset + n} and position {@code position + n * recordLengthBytes}. A batch or an atomic
-     * step is one send; its queue offset and position are those of its first message. With CONDITION_FAILED, the queue
-     * id names the queue of the failed condition, and the queue offset is the end of that queue.
+     * Called with the result of one or more consecutive sends that have the same outcome. The n-th of these sends (from
+     * 0) has sequence {@code sequence + n}, queue offset {@code queueOffset + n} and log position
+     * {@code position + n * recordLengthBytes}. A batch or an atomic multi-message {@link Step} counts as one send,
+     * with the queue offset and position of its first message. If the status is CONDITION_FAILED, a queue did not end
+     * at the offset that a step required; the queue id then names that queue, and the queue offset is its actual end.
      *
      * @param sequence          of the first send, as its offer returned it.
      * @param count             of sends.
-     * @param status            of all of them: {@link io.perigee.protocol.ErrorCode#status()}, 0 if they were stored.
-     *                          OUTCOME_UNKNOWN if the session was lost before an answer came.
-     *                          SLAVE_NOT_AVAILABLE if the master has stored them, but too few slaves have.
-     * @param queueId           of all these sends; -1 if they were not stored.
-     * @param queueOffset       of the first send; -1 if it was not stored. A delayed message has its due time here.
+     * @param status            the outcome of all reported sends, as an {@link io.perigee.protocol.ErrorCode#status()}:
+     *                          0 if they were stored, OUTCOME_UNKNOWN if the session was lost before an answer came,
+     *                          SLAVE_NOT_AVAILABLE if the master has stored them but too few slaves have.
+     * @param queueId           the queue in which all reported sends were stored; -1 if they were not stored.
+     * @param queueOffset       the queue offset of the first reported send; -1 if it was not stored. For a delayed
+     *                          message, this parameter holds its due time instead.
      * @param position          of the first record in the log, -1 if they were not stored.
      * @param recordLengthBytes the distance in the log between the records of two consecutive sends.
      */

@@ -17,10 +17,11 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Describes brokers, topics, groups and stored messages, changes topics, and resets and deletes groups. Changes from
- * another host than the broker's need the {@link ClientContext#ADMIN_TOKEN}. The methods wait for the answer, and throw
- * a {@link PerigeeException} if there is none or it is an error; those that start with {@code request} do not wait:
- * call {@link #poll()} until the request is done. Belongs to one thread.
+ * The administration client of a broker. It describes brokers, topics, groups and stored messages, changes topics, and
+ * resets and deletes groups. To make changes from a host other than the broker's, the client needs the
+ * {@link ClientContext#ADMIN_TOKEN}. Most methods wait for the answer, and throw a {@link PerigeeException} if none
+ * arrives or it is an error. Methods whose names start with {@code request} do not wait: call {@link #poll()} until the
+ * request is done. Only one thread may use an instance.
  */
 public interface Admin extends AutoCloseable
 {
@@ -45,15 +46,16 @@ public interface Admin extends AutoCloseable
      * @param role                 of the replica.
      * @param appendPosition       end of the replica's log.
      * @param durablePosition      up to which the log is on the replica's disk.
-     * @param dispatchPosition     up to which the replica delivers messages.
+     * @param dispatchPosition     the log position up to which the replica delivers messages to consumers.
      * @param lastStoreTimestampMs the store time of the last record, if the replica is a slave.
      * @param requiredSlaves       the number of slaves that a master waits for.
-     * @param peerCount            for a master, the number of slaves that it counts; 1 for a slave that follows its
-     *                             master.
-     * @param storage              of its log; null if its version does not report that.
+     * @param peerCount            for a master, the number of slaves that count towards its required number of slaves;
+     *                             for a slave, 1 if it is replicating from its master and 0 if not.
+     * @param storage              the size of the replica's log and its disk usage; null if the broker's version does
+     *                             not report them.
      * @param obstacles            the conditions because of which the replica refuses sends or delays readers.
-     * @param formatVersion        of the records in its log.
-     * @param supportedVersion     highest version of the records that it supports.
+     * @param formatVersion        the version of the record format that the replica's log uses.
+     * @param supportedVersion     the highest version of the log's record format that the replica supports.
      */
     record Replica(
         ReplicaRole role,
@@ -68,7 +70,10 @@ public interface Admin extends AutoCloseable
         int formatVersion,
         int supportedVersion)
     {
-        /** Create the state of a replica of version 0.2, which reports no storage, obstacles or record versions. */
+        /**
+         * Create a replica's state from the fields that a broker of version 0.2 reports. The storage usage is null, the
+         * list of conditions that hinder the replica is empty, and both record format versions are 1.
+         */
         public Replica(
             final ReplicaRole role,
             final long appendPosition,
@@ -87,17 +92,21 @@ public interface Admin extends AutoCloseable
      * The size of a replica's log, and the usage of its file system as of the last retention check.
      *
      * @param logLengthBytes       from the start of the log to its end.
-     * @param diskUsedBytes        by all files of the file system.
+     * @param diskUsedBytes        the space that all files take in the file system that holds the log.
      * @param diskFreeBytes        that the broker can still use.
-     * @param retentionTimeMs      for which messages are kept, unless the disk is nearly full; 0 for no bound.
-     * @param retentionLengthBytes beyond which the oldest messages are deleted; 0 for no bound.
-     * @param delayedMessages      delayed messages and retries that are not due yet, which retention keeps.
+     * @param retentionTimeMs      the time for which messages are kept, unless the disk is nearly full; 0 for no limit.
+     * @param retentionLengthBytes the log length beyond which the oldest messages are deleted; 0 for no limit.
+     * @param delayedMessages      the number of delayed messages and retries that are not due yet. Retention does not
+     *                             delete them.
      * @param storedSteps          the number of steps (atomic multi-message sends) that the replica has appended as a
      *                             master or leader since its start.
-     * @param refusedSteps         steps that the replica has refused since its start.
-     * @param logOrderReaders      subscribers that read this replica in log order.
-     * @param logOrderLagBytes     the lag of the slowest subscriber in log order. A subscriber stops if its lag reaches
-     *                             the length of the log.
+     * @param refusedSteps         the number of steps (atomic multi-message sends) that the replica has refused since
+     *                             its start.
+     * @param logOrderReaders      the number of subscribers that read several queues of this replica in the order of
+     *                             its log, instead of queue by queue.
+     * @param logOrderLagBytes     how many bytes the slowest of the subscribers that read in the order of the log is
+     *                             behind the log's end. Such a subscriber stops if it falls behind by the whole length
+     *                             of the log.
      */
     record Storage(
         long logLengthBytes,
@@ -112,8 +121,8 @@ public interface Admin extends AutoCloseable
         long logOrderLagBytes)
     {
         /**
-         * Create the storage state of a replica with zero counts for steps (atomic multi-message sends), and for
-         * subscribers that read in log order.
+         * Create the storage state from the sizes, retention limits and delayed messages only. The other statistics,
+         * about atomic multi-message sends and about subscribers that read in the order of the log, are set to 0.
          */
         public Storage(
             final long logLengthBytes,
@@ -133,13 +142,13 @@ public interface Admin extends AutoCloseable
      *
      * @param name           of the group.
      * @param members        the client ids of the members, in the order in which they have joined.
-     * @param queues         that the group has consumed.
+     * @param queues         the group's progress in each queue that it has consumed.
      * @param rebalances     the most recent rebalances since the broker was started, the newest last.
      * @param waitingRetries messages that the group has failed on and will get again; or {@link #UNKNOWN}.
-     * @param deadLetters    the number of messages in {@code %DLQ%GROUP} from the group's offset in that topic on; or
-     *                       {@link #UNKNOWN}.
-     * @param subscription   of the members, for people to read; empty if it is not known, or if the caller lacks
-     *                       the monitor right.
+     * @param deadLetters    the number of messages in the group's dead-letter topic {@code %DLQ%GROUP} that the group
+     *                       has not consumed there yet; or {@link #UNKNOWN}.
+     * @param subscription   the members' subscription as readable text; empty if it is not known, or if the caller
+     *                       lacks the access right {@code monitor}.
      */
     record Group(
         String name,
@@ -181,7 +190,8 @@ public interface Admin extends AutoCloseable
      * @param committedOffset of the next message that the group will consume; -1 if it has committed none.
      * @param maxOffset       of the next message to be written.
      * @param lag             messages that the group has not consumed.
-     * @param perSecond       messages per second that the owner has consumed, averaged over the last 10 s.
+     * @param perSecond       messages per second that the member which reads the queue has consumed, averaged over the
+     *                        last 10 s.
      * @param owner           id of the client that reads the queue; empty if none does.
      */
     record GroupQueue(
@@ -217,8 +227,8 @@ public interface Admin extends AutoCloseable
     Admin timeout(Duration newTimeout);
 
     /**
-     * Create an admin that shares this admin's session, so that another thread can call its blocking methods. Only the
-     * original admin needs to be closed.
+     * Create a second admin that uses this admin's session, so that another thread can make blocking calls on that
+     * session. The guard lets only one thread at a time use the session. Only the original admin needs to be closed.
      */
     @Internal
     default Admin share(final Guard guard)
@@ -244,12 +254,13 @@ public interface Admin extends AutoCloseable
     TopicInfo alterTopic(String topic, int readQueueCount, int writeQueueCount, int permission);
 
     /**
-     * Let a topic keep the last message of each key from now on, beyond retention, or change the limits for that. The
-     * broker then rejects messages without a key, messages over the length limit, and messages whose key would exceed
-     * the limit of keys. A message with an empty body deletes its key.
+     * Make a topic keep the last message of each key from now on, even after retention would delete it, or change the
+     * limits of such a topic. The broker then rejects messages without a key, messages over the length limit, and
+     * messages with a new key once the topic has its maximum number of keys. A message with an empty body deletes its
+     * key.
      *
-     * @param maxKeys        the largest number of keys at this broker, in all queues together; 0 to keep no values, and
-     *                       drop those that are kept.
+     * @param maxKeys        the largest number of keys that the topic may have at this broker, in all queues together;
+     *                       0 to stop keeping the last message of each key, and to drop those that were kept.
      * @param maxLengthBytes the limit for key, properties and body together; 0 to keep the current limit, which is
      *                       initially 256.
      * @see Subscription#fromLastValues()
@@ -268,11 +279,13 @@ public interface Admin extends AutoCloseable
     }
 
     /**
-     * Get the last value of a key at this broker. {@link PerigeeClient#lastValue} queries all brokers of the topic.
+     * Get the newest message with a given key from this broker, in a topic that keeps the last message of each key.
+     * {@link PerigeeClient#lastValue} queries all brokers of the topic instead.
      *
      * @param key the message's whole keys field, of 1 to 1,024 bytes.
      * @return null if the key has no value.
-     * @throws PerigeeException with {@link ErrorCode#LAST_VALUES_NOT_KEPT} if the topic keeps none.
+     * @throws PerigeeException with {@link ErrorCode#LAST_VALUES_NOT_KEPT} if the topic does not keep the last message
+     *                          of each key.
      */
     default StoredMessage lastValue(final String topic, final String key)
     {
@@ -286,7 +299,10 @@ public interface Admin extends AutoCloseable
         throw new UnsupportedOperationException("listSettings");
     }
 
-    /** List the last values of a topic whose keys contain a text. Only the first matches are returned. */
+    /**
+     * List the newest message of each key that contains the given text, in a topic that keeps the last message of each
+     * key. Only the first matches are returned.
+     */
     @Internal
     default RecordList listLastValues(final String topic, final String keyPart)
     {
@@ -391,8 +407,9 @@ public interface Admin extends AutoCloseable
      * the new offset at once, and its earlier commits no longer count. If the call fails, some queues may be reset
      * already. A reset in the group's own dead-letter topic does not disturb members that do not read that topic.
      *
-     * @param queueOffset of the next message for the group, or {@link #EARLIEST} or {@link #LATEST}. In a queue that
-     *                    has no such offset it is the nearest one.
+     * @param queueOffset the offset of the next message that the group is to consume, or {@link #EARLIEST} or
+     *                    {@link #LATEST}. If it is outside a queue's range of offsets, the nearest valid offset is used
+     *                    for that queue.
      */
     void resetOffsets(String group, String topic, long queueOffset);
 
@@ -426,10 +443,11 @@ public interface Admin extends AutoCloseable
     }
 
     /**
-     * Read the half message of an open transaction, which is the message that waits for the commit. Its record holds
-     * the transaction id in place of a queue offset.
+     * Read the half message of an open transaction, which is the stored message that consumers get only after the
+     * commit. In the returned record, the queue offset field holds the transaction id.
      *
-     * @throws PerigeeException TRANSACTION_NOT_FOUND, or another code that names the outcome.
+     * @throws PerigeeException with TRANSACTION_NOT_FOUND if the broker does not know the transaction, or with a code
+     *                          that names its outcome if it has already ended.
      */
     default StoredMessage halfMessage(final long transactionId)
     {
@@ -439,7 +457,8 @@ public interface Admin extends AutoCloseable
     /**
      * Commit a transaction of any group, or roll it back. Needs the rights of an operator.
      *
-     * @throws PerigeeException TRANSACTION_NOT_FOUND, or another code if it has ended with another outcome.
+     * @throws PerigeeException with TRANSACTION_NOT_FOUND if the broker does not know the transaction, or with another
+     *                          code if it has already ended with a different outcome than the requested one.
      */
     default void endTransaction(final long transactionId, final boolean isCommit)
     {
@@ -477,8 +496,9 @@ public interface Admin extends AutoCloseable
     Replica describeReplica();
 
     /**
-     * Query a member of a Raft group, or change the group at its leader. The call returns when a transfer of the
-     * leadership has started, or when any other change is committed.
+     * Query the state of a member of a broker's Raft replication group, or change that group's members or leader. A
+     * change must be sent to the leader. For a transfer of the leadership the call returns once the transfer has
+     * started; for any other change, once the change is committed.
      *
      * @param action   of {@link io.perigee.protocol.ReplicaAction}: QUERY, ADD_MEMBER, PROMOTE, REMOVE_MEMBER or
      *                 TRANSFER_LEADER.
@@ -493,7 +513,7 @@ public interface Admin extends AutoCloseable
      * Promote the slave that this admin was opened for with {@link PerigeeClient#admin(BrokerInfo)} to master. The
      * slave refuses as long as it can reach its master.
      *
-     * @return its state at that moment; it serves as the master a little later.
+     * @return the slave's state at the time of the promotion; it starts to serve as the master a little later.
      */
     Replica promote();
 
@@ -509,18 +529,20 @@ public interface Admin extends AutoCloseable
     String protocolVersion();
 
     /**
-     * The latency of sampled messages by stage, since the start of the broker.
+     * Get the latencies that the broker has measured since its start on a sample of the messages, for each processing
+     * stage, such as appending to the log or sending to consumers.
      *
      * @return the stages in the order of the pipeline; none if the broker takes no samples.
      */
     List<StageLatency> stageLatencies();
 
     /**
-     * Replace the access policy of this broker and its replicas; other brokers keep theirs. Only a client with admin
-     * rights may do this. A broker accepts its first policy 6 s after its start, and this call waits for that within
-     * its timeout.
+     * Replace the access control policy of this broker and its replicas; other brokers keep theirs. Only a client with
+     * admin rights may do this. A broker that has no policy yet accepts one only when it has run for 6 s; this call
+     * waits for that, within its timeout.
      *
-     * @return the status once the policy is committed. An equal policy keeps its version.
+     * @return the state of access control after the policy is committed. If the new policy equals the current one, the
+     *         policy's version number does not change.
      */
     default AccessStatus applyPolicy(final Policy policy)
     {
@@ -562,7 +584,8 @@ public interface Admin extends AutoCloseable
     /**
      * Get a message by the two parts of its offset message id, which encodes where the message is stored.
      *
-     * @param address  the address part of the id: either the broker's address, or a value that identifies its log.
+     * @param address  the address part of the offset message id, which holds either the broker's network address or a
+     *                 value that identifies the broker's log.
      * @param position the position of the message's record in the broker's log.
      */
     StoredMessage messageAt(InetSocketAddress address, long position);
@@ -581,15 +604,17 @@ public interface Admin extends AutoCloseable
     MessageLocation searchOffset(String topic, int queueId, long timestampMs);
 
     /**
-     * Start to create a topic.
+     * Send a request to create a topic, without waiting for the answer.
      *
-     * @param queueCount 0 to let the broker decide, if it creates topics automatically.
+     * @param queueCount the number of queues; 0 to use the broker's default, which works only if the broker is set to
+     *                   create topics automatically.
      */
     AdminRequest requestCreateTopic(String topic, int queueCount);
 
     /**
-     * Start to create a topic with one queue that the client needs for itself, without waiting for the answer. If the
-     * client lacks the right to create topics, it falls back on the broker's automatic topic creation.
+     * Send a request to create a topic with one queue for the client's internal use, without waiting for the answer. If
+     * the client lacks the right to create topics, the topic is requested through the broker's automatic topic creation
+     * instead.
      */
     @Internal
     default AdminRequest requestOwnTopic(final String topic)
@@ -597,9 +622,7 @@ public interface Admin extends AutoCloseable
         throw new UnsupportedOperationException("requestOwnTopic");
     }
 
-    /**
-     * Start to describe a topic.
-     */
+    /** Send a request for the description of a topic, without waiting for the answer. */
     AdminRequest requestTopic(String topic);
 
     /**
@@ -610,7 +633,8 @@ public interface Admin extends AutoCloseable
     AdminRequest requestMaxOffset(int topicId, int queueId);
 
     /**
-     * Start to search for messages by a key. Messages with another key of the same hash are among the results.
+     * Send a request to search for messages by a key, without waiting for the answer. The broker compares only key
+     * hashes, so the result can include messages with a different key.
      *
      * @param maxCount 1 to {@link #MAX_FOUND}.
      */
@@ -629,8 +653,8 @@ public interface Admin extends AutoCloseable
     AdminRequest requestSearchOffset(int topicId, int queueId, long timestampMs);
 
     /**
-     * Whether this admin has a session whose broker has sent something within the last second. Only polls update this
-     * state.
+     * Whether this admin has a session with a broker, and has received something from that broker within the last
+     * second. The value is updated only when the admin is polled.
      */
     default boolean isConnected()
     {

@@ -11,14 +11,18 @@ import java.util.regex.Pattern;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * The point up to which a subscriber has read {@linkplain Subscription#inLogOrder() in log order}. It is valid at each
- * replica of the broker, also after restarts and elections, at least until retention removes its position.
+ * The position in a broker's log at which a subscriber can resume, if it reads its topics
+ * {@linkplain Subscription#inLogOrder() in the order of the log} instead of queue by queue. A bookmark is valid at
+ * every replica of the broker, also after restarts and elections, at least until retention deletes that part of the
+ * log.
  *
  * @param logId       of the broker's log.
- * @param term        of the record at the position; 0 at the start of the log, before any record was read.
+ * @param term        the leadership term in which the record at the bookmark's position was written; 0 at the start of
+ *                    the log, before any record was read.
  * @param position    of the last message that was read or skipped. Reading continues after it.
- * @param lastTopicId the highest id among the topics that were read. Reading does not resume in a topic with a higher
- *                    id, because that topic may have been deleted and recreated since; 0 turns this check off.
+ * @param lastTopicId the highest id among the topics that the subscriber has read. A subscribed topic with a higher id
+ *                    was created later, perhaps as the replacement of a deleted topic, so the subscriber refuses to
+ *                    resume in it. 0 turns this check off.
  */
 public record Bookmark(long logId, long term, long position, int lastTopicId)
 {
@@ -100,8 +104,9 @@ public record Bookmark(long logId, long term, long position, int lastTopicId)
     }
 
     /**
-     * A copy of this bookmark with which reading may also resume in topics that are newer than the bookmark. Use it
-     * after adding a new topic to the subscription, or if a subscribed topic was deleted and recreated.
+     * Create a copy of this saved reading position that skips the check for newer topics. Normally a subscriber refuses
+     * to resume if one of its topics was created after the topics that it had read. Use the copy after adding a new
+     * topic to the subscription, or if a subscribed topic was deleted and recreated.
      */
     public Bookmark forAnyTopics()
     {

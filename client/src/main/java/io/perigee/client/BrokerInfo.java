@@ -13,12 +13,12 @@ import java.util.Map;
  * @param name            of the broker, which its master and slaves share.
  * @param cluster         of the broker.
  * @param brokerId        0 is the master or leader; slaves have others.
- * @param term            of the master.
+ * @param term            the leadership term (epoch number) of the broker's master.
  * @param readQueueCount  readable queues of the requested topic.
  * @param writeQueueCount writable queues of the requested topic.
  * @param permission      of the topic: 4 read, 2 write.
  * @param address         at which clients connect to the broker.
- * @param memberId        in its Raft group; 0 without one.
+ * @param memberId        the replica's id in its Raft group; 0 if it belongs to no Raft group.
  */
 public record BrokerInfo(
     String name,
@@ -63,7 +63,10 @@ public record BrokerInfo(
         this(name, ClusterName.DEFAULT, brokerId, term, readQueueCount, writeQueueCount, permission, address);
     }
 
-    /** A copy of this description with another broker id, which stands for the role, and another term. */
+    /**
+     * Create a copy of this description with a new broker id (0 for the master, any other for a slave) and a new
+     * leadership term.
+     */
     public BrokerInfo as(final int newBrokerId, final long newTerm)
     {
         return new BrokerInfo(

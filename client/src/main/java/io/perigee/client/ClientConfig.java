@@ -146,7 +146,8 @@ public class ClientConfig
     /**
      * Set the identity of this client, as {@link ClientContext#credentials(Path)} does.
      *
-     * @param credentials file from {@code perigee access issue}; null for {@code perigee.client.credentials}.
+     * @param credentials the credentials file that the command {@code perigee access issue} has written; null to use
+     *                    the file that the setting {@code perigee.client.credentials} names.
      */
     public void setCredentials(final Path credentials)
     {
@@ -218,7 +219,10 @@ public class ClientConfig
         return null == namespace || namespace.isEmpty() ? getNamespaceV2() : namespace;
     }
 
-    /** RocketMQ's older form of {@link #setNamespaceV2(String)}. If both have a name, this one applies. */
+    /**
+     * Set the namespace that is prefixed to this client's topic and group names. This is RocketMQ's older variant of
+     * {@link #setNamespaceV2(String)}; if both are set, this one takes precedence.
+     */
     public void setNamespace(final String namespace)
     {
         this.namespace = namespace;
@@ -369,8 +373,8 @@ public class ClientConfig
     }
 
     /**
-     * This setter has no effect, because the client always probes brokers: with keep-alives during a session, and with
-     * attempts to connect after the session has ended.
+     * RocketMQ's switch for probing whether brokers are reachable. It has no effect here, because the client always
+     * probes them: with keep-alives while it is connected, and with attempts to reconnect otherwise.
      */
     public void setStartDetectorEnable(final boolean isEnabled)
     {
@@ -471,7 +475,8 @@ public class ClientConfig
     /**
      * Get the value of a setting from its system property, or else its default, as the initial value of a field.
      *
-     * @param ifInvalid the value to return if the property is not valid, so that the start reports the error instead.
+     * @param ifInvalid the value to return if the system property cannot be parsed. The error is then reported when the
+     *                  producer or consumer is started, not while it is constructed.
      */
     @Internal
     protected static <T> T configured(final Setting<T> setting, final T ifInvalid)

@@ -118,14 +118,14 @@ public class ClientContext extends Settings<ClientContext>
     @Internal
     public static final Setting<Long> MAX_FOUND_BYTES = internal(Long.MAX_VALUE);
     /**
-     * Whether this client is insensitive to latency. A broker that has only such clients may sleep between polls of
-     * their connections, instead of keeping a CPU core busy.
+     * Whether this client tolerates higher latency. If all clients of a broker do, the broker may sleep between polls
+     * of their connections, instead of keeping a CPU core busy.
      */
     @Internal
     public static final Setting<Boolean> IS_PATIENT = internal(false);
     /**
-     * Whether the client logs errors and slow calls. It is false if the client's owner reports them itself, as the
-     * RocketMQ-style producers and consumers do.
+     * Whether the client logs its errors and slow calls. Components that wrap the client and report these problems
+     * themselves, such as the RocketMQ-style producers and consumers, set it to false.
      */
     @Internal
     public static final Setting<Boolean> LOGS_FAULTS = internal(true);
@@ -211,8 +211,9 @@ public class ClientContext extends Settings<ClientContext>
         {
             aeron.set(AeronClientContext.CREDENTIALS, credentials.toAbsolutePath().toString());
         }
-        // Connections that several clients share use the Aeron settings of the first client in the process. So by
-        // default a client with its own Aeron settings gets unshared connections.
+        // Connections that are shared between clients use the Aeron settings of the first client in the process, and
+        // would ignore this client's. So if this client has its own Aeron settings and the sharing mode is AUTO, it
+        // gets its own connections.
         final ClientTransport launched = aeronLauncher.apply(
             aeron, LinkSharing.AUTO == get(LINKS) && null != aeronContext ? LinkSharing.OWN : get(LINKS));
         return LinkSharing.AUTO == get(LINKS) && launched instanceof AeronClientTransport ?
@@ -228,8 +229,8 @@ public class ClientContext extends Settings<ClientContext>
     }
 
     /**
-     * The monitor that detects calls of this client that do not return, and that delays the release of the transport
-     * until no call uses it.
+     * The watchdog of this client. It detects calls into the client that hang, and on close it delays releasing the
+     * transport until no thread is inside such a call.
      */
     @Internal
     public ClientMonitor monitor()
@@ -285,8 +286,9 @@ public class ClientContext extends Settings<ClientContext>
     }
 
     /**
-     * Set the credentials file, written by {@code perigee access issue}, with which every UDP link to a broker uses
-     * TLS. It is reread for each new link. A client that uses shared memory has all rights, whatever its credentials.
+     * Set the credentials file that the command {@code perigee access issue} has written. With it, every UDP connection
+     * to a broker uses TLS. The file is reread for each new connection. A client that connects through shared memory
+     * has all rights, whatever its credentials.
      *
      * @param credentials null for the setting {@code perigee.client.credentials}.
      */
@@ -425,7 +427,10 @@ public class ClientContext extends Settings<ClientContext>
         return this;
     }
 
-    /** Set the function that launches an Aeron transport for this client, or joins the one that the process shares. */
+    /**
+     * Set the function that provides this client's Aeron transport. The function either launches a new transport, or
+     * returns access to one that the clients of this process share.
+     */
     @Internal
     public ClientContext aeronLauncher(final BiFunction<AeronClientContext, LinkSharing, ClientTransport> launcher)
     {

@@ -6,7 +6,7 @@ import io.perigee.settings.Setting;
  * The old constants and accessors for the client's timeouts and intervals. They exist so that code written for version
  * 0.1 still compiles.
  *
- * @param <C> the context.
+ * @param <C> the type of the client context that implements this interface.
  * @deprecated use {@code get} and {@code set} with the settings of {@link ClientContext}.
  */
 @Deprecated(since = "0.2")

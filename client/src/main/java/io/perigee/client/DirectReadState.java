@@ -25,15 +25,18 @@ public enum DirectReadState
     }
 
     /**
-     * Whether the end of the broker's log is mapped, so that the subscriber reads it directly whenever it keeps up with
-     * a flow of messages.
+     * Whether the subscriber has memory-mapped the newest part of the broker's log. If so, it reads messages directly
+     * from that memory whenever they arrive steadily and it is not lagging.
      */
     public boolean isAvailable()
     {
         return ACTIVE == this || READY == this || BEHIND == this;
     }
 
-    /** The reason for this state in one sentence, with the fix if there is one. */
+    /**
+     * A one-sentence explanation of why the subscriber does or does not read the broker's log directly, including how
+     * to fix the cause if that is possible.
+     */
     public String description()
     {
         return description;

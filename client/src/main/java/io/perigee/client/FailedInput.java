@@ -1,7 +1,8 @@
 package io.perigee.client;
 
 /**
- * An input of a {@link Processor} for which the handler has thrown, or whose outputs were refused.
+ * Describes an input message that a {@link Processor} could not process, because its handler threw an exception or the
+ * resulting output messages were refused.
  *
  * @param topic       of the input.
  * @param queueId     of the input.

@@ -6,8 +6,8 @@ import java.util.List;
  * Result of a search.
  *
  * @param messages the newest first.
- * @param isCut    true if the search stopped early, so that older messages may match: search again in the time before
- *                 the last message of the list.
+ * @param isCut    true if the search stopped early, so that older messages may also match. To find them, search again
+ *                 with a time range that ends before the last message of the list.
  */
 public record FoundMessages(List<StoredMessage> messages, boolean isCut)
 {

@@ -73,14 +73,17 @@ public final class GroupAssignment
      */
     private final TreeMap<String, Boolean> acceptanceByBroker = new TreeMap<>();
     private final Map<String, Map<String, int[]>> queuesByTopic = new HashMap<>();
-    /** The brokers whose queues are divided only among the members that have joined at that broker. */
+    /**
+     * The brokers that some members of the group cannot reach. The queues of such a broker are divided only among the
+     * members that have joined the group at that broker.
+     */
     private final Set<String> separateBrokers = new TreeSet<>();
     private final Set<Queue> own = new HashSet<>();
     private final Map<String, TopicStart> starts = new HashMap<>();
     private ErrorCode refusal = ErrorCode.SUBSCRIPTION_DIFFERS;
     /**
-     * The broker that has refused this member because the group processes messages exactly once (it commits offsets
-     * atomically with its outputs) and this member does not; null if no broker has.
+     * The name of the broker that has permanently refused this member, because the group uses exactly-once processing
+     * and this member does not; null if no broker has.
      */
     private String barringBroker;
     private OrderlyLeases orderlyLeases;
@@ -112,8 +115,9 @@ public final class GroupAssignment
     }
 
     /**
-     * Update this member's strategy name and subscription, and recompute its queues. Also call this if the strategy
-     * would select other queues than before. If {@link #subscriptionHash()} changes, the member must rejoin the group.
+     * Update this member's subscription and the name of its queue allocation strategy, and recompute which queues it
+     * reads. Also call this when the strategy itself has changed so that it would select different queues. If
+     * {@link #subscriptionHash()} changes, the member must rejoin the group.
      */
     public void change(final String strategyName, final Subscription subscription)
     {
@@ -155,9 +159,9 @@ public final class GroupAssignment
     }
 
     /**
-     * Record that the application expects the messages of a topic from now on. A new group that reads
-     * {@link Subscription#fromLatest() from the latest message} starts no later than this moment, even if this member
-     * reaches its first broker later. Only the first call for a topic counts.
+     * Record the time at which the application has subscribed to a topic. A new consumer group that starts
+     * {@link Subscription#fromLatest() at the latest message} gets all messages stored since this time, even if this
+     * member connects to its first broker only later. Only the first call for a topic counts.
      *
      * @param nowNs the current time of the subscribers' {@link ClientContext#nanoClock()}.
      */
@@ -168,8 +172,9 @@ public final class GroupAssignment
     }
 
     /**
-     * Report that the member begins to connect to the brokers of a topic. A new consumer group starts reading at least
-     * a few milliseconds after this time. Only the first call for a topic counts.
+     * Record the time at which this member begins to connect to the brokers of a topic. If the consumer group is new,
+     * the point in time from which it gets messages is chosen at least a few milliseconds after this time. Only the
+     * first call for a topic counts.
      */
     @Internal
     public void onConnecting(final String topic, final long nowNs)
@@ -178,8 +183,9 @@ public final class GroupAssignment
     }
 
     /**
-     * The point at which a new consumer group starts reading a topic: the earliest start that this member has learned
-     * from any broker. The member's subscribers at all brokers share the returned object.
+     * Get the object that tracks from which point in time a new consumer group gets the messages of a topic. It
+     * collects the start times that the brokers report, and the earliest one applies. This member's subscribers at all
+     * brokers share the object.
      */
     @Internal
     public TopicStart start(final String topic)
@@ -198,8 +204,8 @@ public final class GroupAssignment
     }
 
     /**
-     * Set the queue leases of a member that has an orderly listener. Call this before the member's first subscriber is
-     * added.
+     * Set the object that tracks this member's leases (time-limited exclusive rights) on its queues, which an orderly
+     * message listener needs. Call this before the member's first subscriber is added.
      */
     @Internal
     public void orderlyLeases(final OrderlyLeases leases)
@@ -214,7 +220,10 @@ public final class GroupAssignment
         return version;
     }
 
-    /** The value that the change counter {@link #version()} had after the list of the group's members last changed. */
+    /**
+     * The value of the assignment's change counter, {@link #version()}, right after the most recent change of the
+     * group's member list.
+     */
     @Internal
     public long membersVersion()
     {
@@ -270,9 +279,9 @@ public final class GroupAssignment
     }
 
     /**
-     * Whether this member is excluded from the group for good, because the group processes messages exactly once and
-     * this member does not. If it kept trying to join, it would take over all queues whenever the other members
-     * reconnect.
+     * Whether this member is permanently excluded from the group, because the group uses exactly-once processing and
+     * this member does not. It must not retry joining: it could get in while the other members are reconnecting, and
+     * would then take over all queues.
      */
     @Internal
     public boolean isBarred()
@@ -281,9 +290,9 @@ public final class GroupAssignment
     }
 
     /**
-     * The broker whose refusal keeps this member from joining the group at any broker. If brokers disagree, the one
-     * whose name sorts first decides. Otherwise members with different subscriptions could each be accepted by
-     * different brokers.
+     * The name of the broker whose refusal keeps this member out of the group at all brokers. If some brokers accept
+     * the member and others refuse it, the answer of the broker whose name sorts first applies everywhere. This rule
+     * prevents members with different subscriptions from each being accepted by a different broker.
      *
      * @return null if this member may join at all brokers.
      */
@@ -390,8 +399,8 @@ public final class GroupAssignment
     }
 
     /**
-     * Set whether a broker's queues are divided only among the members that have joined at that broker, because the
-     * other members cannot reach it.
+     * Set whether some members of the group cannot reach the given broker. If so, that broker's queues are divided only
+     * among the members that have joined the group there.
      */
     @Internal
     public void separate(final String broker, final boolean isSeparate)
@@ -410,8 +419,8 @@ public final class GroupAssignment
     }
 
     /**
-     * Compute one member's part of an even division into consecutive queues. If the queues do not divide evenly, the
-     * first members get one more each.
+     * Compute the queues of one member, when the list of queues is split into consecutive blocks of equal size, one for
+     * each member. If the queues do not divide evenly, the first members get one more each.
      */
     @Internal
     public static <Q> List<Q> share(final String member, final List<Q> queues, final List<String> members)
@@ -439,8 +448,9 @@ public final class GroupAssignment
         own.addAll(select(members()));
         for (final String broker : separateBrokers)
         {
-            // This broker's queues are divided only among the members that have joined there. The strategy still gets
-            // the queues of all brokers, so that a member that reaches only this broker computes the same shares.
+            // Some members cannot reach this broker, so reassign its queues among only the members that have joined
+            // there. The allocation strategy is still given the queues of all brokers, so that the result matches what
+            // a member that reaches only this broker computes.
             own.removeIf((queue) -> broker.equals(queue.broker()));
             select(membersByBroker.getOrDefault(broker, Map.of())).stream()
                 .filter((queue) -> broker.equals(queue.broker())).forEach(own::add);
@@ -472,8 +482,9 @@ public final class GroupAssignment
             });
             if (topic.equals(Subscription.RETRY_TOPIC_PREFIX + group))
             {
-                // The NameServers do not list retry queues, so members that have connected to different brokers have
-                // different lists of them. Each retry queue is therefore assigned by itself.
+                // Members may know different sets of retry queues, because they learn them only from the brokers that
+                // they are connected to, not from the NameServers. Call the allocation strategy for each retry queue
+                // separately, so that the members still agree on its owner.
                 queues.forEach((queue) ->
                     selected.addAll(strategy.allocate(group, self, List.of(queue), new ArrayList<>(names))));
             }

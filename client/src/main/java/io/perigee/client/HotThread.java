@@ -38,10 +38,10 @@ public final class HotThread implements AutoCloseable
     }
 
     /**
-     * Pin the calling thread to the CPU cores that the system property {@code perigee.cores} selects; without that
-     * property, {@code auto} applies. Takes some ten milliseconds.
+     * Pin the calling thread to the CPU cores that the system property {@code perigee.cores} selects. Without that
+     * property, the cores are chosen automatically ({@code auto}). The call takes some tens of milliseconds.
      *
-     * @return the placement, which need not be closed.
+     * @return a handle whose {@code close()} unpins the thread. Closing it is optional.
      * @throws PerigeeException with the reason and the fix, if the property is not valid or names unusable cores.
      */
     public static HotThread place()
@@ -60,11 +60,12 @@ public final class HotThread implements AutoCloseable
      * Pin the calling thread to CPU cores that the other threads of the process do not use. Takes some ten
      * milliseconds.
      *
-     * @param cores {@code auto}; a list of hot cores such as {@code 2-3}, whose highest is left to the broker unless it
-     *              is the only one; or {@code off}, which changes nothing. Where no placement is possible, as on one
-     *              core, {@code auto} only logs a warning.
-     * @return the placement, which need not be closed.
-     * @throws PerigeeException with the reason and the fix, if threads cannot be placed in this way.
+     * @param cores which CPU cores to reserve for latency-critical threads. {@code auto} chooses them automatically,
+     *              and only logs a warning if pinning is impossible, as on a single core. A list such as {@code 2-3}
+     *              names them; the highest is left to the broker, unless it is the only one. {@code off} pins nothing.
+     * @return a handle whose {@code close()} unpins the thread. Closing it is optional.
+     * @throws PerigeeException if the thread cannot be pinned to these cores. The message gives the reason and how to
+     *                          fix it.
      */
     public static HotThread place(final String cores)
     {
@@ -81,7 +82,7 @@ public final class HotThread implements AutoCloseable
     /**
      * The CPU cores to which the thread is pinned.
      *
-     * @return a list such as {@code 4-6}; empty if the thread is not placed.
+     * @return a list of core numbers such as {@code 4-6}; empty if the thread is not pinned.
      */
     public String cores()
     {
@@ -89,8 +90,8 @@ public final class HotThread implements AutoCloseable
     }
 
     /**
-     * End the placement, so that the thread runs on the same cores as the other threads. Idempotent; any thread may
-     * call it.
+     * Unpin the thread from its reserved CPU cores, so that it runs on the same cores as the other threads of the
+     * process. Any thread may call this, and further calls have no effect.
      */
     @Override
     public void close()

@@ -4,9 +4,9 @@ import io.perigee.client.internal.Utf8Hash;
 import org.agrona.DirectBuffer;
 
 /**
- * The mapping from a key to a queue. {@code SelectMessageQueueByHash}, {@code perigee pub} and sends to last-value
- * topics use it, and RocketMQ's selector computes the same. A key keeps its queue as long as the number of queues does
- * not change.
+ * Maps a message key to a queue by hashing it, with the same result as RocketMQ's hash selector. It is used by
+ * {@code SelectMessageQueueByHash}, by the command {@code perigee pub}, and for sends to topics that keep the last
+ * message of each key. A key maps to the same queue as long as the number of queues does not change.
  */
 public final class KeyQueues
 {
@@ -18,8 +18,9 @@ public final class KeyQueues
      * Compute the queue that a key maps to.
      *
      * @param key        usually a String.
-     * @param queueCount of all brokers that accept messages, at least 1.
-     * @return the index among these queues, sorted by broker name and queue id; with one broker, the queue id.
+     * @param queueCount the total number of the topic's queues at all brokers that accept messages, at least 1.
+     * @return the index of the key's queue in the list of the topic's writable queues, sorted by broker name and queue
+     *         id. With one broker, this is the queue id.
      */
     public static int indexOf(final Object key, final int queueCount)
     {

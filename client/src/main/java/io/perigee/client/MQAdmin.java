@@ -100,7 +100,8 @@ public interface MQAdmin
         throws MQClientException, InterruptedException;
 
     /**
-     * Get the last value of a key, as {@link PerigeeClient#lastValue} does. RocketMQ has no such method.
+     * Get the newest message with a given key from a topic that keeps the last message of each key, as
+     * {@link PerigeeClient#lastValue} does. RocketMQ has no such method.
      *
      * @return null if the key has no value.
      * @throws MQClientException if the topic keeps no last values, or one of its brokers does not answer.

@@ -6,9 +6,10 @@ import io.perigee.protocol.SendEncoder;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Room for one message in the transport's own buffer. Fill {@link #buffer()} from {@link #offset()} on, then commit or
- * abort without delay: until then the publisher does nothing else, and its session expires. Reusable. Belongs to the
- * publisher's thread.
+ * Space for one message that a publisher has reserved in the transport's send buffer, so that the body can be written
+ * there without a copy. Write to {@link #buffer()} starting at {@link #offset()}, then commit or abort promptly: while
+ * the claim is open the publisher does no other work, so its session can time out. An instance is reusable, and only
+ * the publisher's thread may use it.
  */
 public final class MessageClaim
 {
@@ -80,7 +81,8 @@ public final class MessageClaim
     /**
      * Send the message.
      *
-     * @return its sequence; {@link Publisher#CLOSED} if the publisher was closed meanwhile.
+     * @return the sequence number that identifies this send in its acknowledgement; {@link Publisher#CLOSED} if the
+     *         publisher was closed after the space was claimed.
      * @throws IllegalStateException if the claim is not open.
      */
     public long commit()

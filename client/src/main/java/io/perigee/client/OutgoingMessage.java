@@ -56,7 +56,8 @@ public final class OutgoingMessage
     /**
      * Set the topic that the message is sent to.
      *
-     * @param topic of the publisher that the message will be offered to; null for the publisher's own topic.
+     * @param topic a topic obtained from the publisher that will send this message; null for the topic that the
+     *              publisher was opened with.
      * @return this.
      */
     public OutgoingMessage topic(final PublishedTopic topic)
@@ -101,9 +102,10 @@ public final class OutgoingMessage
     }
 
     /**
-     * Send to {@linkplain KeyQueues the queue of the key} at the publisher's broker, until {@link #clear()} or
-     * {@link #queueId(int)}. Each offer uses the keys that the message has then. In a topic with last values a key has
-     * one queue among those of all brokers, so the offer can return {@link Publisher#KEY_AT_OTHER_BROKER}.
+     * Choose the message's queue at the publisher's broker by {@linkplain KeyQueues hashing its key}. This applies
+     * until {@link #clear()} or {@link #queueId(int)} is called, and each offer hashes the key that the message has at
+     * that time. In a topic that keeps the last message of each key, the key is mapped to the queues of all brokers
+     * together, so the offer returns {@link Publisher#KEY_AT_OTHER_BROKER} if the key's queue is at another broker.
      *
      * @return this.
      */
@@ -130,7 +132,7 @@ public final class OutgoingMessage
     /**
      * Compute the queue from the message's key for the next offer, if the message is routed by key.
      *
-     * @return 0, or a negative result of {@link Publisher}.
+     * @return 0 on success, or one of the negative error constants of {@link Publisher} if no queue can be chosen.
      */
     @Internal
     public long chooseQueue(final PublishedTopic target)
@@ -181,8 +183,9 @@ public final class OutgoingMessage
     }
 
     /**
-     * Set the tag by which consumers filter, as {@code Message.setTags} does. It replaces the property {@code TAGS} and
-     * the hash, so call it after {@link #properties}. Allocates as {@link #property} does.
+     * Set the tag by which consumers filter, as {@code Message.setTags} does. This sets both the property {@code TAGS}
+     * and the tag hash. Call it after {@link #properties}, which would overwrite that property. It allocates memory in
+     * the same cases as {@link #property}.
      *
      * @param tag null or empty for none.
      * @return this.
@@ -223,9 +226,9 @@ public final class OutgoingMessage
     }
 
     /**
-     * Let consumers get the message only some time after the broker has stored it. Each of the three kinds of delay
-     * replaces the others, and stays until {@link #clear()}. The acknowledgement holds the due time in place of the
-     * queue offset.
+     * Delay the message, so that consumers get it only the given time after the broker has stored it. This replaces a
+     * delay level or delivery time that was set before, and applies until {@link #clear()}. The acknowledgement of a
+     * delayed message holds its due time in place of the queue offset.
      *
      * @param delayMs not negative; the broker refuses more than 40 days with DELAY_TOO_LONG.
      * @return this.
@@ -329,8 +332,8 @@ public final class OutgoingMessage
     }
 
     /**
-     * Add a property, which is a header of the message. It is copied, and stays until {@link #clear()}. Allocates
-     * nothing for ASCII text once the message has had properties of that length.
+     * Add a property (a header) to the message. The name and value are copied, and stay until {@link #clear()}. For
+     * ASCII text the call allocates no memory once the message's property buffer has grown large enough.
      *
      * @param name  not empty; of two properties with one name the later counts.
      * @param value of the property.

@@ -3,9 +3,9 @@ package io.perigee.client;
 import org.agrona.DirectBuffer;
 
 /**
- * The interface through which a {@link Service} sends messages and sets timers. It is valid only during a call of the
- * service. It hides back-pressure, and whether the service instance is active or a standby, so that all instances
- * compute the same outputs.
+ * The interface through which a {@link Service} (a deterministic state machine that runs in several instances) sends
+ * messages and sets timers. It may be used only during the service callback that received it. The service sees neither
+ * back-pressure nor whether its instance is the active one or a backup, so all instances compute the same outputs.
  */
 public interface Outputs
 {
@@ -29,10 +29,11 @@ public interface Outputs
     void send(String topic, int queueId, OutgoingMessage message);
 
     /**
-     * Have {@link Service#onTime} called once {@link #timeMs()} reaches a time, also if no input arrives. Snapshots
-     * include these timers.
+     * Set a timer: {@link Service#onTime} is called once the service's clock, {@link #timeMs()}, reaches the given
+     * time, even if no input message arrives. Pending timers are saved in the service's state snapshots.
      *
-     * @param timeMs in milliseconds since the epoch. A time that is reached already counts as the next millisecond.
+     * @param timeMs when the timer fires, in milliseconds since the epoch. If the service's clock has already reached
+     *               that time, the timer is set to one millisecond after the current time.
      */
     void wakeAt(long timeMs);
 }

@@ -66,8 +66,9 @@ import java.util.random.RandomGenerator;
 public final class PerigeeClient implements AutoCloseable
 {
     /**
-     * The message length limit of the second, internal client that carries message traces and request replies. The high
-     * limit costs no memory, because buffers only grow to the length of the messages that arrive.
+     * The message length limit of the auxiliary client, which this client creates internally to carry message traces
+     * and replies to requests. The high limit costs no memory, because buffers grow only to the length of the messages
+     * that actually arrive.
      */
     private static final int LONGEST_MESSAGE_BYTES = 64 * 1024 * 1024;
 
@@ -142,8 +143,8 @@ public final class PerigeeClient implements AutoCloseable
      * Open a publisher that sends to a topic at one of its brokers. Returns at once; {@link Publisher#poll()} connects.
      *
      * @param topic   to send to.
-     * @param queueId the queue for offers and claims that pass only a body. An {@link OutgoingMessage} names its own
-     *                queue.
+     * @param queueId the default queue, used by the publisher's send methods that take only a body and no queue id. An
+     *                {@link OutgoingMessage} names its own queue.
      * @return the publisher, owned by the thread that uses it.
      * @throws PerigeeException if the topic's name is empty or much too long.
      */
@@ -157,8 +158,8 @@ public final class PerigeeClient implements AutoCloseable
      *
      * @param topic      to send to; empty if {@link Publisher#addTopic(String)} names the topics.
      * @param brokerName that has the queues.
-     * @param queueId    the queue for offers and claims that pass only a body. An {@link OutgoingMessage} names its own
-     *                   queue.
+     * @param queueId    the default queue, used by the publisher's send methods that take only a body and no queue id.
+     *                   An {@link OutgoingMessage} names its own queue.
      * @return the publisher, owned by the thread that uses it.
      * @throws PerigeeException if the topic's name is much too long.
      */
@@ -173,8 +174,8 @@ public final class PerigeeClient implements AutoCloseable
      *
      * @param topic      to send to; empty if {@link Publisher#addTopic(String)} names the topics.
      * @param brokerName that has the queues; empty for the first one that is found.
-     * @param queueId    the queue for offers and claims that pass only a body. An {@link OutgoingMessage} names its own
-     *                   queue.
+     * @param queueId    the default queue, used by the publisher's send methods that take only a body and no queue id.
+     *                   An {@link OutgoingMessage} names its own queue.
      * @return the publisher, owned by the thread that uses it. It has at most 16,384 sends in flight.
      * @throws PerigeeException if the topic's name is much too long.
      */
@@ -207,8 +208,9 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Like {@link #addProcessor(Subscription)}, with a listener that is notified when outputs are stored or inputs are
-     * repeated.
+     * Open a processor, which turns input messages into output messages exactly once, like
+     * {@link #addProcessor(Subscription)}. The listener is notified when outputs are stored, and when inputs will be
+     * delivered again after a failure.
      */
     public Processor addProcessor(final Subscription subscription, final ProcessorListener listener)
     {
@@ -227,8 +229,9 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Open a subscriber that commits its offsets atomically with its output messages, like a {@link Processor}. Unlike
-     * there, the outputs may be computed outside the polling thread.
+     * Open a subscriber that commits its consumed offsets atomically with the output messages that it produces. A
+     * {@link Processor} does that too, but this subscriber lets the application compute the outputs in other threads
+     * than the polling one.
      */
     @Internal
     public StepSubscriber addStepSubscriber(final Subscription subscription)
@@ -242,7 +245,8 @@ public final class PerigeeClient implements AutoCloseable
      * connects.
      *
      * @param brokerName that has the queues; empty for the first one that is found.
-     * @param group      of producers, any of which can answer the check of a transaction.
+     * @param group      the producer group. The broker may ask any producer of this group for the outcome of an
+     *                   undecided transaction.
      * @return the publisher, owned by the thread that uses it.
      * @throws PerigeeException if the name of the topic or group is empty or much too long.
      */
@@ -293,15 +297,17 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Start an instance of a service; a second one with the same name is its hot standby. Returns at once;
-     * {@link ServiceInstance#poll()} connects.
+     * Start an instance of a {@link Service}, a deterministic state machine that consumes messages and produces others.
+     * A second instance with the same name processes the same inputs as a backup, and takes over if the first one
+     * fails. Returns at once; {@link ServiceInstance#poll()} connects.
      *
      * @param name    of 1 to 64 letters, digits, '-' and '_'. The topics NAME%progress, NAME%snapshots and NAME%ticks
      *                are created if they are missing.
-     * @param inputs  the subscription, which must be equal in all instances. It is set to
-     *                {@linkplain Subscription#inLogOrder() log order}, and must not change afterwards. Its start
-     *                position applies only to a new service, and its listener is not called.
-     * @param service in its initial state, for this instance only.
+     * @param inputs  the subscription to the service's input messages, which must be equal in all instances. This call
+     *                switches it to reading {@linkplain Subscription#inLogOrder() in the order of the broker's log},
+     *                and it must not be changed afterwards. Its start position applies only when the service runs for
+     *                the first time, and its listener is not called.
+     * @param service the state machine in its initial state. The object must not be shared with another instance.
      * @return the instance, owned by the thread that uses it.
      * @throws PerigeeException if the name is not valid, or the inputs cannot be read in log order.
      */
@@ -313,7 +319,8 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Find the brokers of topics, and follow their changes. Returns at once.
+     * Open an object that looks up which brokers have a topic, and notifies the listener when that changes. Returns at
+     * once.
      *
      * @return the routes, owned by the thread that uses them.
      */
@@ -324,8 +331,9 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Find the brokers of topics, and follow their changes. Topics that do not exist are created at all brokers, if
-     * these are set to do that ({@code perigee.broker.auto.create.queues}). Returns at once.
+     * Open an object that looks up which brokers have a topic, and notifies the listener when that changes. A topic
+     * that does not exist is created at all brokers, if they are configured to create topics automatically
+     * ({@code perigee.broker.auto.create.queues}). Returns at once.
      *
      * @return the routes, owned by the thread that uses them.
      */
@@ -369,7 +377,8 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * The agent that keeps one session with each broker for the admin calls of all threads. It closes with this client.
+     * The background agent that holds one admin session for each broker, which the admin calls of all threads share. It
+     * is closed together with this client.
      */
     @Internal
     public AdminAgent adminAgent()
@@ -418,7 +427,7 @@ public final class PerigeeClient implements AutoCloseable
      * The settings with which this client was connected.
      *
      * @param <C> the class of the context that this client was connected with.
-     * @return the concluded context.
+     * @return the client's context, with its settings validated and the defaults filled in.
      */
     @SuppressWarnings("unchecked")
     public <C extends ClientContext> C context()
@@ -440,7 +449,10 @@ public final class PerigeeClient implements AutoCloseable
             .conclude());
     }
 
-    /** Get this client's single instance of a class. The first call creates the instance with the factory. */
+    /**
+     * Get the helper object of the given class that all users of this client share. The first call for a class creates
+     * the object with the factory; later calls return the same object.
+     */
     @Internal
     public <T> T part(final Class<T> type, final Function<PerigeeClient, T> factory)
     {
@@ -463,9 +475,11 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * End all publishers, subscribers and other objects of this client, without storing their pending offset commits,
-     * and release the transport. Any thread may call it. It waits up to {@code perigee.client.close.timeout} for their
-     * running calls; if a call takes longer or a claim is open, the transport is released when that ends. Idempotent.
+     * Close all publishers, subscribers and other objects of this client, without storing their pending offset commits,
+     * and release the transport. Any thread may call this, and further calls have no effect. It waits up to
+     * {@code perigee.client.close.timeout} for calls that other threads are making on those objects. If such a call
+     * takes longer, or a publisher still has an uncommitted {@link MessageClaim}, the transport is released later, when
+     * that call or claim ends.
      */
     @Override
     public void close()
@@ -487,8 +501,8 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Create a publisher that does not log its own errors yet. The caller either turns that on, or embeds the publisher
-     * in another object that reports the errors.
+     * Create a publisher whose error logging is still switched off. The caller either switches it on, or wraps the
+     * publisher in another object that reports the errors itself.
      */
     private BrokerPublisher newPublisher(
         final String topic, final String brokerName, final int queueId, final boolean isIdempotent)
@@ -536,7 +550,10 @@ public final class PerigeeClient implements AutoCloseable
         public static final String NAMESERVERS_DEFAULT = "127.0.0.1:9876";
         public static final String CLIENT_ID_PROP_NAME = "perigee.client.id";
         public static final String MAX_IN_FLIGHT_PROP_NAME = "perigee.client.max.in.flight";
-        /** The default up to version 0.4. {@link ClientContext#MAX_IN_FLIGHT} has a higher one. */
+        /**
+         * The default limit of unacknowledged sends per publisher up to version 0.4. The current setting,
+         * {@link ClientContext#MAX_IN_FLIGHT}, has a higher default.
+         */
         public static final int MAX_IN_FLIGHT_DEFAULT = 4096;
         public static final String MAX_MESSAGE_LENGTH_PROP_NAME = "perigee.client.max.message.length";
         public static final int MAX_MESSAGE_LENGTH_DEFAULT = 4 * 1024 * 1024;

@@ -35,8 +35,8 @@ public class PerigeeException extends RuntimeException
      */
     public PerigeeException(final ErrorCode code, final String detail, final Throwable cause)
     {
-        // The transport's message about a bad credentials file is a whole sentence, so the error code's standard text
-        // is not put before it.
+        // If the cause is the transport's error about a bad credentials file, its text is already a complete message
+        // and is used unchanged. In all other cases the error code's standard text is put before the detail.
         super(cause instanceof TransportException && AccessRefusals.contains(code) ? detail : message(code, detail),
             cause);
         this.code = code;
@@ -58,7 +58,10 @@ public class PerigeeException extends RuntimeException
         return code.withHint(getMessage()) + " (" + code.label() + ")";
     }
 
-    /** The class name and the message with the fix and the code, so that a stack trace shows them. */
+    /**
+     * Returns the exception's class name and message, followed by the hint on how to fix the cause and by the error
+     * code, so that stack traces show these too.
+     */
     @Override
     public String toString()
     {

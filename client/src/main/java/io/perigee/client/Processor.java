@@ -19,11 +19,11 @@ import java.util.List;
 public interface Processor extends AutoCloseable
 {
     /**
-     * Add a topic to which the handler can send outputs. The topic must exist at the broker of the inputs; until it
-     * does, the handler gets no input. If the handler itself adds a missing topic, only the inputs with outputs for
-     * that topic wait.
+     * Register a topic to which the processor's handler can send output messages. The topic must exist at the broker
+     * from which the processor reads; until it does, the handler gets no input messages. If the handler itself
+     * registers a topic that does not exist, only the inputs that produce outputs for that topic are held up.
      *
-     * @return the topic, the same for the same name.
+     * @return the handle for sending to the topic. Calls with the same name return the same object.
      */
     PublishedTopic addTopic(String name);
 
@@ -34,9 +34,10 @@ public interface Processor extends AutoCloseable
      *
      * @param limit largest number of inputs.
      * @return number of inputs that were handed out.
-     * @throws PerigeeException      if outputs are refused, and waiting cannot help: they are too large, or their queue
-     *                               or the right to write it is missing. The message names the input, which is one of
-     *                               the {@link #failedInputs()}.
+     * @throws PerigeeException      if the output messages of an input are refused and a retry cannot help: they are
+     *                               too large, their queue does not exist, or the client may not write to it. The
+     *                               exception's message names that input, which is then listed in
+     *                               {@link #failedInputs()}.
      * @throws IllegalStateException if a handler calls it.
      */
     int poll(StepHandler handler, int limit);
@@ -52,7 +53,8 @@ public interface Processor extends AutoCloseable
     boolean isClosed();
 
     /**
-     * The last error. The error of a failed input remains until that input is processed and stored.
+     * The processor's most recent error. If processing an input message has failed, that error is reported until the
+     * message is processed successfully and its outputs are stored.
      *
      * @return OK while none is known.
      */
@@ -64,8 +66,8 @@ public interface Processor extends AutoCloseable
     String faultDetail();
 
     /**
-     * The inputs that have failed, and so block their queues. Each is retried after a pause, while the other queues
-     * continue. The call allocates unless the result is empty.
+     * The input messages whose processing has failed. Each one blocks its queue and is retried after a pause, while the
+     * other queues continue. The call allocates memory unless the list is empty.
      */
     default List<FailedInput> failedInputs()
     {
@@ -84,9 +86,9 @@ public interface Processor extends AutoCloseable
     }
 
     /**
-     * Copy a failed input to the dead letters of the group, and {@link #skip} it once the copy is stored. If the copy
-     * fails, the input becomes a failed input again. The copy is not atomic with the offset commit, so it can be stored
-     * twice.
+     * Copy an input message whose processing has failed to the group's dead-letter topic, and {@link #skip} the message
+     * once the copy is stored. If copying fails, the message is listed as failed again. Copying and committing the
+     * offset are not atomic, so the dead letter can be stored twice.
      *
      * @return false if it is not one of the {@link #failedInputs()} any more, or the request cannot be sent now.
      * @throws IllegalStateException if a handler calls it.
@@ -107,14 +109,16 @@ public interface Processor extends AutoCloseable
     String topic(int topicId);
 
     /**
-     * The number of steps (atomic sends of outputs and input offsets) that wait to be sent or answered in this session.
+     * The number of atomic sends, each with output messages and the offsets of their input messages, that are waiting
+     * to be sent or to be acknowledged in the current session.
      */
     int inFlight();
 
     /**
      * Poll, without taking inputs, until the processor {@linkplain #isConnected() is connected}.
      *
-     * @throws PerigeeException      with the reason, after the timeout or earlier if more time cannot help.
+     * @throws PerigeeException      if the processor is not connected when the timeout expires, or earlier if the error
+     *                               is permanent.
      * @throws IllegalStateException if the processor is closed.
      */
     void awaitConnected(Duration timeout);
@@ -123,7 +127,8 @@ public interface Processor extends AutoCloseable
      * Poll, without processing new messages, until the processor is connected and the broker has answered all outputs
      * and offset commits {@linkplain #inFlight() in flight}.
      *
-     * @return false after the timeout, or if outputs were refused or their session was lost during the wait.
+     * @return false if the timeout has expired, or if during the wait output messages were refused or the session that
+     *         carried them was lost.
      */
     boolean awaitStored(Duration timeout);
 

@@ -16,22 +16,24 @@ public interface ProcessorListener
     };
 
     /**
-     * Called when the outputs of all inputs of a queue before an offset are stored, as durably as the broker's
-     * acknowledgement level promises.
+     * Called when the broker has stored the output messages of all input messages before the given offset in a queue.
+     * They are then as durable as the broker's acknowledgement level guarantees.
      *
-     * @param nextOffset of the group in that queue.
+     * @param nextOffset the offset of the next input message that the consumer group will process in the queue.
      */
     default void onStored(final String topic, final int queueId, final long nextOffset)
     {
     }
 
     /**
-     * Called when the inputs of a queue will be delivered again from an offset on, before the first of them. The
-     * application should undo the changes that these inputs have made to the handler's state.
+     * Called before the processor goes back in a queue and delivers its input messages again, starting at the given
+     * offset. The application should undo the changes that those messages have made to the handler's state.
      *
-     * @param queueOffset of the next input; -1 if the group has no offset, and starts as a new one does.
-     * @param reason      why a step was refused or its session was lost. After OFFSETS_RESET the offset can have any
-     *                    value, and the earlier outputs stay stored.
+     * @param queueOffset the offset of the next input message; -1 if the consumer group has no committed offset, so
+     *                    that it starts where a new group would.
+     * @param reason      why the inputs are repeated: the error with which the broker has refused their outputs, or
+     *                    with which the session was lost. With OFFSETS_RESET, the group's offsets were reset; the new
+     *                    offset can then be anywhere, and the outputs that were already stored remain.
      */
     default void onRewind(final String topic, final int queueId, final long queueOffset, final ErrorCode reason)
     {

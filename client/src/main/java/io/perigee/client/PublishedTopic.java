@@ -5,7 +5,8 @@ import io.perigee.protocol.ErrorCode;
 import org.agrona.DirectBuffer;
 
 /**
- * A topic that a {@link Publisher} sends to. Its id and queues are looked up in every session.
+ * A handle for a topic that a {@link Publisher} sends to. The publisher looks up the topic's id and number of queues
+ * again each time it connects to the broker.
  */
 public interface PublishedTopic
 {
@@ -31,8 +32,9 @@ public interface PublishedTopic
     boolean isWritable();
 
     /**
-     * Whether the topic keeps last values, as of the last poll; false with a broker before version 0.4. A message
-     * should then go to {@linkplain OutgoingMessage#queueByKey the queue of its key}.
+     * Whether the broker keeps the last message of each key in this topic, as of the publisher's last poll; always
+     * false with a broker before version 0.4. In such a topic, each message should be sent to
+     * {@linkplain OutgoingMessage#queueByKey the queue that its key maps to}.
      */
     default boolean keepsLastValues()
     {
@@ -57,7 +59,8 @@ public interface PublishedTopic
     }
 
     /**
-     * Why offers are {@link Publisher#REFUSED}, such as {@link ErrorCode#ACCESS_DENIED}; OK if they are not.
+     * The reason why the publisher's sends to this topic return {@link Publisher#REFUSED}, such as
+     * {@link ErrorCode#ACCESS_DENIED}; OK if they are not refused.
      */
     default ErrorCode refusal()
     {
@@ -82,8 +85,8 @@ public interface PublishedTopic
     }
 
     /**
-     * Discard the cached id of this topic, because the broker reports it as unknown. The topic may have been recreated
-     * with a new id, so no message can be sent to it until it is looked up again.
+     * Discard the cached id of this topic, after the broker has answered that it does not know that id. The topic may
+     * have been deleted and recreated with a new id, so no message can be sent to it until it has been looked up again.
      *
      * @return whether the topic will be looked up again.
      */

@@ -47,21 +47,21 @@ public interface Publisher extends AutoCloseable
     /** The broker's version does not support steps, which are atomic sends of several messages. */
     long STEPS_UNSUPPORTED = -16;
     /**
-     * A step (an atomic multi-message send) has failed. The publisher accepts no further step until {@link #rewind()}
-     * is called.
+     * The result of an offer of a {@link Step} (an atomic multi-message send) after an earlier step has failed. The
+     * publisher accepts no further steps until {@link #rewind()} is called.
      */
     long REWIND_NEEDED = -17;
     /**
-     * The topic keeps last values, and the message's key maps to a queue at another broker. Offer the message to a
-     * publisher for that broker.
+     * The result of an offer whose message key maps to a queue at another broker. This happens only in topics that keep
+     * the last message of each key. Send the message with a publisher for that other broker.
      */
     long KEY_AT_OTHER_BROKER = -18;
 
     /**
      * Set the handler that receives the results of the sends.
      *
-     * @param ackHandler called by {@link #poll()}. With null, the publisher instead logs each cause of a failed send
-     *                   once.
+     * @param ackHandler the handler, which {@link #poll()} calls. If it is null, failed sends are logged instead, once
+     *                   for each distinct cause.
      * @return this.
      */
     Publisher ackHandler(AckHandler ackHandler);
@@ -70,7 +70,7 @@ public interface Publisher extends AutoCloseable
      * Add another topic that this publisher can send to in the same session. Messages can be sent to it once a poll has
      * looked it up at the broker.
      *
-     * @return the topic, the same for the same name.
+     * @return the handle for sending to the topic. Calls with the same name return the same object.
      */
     PublishedTopic addTopic(String name);
 
@@ -82,7 +82,8 @@ public interface Publisher extends AutoCloseable
     PublishedTopic topic();
 
     /**
-     * The queue for offers and claims that pass only a body. An {@link OutgoingMessage} names its own queue.
+     * The id of the default queue, used by the send methods that take only a body and no queue id. An
+     * {@link OutgoingMessage} names its own queue.
      */
     int queueId();
 
@@ -113,16 +114,17 @@ public interface Publisher extends AutoCloseable
     long offer(OutgoingMessage message);
 
     /**
-     * Send a step: the broker stores all its messages, or none. It is answered as one send, with the queue, offset and
-     * position of its first message.
+     * Send a {@link Step}, a set of messages that the broker stores atomically: all or none. The step is acknowledged
+     * as one send, with the queue, offset and log position of its first message.
      * <p>
      * Further steps can follow without waiting. They may depend on this one, so if its status is neither OK nor
      * SLAVE_NOT_AVAILABLE, the steps in flight are refused too, and new steps are refused until {@link #rewind()}.
      * Other sends are not affected.
      *
      * @param step can be reused when this returns.
-     * @return the sequence of the send, or a negative result: {@link #TOPIC_NOT_FOUND} also for a topic that only other
-     * brokers have, and {@link #MESSAGE_TOO_LARGE} past a limit of {@link Step}.
+     * @return the sequence number of the send, or a negative error constant. {@link #TOPIC_NOT_FOUND} is also returned
+     *         for a topic that exists only at other brokers, and {@link #MESSAGE_TOO_LARGE} if the step exceeds one of
+     *         the limits of {@link Step}.
      * @throws IllegalArgumentException if the step has no message, or a topic of another publisher.
      */
     default long offer(final Step step)
@@ -131,9 +133,10 @@ public interface Publisher extends AutoCloseable
     }
 
     /**
-     * Accept steps (atomic multi-message sends) again after one has failed. The caller thereby confirms that its next
-     * step depends neither on the failed step nor on those offered after it. Has no effect unless a step has failed
-     * since the last rewind. The ack handler may call it.
+     * Let the publisher accept steps (atomic multi-message sends) again; it refuses them after one has failed. By
+     * calling this, the application confirms that its next step does not depend on the failed step or on any step
+     * offered after that one. The call has no effect if no step has failed since the previous call. The ack handler may
+     * call it.
      */
     default void rewind()
     {
@@ -167,7 +170,7 @@ public interface Publisher extends AutoCloseable
      * @param toQueueId queue of the publisher's topic.
      * @param length    of the body in bytes, at most {@link #maxClaimLengthBytes()}.
      * @param claim     to be filled, and committed or aborted without delay.
-     * @return the sequence of the send once it is committed, or a negative result.
+     * @return the sequence number that the send will have once the claim is committed, or a negative error constant.
      * @throws IllegalStateException if the claim is open already.
      */
     long tryClaim(int toQueueId, int length, MessageClaim claim);
@@ -175,7 +178,7 @@ public interface Publisher extends AutoCloseable
     /**
      * Reserve room for a message to the publisher's topic and queue: see {@link #tryClaim(int, int, MessageClaim)}.
      *
-     * @return the sequence of the send once it is committed, or a negative result.
+     * @return the sequence number that the send will have once the claim is committed, or a negative error constant.
      */
     default long tryClaim(final int length, final MessageClaim claim)
     {
@@ -187,8 +190,10 @@ public interface Publisher extends AutoCloseable
      * The recall is answered like a send: with OK if the message will never be delivered, and with RECALL_TOO_LATE if
      * its time has come.
      *
-     * @param dueTime  the number that the {@link AckHandler} got as the delayed message's queue offset.
-     * @param position the position that it got in the same call.
+     * @param dueTime  the due time of the delayed message, which the {@link AckHandler} received in its queue offset
+     *                 parameter when the message was acknowledged.
+     * @param position the log position of the delayed message, which the {@link AckHandler} received when the message
+     *                 was acknowledged.
      * @return the sequence of the recall, or a negative result.
      */
     default long recall(final long dueTime, final long position)
@@ -197,8 +202,8 @@ public interface Publisher extends AutoCloseable
     }
 
     /**
-     * As {@link #recall(long, long)}, for a message of another topic than the publisher's own. Under an access policy,
-     * a recall needs the right to write the topic of its message.
+     * Cancel a delayed message before it is delivered, like {@link #recall(long, long)}, but in a given topic instead
+     * of the publisher's own. If the broker has an access policy, the client needs the right to write to that topic.
      */
     default long recall(final PublishedTopic topic, final long dueTime, final long position)
     {
@@ -206,16 +211,17 @@ public interface Publisher extends AutoCloseable
     }
 
     /**
-     * Exclude a send from being repeated if its session is lost before the answer arrives. The broker may store the
-     * message nevertheless. This matters only for idempotent publishers, which repeat such sends.
+     * Stop retrying an unacknowledged send: if the session is lost before the broker answers, the message is not sent
+     * again. The broker may have stored it nevertheless. This matters only for idempotent publishers, because only they
+     * resend messages after a reconnect.
      *
      * @param sequence that the offer returned.
      */
     void giveUp(long sequence);
 
     /**
-     * Receive results, keep the session alive, look up topics, connect. Never waits. Has no effect while a claim is
-     * open.
+     * Pass the results of sends to the ack handler, keep the session alive, look up topics, and connect if necessary.
+     * Never waits. Does nothing while a {@link MessageClaim} is neither committed nor aborted.
      *
      * @return how much was done; 0 if nothing.
      * @throws IllegalStateException if the ack handler calls it.
@@ -240,8 +246,9 @@ public interface Publisher extends AutoCloseable
     ErrorCode fault();
 
     /**
-     * The reason why the last session was lost. At first it is the reason that this client has observed. After the
-     * reconnect it is the broker's reason, such as SESSION_EXPIRED if this process was paused for a while.
+     * The reason why the most recent session with the broker was lost. Until the publisher has reconnected, this is the
+     * reason that the client has observed. Afterwards it is the reason that the broker reports, such as SESSION_EXPIRED
+     * if this process was paused for too long.
      *
      * @return OK if no session was lost yet.
      */
@@ -255,8 +262,8 @@ public interface Publisher extends AutoCloseable
     BrokerInfo broker();
 
     /**
-     * The acknowledgement level in the broker's last answer; null before the first answer, and with a broker that does
-     * not report it.
+     * The durability level at which the broker acknowledges sends, as stated in its most recent answer; null before the
+     * first answer, or if the broker does not report it.
      */
     AckLevel ackLevel();
 
@@ -287,20 +294,24 @@ public interface Publisher extends AutoCloseable
     int maxMessageLengthBytes();
 
     /**
-     * Longest keys and properties of a message together, in bytes, as the broker has granted; 0 without a session.
+     * The largest combined length of a message's keys and properties that the broker allows in this session, in bytes;
+     * 0 without a session.
      */
     int maxAttributesLengthBytes();
 
     /**
-     * Longest body that can be claimed, in bytes; 0 without a session.
+     * The largest message body for which {@code tryClaim} can reserve space in the transport's buffer, in bytes; 0
+     * without a session.
      */
     int maxClaimLengthBytes();
 
     /**
-     * Poll until messages can be sent. It also waits for the lookups of added topics, but does not throw for them.
+     * Poll until the publisher is connected and can send messages. The call also waits for the lookup of the topics
+     * that were added with {@code addTopic}, but does not throw if such a lookup fails.
      *
-     * @throws PerigeeException      with the reason, after the timeout or earlier if more time cannot help. It is also
-     *                               thrown if the thread is interrupted; the interrupt flag stays set.
+     * @throws PerigeeException      if the publisher is not connected when the timeout expires, or earlier if the error
+     *                               is permanent. It is also thrown if the thread is interrupted; the interrupt flag
+     *                               stays set.
      * @throws IllegalStateException if the publisher is closed.
      */
     void awaitConnected(Duration timeout);

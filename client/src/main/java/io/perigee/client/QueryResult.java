@@ -25,7 +25,8 @@ public class QueryResult
     }
 
     /**
-     * The store time of the newest message in the result. The key index is always complete up to that time.
+     * The store time of the newest message in the result. The broker's key index is guaranteed to contain all messages
+     * stored up to that time.
      *
      * @return milliseconds since the epoch.
      */

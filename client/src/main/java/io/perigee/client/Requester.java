@@ -17,16 +17,18 @@ public interface Requester extends AutoCloseable
     /**
      * Send a request to a queue of the topic.
      *
-     * @return the id of the request, which is 1 for the first and then consecutive, or a negative result of
-     *         {@link Publisher}: NOT_CONNECTED until replies can be received, BACK_PRESSURED at {@link #MAX_PENDING}.
+     * @return the id of the request, counted consecutively from 1, or a negative error constant of {@link Publisher}:
+     *         NOT_CONNECTED until the requester can receive replies, and BACK_PRESSURED while {@link #MAX_PENDING}
+     *         requests are waiting for replies.
      */
     long request(int queueId, DirectBuffer buffer, int offset, int length);
 
     /**
      * Send a request that has keys, properties or other fields besides its body.
      *
-     * @param message without a topic; can be reused when this returns.
-     * @return as {@link #request(int, DirectBuffer, int, int)}.
+     * @param message the request, whose topic must not be set. It can be reused when this method returns.
+     * @return the id of the request, or a negative error constant, as for
+     *         {@link #request(int, DirectBuffer, int, int)}.
      */
     long request(OutgoingMessage message);
 
@@ -65,7 +67,8 @@ public interface Requester extends AutoCloseable
     /**
      * Poll, without handing out replies or failures, until the requester is connected.
      *
-     * @throws PerigeeException with the reason, after the timeout or earlier if more time cannot help.
+     * @throws PerigeeException if the requester is not connected when the timeout expires, or earlier if the error is
+     *                          permanent.
      */
     void awaitConnected(Duration timeout);
 

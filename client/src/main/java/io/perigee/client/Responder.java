@@ -17,8 +17,9 @@ public interface Responder extends AutoCloseable
     long NOT_A_REQUEST = -20;
 
     /**
-     * Pass requests to the handler, keep the sessions alive, and connect if necessary. Never waits. Messages are held
-     * back while replies cannot be sent, so a handler that replies once to its message meets no back-pressure.
+     * Pass requests to the handler, keep the sessions alive, and connect if necessary. Never waits. A request is passed
+     * to the handler only when a reply can be sent, so a handler that sends one reply for each request is never
+     * back-pressured.
      *
      * @param limit largest number of messages.
      * @return number of messages that were handed out.
@@ -28,7 +29,7 @@ public interface Responder extends AutoCloseable
     /**
      * Send a reply that has only a body.
      *
-     * @param request as the handler has got it, or a view of a copy.
+     * @param request the request to answer: the view that the handler has received, or a view of a copy of that record.
      * @return {@link #ACCEPTED}, {@link #NOT_A_REQUEST}, or a negative result of {@link Publisher}.
      */
     long reply(RecordView request, DirectBuffer buffer, int offset, int length);
@@ -36,8 +37,10 @@ public interface Responder extends AutoCloseable
     /**
      * Send a reply that has keys, properties or other fields besides its body.
      *
-     * @param message whose topic, queue and tag are replaced; can be reused when this returns.
-     * @return as {@link #reply(RecordView, DirectBuffer, int, int)}.
+     * @param message the reply. The responder overwrites its topic, queue and tag. It can be reused when this method
+     *                returns.
+     * @return {@link #ACCEPTED} or a negative error constant, as for
+     *         {@link #reply(RecordView, DirectBuffer, int, int)}.
      */
     long reply(RecordView request, OutgoingMessage message);
 
@@ -68,7 +71,8 @@ public interface Responder extends AutoCloseable
     /**
      * Poll, without taking messages, until requests can be read and replies sent.
      *
-     * @throws PerigeeException with the reason, after the timeout or earlier if more time cannot help.
+     * @throws PerigeeException if the responder is not connected when the timeout expires, or earlier if the error is
+     *                          permanent.
      */
     void awaitConnected(Duration timeout);
 

@@ -22,8 +22,9 @@ public interface Service
     void onMessage(RecordView message, Outputs out);
 
     /**
-     * Called when the service's time has reached one or more of the times passed to {@link Outputs#wakeAt}. The call
-     * precedes the first input that was stored at that time or later.
+     * Called when the service's deterministic clock has reached one or more of the timers that were set with
+     * {@link Outputs#wakeAt}. The call comes before the first input message that was stored at the timer's time or
+     * later.
      *
      * @param timeMs the same as {@link Outputs#timeMs()}.
      */
@@ -31,12 +32,15 @@ public interface Service
     {
     }
 
-    /** Write the whole state, without changing it. Start with a version number if later builds may differ. */
+    /**
+     * Write the service's whole state to the stream as a snapshot, without changing the state. Begin with a version
+     * number if later releases of the application may use another format.
+     */
     void save(OutputStream state) throws IOException;
 
     /**
-     * Replace the whole state by a saved one. Called before the first input, and again if the broker has lost inputs
-     * that the service had applied.
+     * Replace the service's whole state with a snapshot that {@code save} has written. Called before the first input
+     * message, and again if the broker has lost input messages that the service had already applied.
      */
     void load(InputStream state) throws IOException;
 }

@@ -5,9 +5,10 @@ import io.perigee.protocol.ErrorCode;
 import java.time.Duration;
 
 /**
- * Runs a {@link Service} in the caller's thread, without allocation for a message. Of the instances with one name, one
- * is active and publishes the outputs. The others compare these with their own outputs, and take over when the active
- * one stops publishing. Belongs to one thread.
+ * Runs one instance of a {@link Service} (a deterministic state machine) in the caller's thread, without allocating
+ * memory per message. Among the instances with the same name, one is active and publishes the service's output
+ * messages. The others compute the same outputs, compare them with the published ones, and take over when the active
+ * instance stops publishing. Only one thread may use an instance.
  */
 public interface ServiceInstance extends AutoCloseable
 {
@@ -17,13 +18,14 @@ public interface ServiceInstance extends AutoCloseable
         /** The instance connects, loads a snapshot, or replays the inputs after the snapshot. */
         STARTING,
         /**
-         * The instance is a hot standby: it compares its own outputs with those that the active instance has stored,
-         * and can take over. All instances have this role until the first input message arrives.
+         * The instance is a backup that processes the same input messages as the active instance, but does not publish
+         * its outputs. It compares them with those that the active instance has stored, and is ready to take over. All
+         * instances have this role until the first input message arrives.
          */
         STANDBY,
         /**
-         * The instance is the one that has stored the most recent outputs, according to its last poll. This role is not
-         * a lock: two instances can report it at the same time.
+         * The instance publishes the service's output messages: as of its last poll, the most recently stored outputs
+         * came from it. This role is not exclusive like a lock; two instances can report it at the same time.
          */
         ACTIVE,
         /** The instance has failed, or is closed. */
@@ -31,8 +33,9 @@ public interface ServiceInstance extends AutoCloseable
     }
 
     /**
-     * Apply inputs, publish or check outputs, take snapshots, and reconnect. Never waits. An active instance that is
-     * not polled for {@link ClientContext#SERVICE_GRACE} is replaced.
+     * Pass input messages to the service, publish its outputs (or, in a backup instance, compare them with the
+     * published ones), take state snapshots, and reconnect if necessary. Never waits. If the active instance is not
+     * polled for {@link ClientContext#SERVICE_GRACE}, another instance takes over.
      *
      * @return how much was done; 0 if nothing.
      * @throws PerigeeException      with the cause, once the instance has failed. Later polls throw the same.
@@ -43,7 +46,10 @@ public interface ServiceInstance extends AutoCloseable
     /** The role as of the last poll. */
     Role role();
 
-    /** Position in the log of the last input that the state includes; 0 before the first one. */
+    /**
+     * The position in the broker's log of the last input message that has been applied to the service's state; 0 before
+     * the first one.
+     */
     long position();
 
     /**
@@ -69,13 +75,15 @@ public interface ServiceInstance extends AutoCloseable
     /**
      * Poll until the instance is no longer {@link Role#STARTING}.
      *
-     * @throws PerigeeException      with the reason, after the timeout or earlier if more time cannot help.
+     * @throws PerigeeException      if the instance is still starting when the timeout expires, or earlier if the error
+     *                               is permanent.
      * @throws IllegalStateException if the instance is closed.
      */
     void awaitReady(Duration timeout);
 
     /**
-     * End all sessions, without waiting. The next active instance stores the remaining outputs. Idempotent.
+     * Close the instance's sessions with the broker, without waiting. Output messages that are not stored yet will be
+     * published by the next instance of the service that becomes active. Further calls have no effect.
      *
      * @throws IllegalStateException if the service calls it.
      */

@@ -5,8 +5,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How long the sampled messages of a broker have spent in one stage. Immutable. It holds arrays instead of a map,
- * because the console computes with thousands of buckets each second, often on the broker's cores.
+ * An immutable histogram of the time that a broker's sampled messages have spent in one processing stage. It uses
+ * arrays instead of a map for speed, because the web console processes thousands of buckets each second, often on the
+ * same CPU cores as the broker.
  */
 public final class StageLatency
 {
@@ -37,8 +38,9 @@ public final class StageLatency
     }
 
     /**
-     * The name of the stage: received, appended, durable, committed, dispatched, sent, delivered or handled, each
-     * measured from the stage before it; or broker, which is no stage but the whole time from received to sent.
+     * The name of the processing stage: {@code received}, {@code appended}, {@code durable}, {@code committed},
+     * {@code dispatched}, {@code sent}, {@code delivered} or {@code handled}. Each stage's latency is measured from the
+     * stage before it. The special name {@code broker} stands for the whole time from {@code received} to {@code sent}.
      */
     public String stage()
     {
@@ -71,13 +73,17 @@ public final class StageLatency
      */
     public long valueAtPercentile(final double percent)
     {
-        // Math.nextDown offsets a floating-point error, by which 99.9 % of 1,000 samples would be rounded up to 1,000.
+        // Math.nextDown compensates for floating-point error: without it, 99.9 % of 1,000 samples would be slightly
+        // more than 999, and so be rounded up to 1,000.
         final int found = Arrays.binarySearch(totals, (long)Math.ceil(Math.nextDown(percent) / ALL * count()));
 
         return 0 == totals.length ? 0 : latenciesNs[Math.min(found < 0 ? -found - 1 : found, totals.length - 1)];
     }
 
-    /** The samples that were added after an earlier query; all of them if the broker was restarted in between. */
+    /**
+     * Returns a histogram of only the samples that were recorded after the given earlier histogram was taken. If the
+     * broker was restarted in between, all samples of this histogram are returned.
+     */
     public StageLatency since(final StageLatency earlier)
     {
         return merge(earlier, -1);

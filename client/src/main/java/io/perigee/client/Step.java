@@ -30,13 +30,19 @@ public final class Step
 {
     /** Largest number of messages in a step. */
     public static final int MAX_MESSAGES = StepLayout.MAX_MESSAGES;
-    /** Largest number of conditions in a step. A condition requires that a queue ends at a given offset. */
+    /**
+     * The largest number of conditions in one step (an atomic multi-message send). A condition lets the broker store
+     * the step only if a given queue ends at a given offset.
+     */
     public static final int MAX_CONDITIONS = StepLayout.MAX_CONDITIONS;
 
     /** The upper bound for the length of a step, in bytes. No broker accepts a longer one. */
     private static final int MAX_CAPACITY = 1 << 30;
 
-    /** Looks up the topic id for a message or condition of a step, and checks its queue. */
+    /**
+     * Translates the topic of each message or condition in a step (an atomic multi-message send) into the broker's
+     * topic id, and checks that the queue exists.
+     */
     @Internal
     public interface Resolver
     {
@@ -44,8 +50,9 @@ public final class Step
         long topicId(PublishedTopic topic, int queueId, int attributesLength);
 
         /**
-         * Called if the key of a message maps to no queue that the publisher can send to. The resolver notes the topic
-         * as the cause, and returns the given negative result, with which the offer fails.
+         * Called when a message's key maps to no queue that the publisher can send to. The implementation records the
+         * topic as the cause of the failure, and returns the given negative error constant, which becomes the result of
+         * the publisher's offer.
          */
         long refuse(PublishedTopic topic, long result);
     }
@@ -59,8 +66,9 @@ public final class Step
     private boolean isOfProcessor;
 
     /**
-     * Create the step in which a {@link Processor} collects the output messages of several inputs. Its {@link #clear()}
-     * throws, so that the handler of one input cannot drop the outputs of the others.
+     * Create a step (an atomic multi-message send) in which a {@link Processor} collects the output messages of several
+     * input messages. {@link #clear()} throws on this step, so that the handler cannot drop the outputs of earlier
+     * inputs.
      */
     @Internal
     public static Step ofProcessor()
@@ -83,7 +91,8 @@ public final class Step
     /**
      * Remove all messages and conditions.
      *
-     * @throws IllegalStateException for the step of a processor.
+     * @throws IllegalStateException if this step belongs to a {@link Processor}, whose handler must not drop the
+     *                               outputs of earlier input messages.
      */
     public Step clear()
     {
@@ -123,9 +132,9 @@ public final class Step
     }
 
     /**
-     * Add a condition: the broker stores this step only if the given queue ends at the given offset, and otherwise
-     * answers CONDITION_FAILED. The queue's end includes the messages of earlier steps in flight, but not those of this
-     * step.
+     * Add a condition: the broker stores this step's messages only if the given queue ends at the given offset, and
+     * otherwise answers CONDITION_FAILED. The broker checks this after it has stored the steps that were sent earlier,
+     * and before it adds the messages of this step.
      *
      * @param endOffset that the next message of the queue gets; 0 for a queue that has never had one.
      */
@@ -144,9 +153,10 @@ public final class Step
     }
 
     /**
-     * Add a condition: the broker stores this step only if it still has the given log id and leadership term, and
-     * otherwise answers LOG_CHANGED or TERM_CHANGED. A broker can lose messages only when its term ends. So by passing
-     * the term in which it has read its inputs, an application avoids storing outputs for inputs that were lost.
+     * Add a condition: the broker stores this step's messages only if its log id and leadership term still have the
+     * given values, and otherwise answers LOG_CHANGED or TERM_CHANGED. A broker can lose stored messages only when a
+     * leadership term ends. So an application that passes the term in which it has read its input messages never stores
+     * results that were computed from lost inputs.
      *
      * @param expectedLogId 0 for any.
      * @param expectedTerm  0 for any.
@@ -164,7 +174,10 @@ public final class Step
         return messages.count + messages.excessCount;
     }
 
-    /** Number of conditions, each of which requires that a queue ends at a given offset. */
+    /**
+     * The number of conditions that were added with {@link #expectEnd}. Each lets the broker store this step only if a
+     * given queue ends at a given offset.
+     */
     public int conditionCount()
     {
         return conditions.count + conditions.excessCount;
@@ -194,7 +207,8 @@ public final class Step
      * Add an offset commit to this step: the consumer group's offset in the given queue advances only if the step's
      * messages are stored.
      *
-     * @param expectedOffset that the group has now; -1 for none.
+     * @param expectedOffset the offset that the consumer group is expected to have committed in the queue before this
+     *                       step; -1 if it has committed none.
      */
     @Internal
     public Step input(
@@ -213,7 +227,7 @@ public final class Step
         return this;
     }
 
-    /** Remove the input queues, so that the step commits no group offsets. */
+    /** Remove all consumer group offset commits from this step. Its messages and conditions remain. */
     @Internal
     public Step clearInputs()
     {
@@ -228,7 +242,10 @@ public final class Step
         return inputs.count;
     }
 
-    /** Keep only the given numbers of messages and conditions, and remove those that were added later. */
+    /**
+     * Shorten this step to its first {@code messageCount} messages and its first {@code conditionCount} conditions,
+     * removing those that were added later.
+     */
     @Internal
     public Step truncate(final int messageCount, final int conditionCount)
     {
@@ -237,14 +254,20 @@ public final class Step
         return this;
     }
 
-    /** The log id that {@link #expectTerm} has set; 0 if the step accepts any log. */
+    /**
+     * The id of the log that the broker must have to accept this step, as set by {@link #expectTerm}; 0 if any log is
+     * accepted.
+     */
     @Internal
     public long logId()
     {
         return logId;
     }
 
-    /** The term that {@link #expectTerm} has set; 0 if the step accepts any term. */
+    /**
+     * The leadership term that the broker must be in to accept this step, as set by {@link #expectTerm}; 0 if any term
+     * is accepted.
+     */
     @Internal
     public long term()
     {
@@ -252,8 +275,9 @@ public final class Step
     }
 
     /**
-     * Look up the topic id and queue id of each message and condition, and write them into the encoded step. The two
-     * indexes name the first message and the first condition to process.
+     * Look up the topic id and queue id of this step's messages and conditions, and write them into the encoded step.
+     * Messages before the index {@code firstMessage} and conditions before the index {@code firstCondition} are
+     * skipped.
      *
      * @return 0, or the first negative result of the resolver.
      */
@@ -274,8 +298,8 @@ public final class Step
     }
 
     /**
-     * The encoded step as it is sent to the broker, starting at offset 0. The ids must have been resolved. The buffer
-     * is valid until the step changes.
+     * The step in the encoding in which it is sent to the broker, starting at offset 0 of the buffer. {@link #resolve}
+     * must have filled in the topic and queue ids before. The buffer is valid until the step is changed.
      */
     @Internal
     public DirectBuffer payload()
@@ -310,8 +334,9 @@ public final class Step
     }
 
     /**
-     * Whether another message or condition fits the client's length limit. One that does not fit is only counted, so
-     * that an ever-growing step takes no more memory.
+     * Whether the step stays within the client's length limit if another message or condition is added. If not, the
+     * addition is included in the step's count and length but is not copied, so that an oversized step uses no more
+     * memory.
      */
     private boolean admit(final Rows rows, final PublishedTopic topic, final int rowLength)
     {
@@ -340,8 +365,8 @@ public final class Step
     }
 
     /**
-     * A growable buffer with the encoded messages, conditions or offset commits of a step, and the topic of each. One
-     * row holds one of them, in the format of {@link StepLayout}.
+     * A growable buffer that holds one section of a step: its messages, its conditions or its offset commits. Each
+     * entry (row) is encoded in the format of {@link StepLayout}, and its topic is kept with it.
      */
     private static final class Rows
     {
@@ -353,15 +378,18 @@ public final class Step
         int count;
         int length;
         /**
-         * The number and total length of the rows that exceeded the step's length limit, and so were counted but not
-         * copied.
+         * The number and total length of the entries (messages or conditions) that were not copied into this buffer,
+         * because the step had exceeded its length limit.
          */
         int excessCount;
         int excessLength;
         private PublishedTopic[] topics = new PublishedTopic[INITIAL_COUNT];
         private boolean[] areByKey = new boolean[INITIAL_COUNT];
 
-        /** Make room after the last row, and return its offset. */
+        /**
+         * Ensure that the buffer has space for a new entry of the given length after the existing ones, and return the
+         * offset at which to write it.
+         */
         int reserve(final int rowLength)
         {
             if (rowLength > buffer.capacity() - length)

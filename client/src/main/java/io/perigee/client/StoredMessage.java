@@ -63,7 +63,7 @@ public final class StoredMessage
     /**
      * The record of the message as it is stored, which may have a compressed {@link #body()}.
      *
-     * @return the same view always.
+     * @return a view of the stored record. Every call returns the same object.
      */
     public RecordView record()
     {

@@ -17,11 +17,13 @@ public interface Subscriber extends AutoCloseable
 {
     /**
      * A reading position that an application can store, to resume a queue after a restart. Besides the queue offset it
-     * holds the broker's log id and leadership term, by which the broker detects whether it has lost messages since.
+     * holds the id of the broker's log and the leadership term, from which the broker can detect whether it has lost
+     * messages since the position was taken.
      *
      * @param queueOffset of the next message.
-     * @param logId       log of the broker that the offset belongs to; 0 for the log of the session.
-     * @param term        of the broker when it reported or confirmed the offset.
+     * @param logId       the id of the broker's log to which the offset refers; 0 for the log of the broker that the
+     *                    subscriber is connected to.
+     * @param term        the broker's leadership term at the time when it reported or confirmed the offset.
      */
     record Position(long queueOffset, long logId, long term)
     {
@@ -37,14 +39,15 @@ public interface Subscriber extends AutoCloseable
     int poll(MessageHandler handler, int limit);
 
     /**
-     * Whether the subscriber is reading all its queues; in a group, these are the queues assigned to this member. It is
-     * true from the end of the topic lookups until a session is lost.
+     * Whether the subscriber is reading all its queues; in a consumer group, these are the queues assigned to this
+     * member. The result becomes true once all topics have been looked up at the broker, and false again when a session
+     * is lost.
      */
     boolean isConnected();
 
     /**
-     * Whether the subscriber is connected, and has received the complete snapshot of each queue that it reads
-     * {@linkplain Subscription#fromLastValues() from its last values}.
+     * Whether the subscriber is connected, and has received the initial snapshot (the newest message of each key) of
+     * every queue that it reads {@linkplain Subscription#fromLastValues() starting with such a snapshot}.
      */
     default boolean isSnapshotComplete()
     {
@@ -52,13 +55,15 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Add patterns to the {@linkplain Subscription#keys watch list} of a topic. If the topic is read from its last
-     * values, the handler gets the current value of each added key and then its changes; other keys are not delivered
-     * again. The next poll sends the change, and a later one calls {@link SubscriptionListener#onWatching} for each
-     * pattern. A handler or listener may call it, and the subscriber need not be connected.
+     * Add key patterns to a topic's {@linkplain Subscription#keys watch list}, the filter that selects messages by
+     * their keys. If the subscription starts with the newest stored message of each key, the handler gets that message
+     * for each newly matching key and then its later messages; other keys are not delivered again. The next poll sends
+     * the change to the broker, and a later poll calls {@link SubscriptionListener#onWatching} for each pattern. A
+     * handler or listener may call this method, and the subscriber need not be connected.
      *
-     * @throws PerigeeException if a pattern is malformed, the list would be too long, the topic has no list, or the
-     *                          subscriber has a group. The list is then unchanged.
+     * @throws PerigeeException if a pattern is malformed, the topic would have too many patterns, the topic was not
+     *                          subscribed with a key filter, or the subscriber belongs to a consumer group. The
+     *                          patterns are then unchanged.
      */
     default void watch(final String topic, final String... patterns)
     {
@@ -66,10 +71,12 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Remove patterns from the watch list of a topic. From this call on their messages are not handed out, unless
-     * another pattern matches them. A pattern that is not on the list is ignored, even if a prefix covers it.
+     * Remove key patterns from a topic's watch list, the filter that selects messages by their keys. From this call on,
+     * messages with those keys are no longer delivered, unless another pattern matches them. Only patterns that are
+     * literally on the list are removed; any other is ignored, even if a prefix pattern on the list covers it.
      *
-     * @throws PerigeeException as {@link #watch}.
+     * @throws PerigeeException in the same cases as {@link #watch}, such as a malformed pattern or a topic that was not
+     *                          subscribed with a key filter.
      */
     default void unwatch(final String topic, final String... patterns)
     {
@@ -77,9 +84,10 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Whether the subscriber is receiving the messages whose keys match a pattern. That requires a connection, and the
-     * pattern on the topic's watch list (its key filter). If the topic is read from its last values, the current values
-     * of the matching keys must also have been delivered.
+     * Whether a key pattern is in effect, so that the subscriber receives the messages whose keys match it. This
+     * requires that the subscriber is connected, and that the pattern is part of the topic's key filter. If the
+     * subscription starts with the newest stored message of each key, those messages must also have been delivered for
+     * the matching keys.
      */
     default boolean isWatching(final String topic, final String pattern)
     {
@@ -91,7 +99,7 @@ public interface Subscriber extends AutoCloseable
      * been unreachable for the session timeout, and no message of these queues may be consumed then. Any thread may
      * call this.
      *
-     * @return true without a group.
+     * @return always true if the subscriber belongs to no consumer group.
      */
     boolean hasLease();
 
@@ -131,8 +139,9 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * The reason why the last session was lost. At first it is the reason that this client has observed. After the
-     * reconnect it is the broker's reason, such as SESSION_EXPIRED if this process was paused for a while.
+     * The reason why the most recent session with the broker was lost. Until the subscriber has reconnected, this is
+     * the reason that the client has observed. Afterwards it is the reason that the broker reports, such as
+     * SESSION_EXPIRED if this process was paused for too long.
      *
      * @return OK if no session was lost yet.
      */
@@ -202,9 +211,9 @@ public interface Subscriber extends AutoCloseable
     boolean commit(int topicId, int queueId, long nextOffset);
 
     /**
-     * Request that the broker stores all commits now. The call does not wait: poll until {@link #areCommitsStored()}.
-     * Use a limit of 0 in those polls if messages lead to further commits; on a busy topic the wait may not end
-     * otherwise.
+     * Request that the broker stores all pending offset commits now. The call does not wait: poll until
+     * {@link #areCommitsStored()} returns true. If handling a message causes another commit, poll with a message limit
+     * of 0; otherwise, on a busy topic, new commits may stay pending forever.
      */
     void flushCommits();
 
@@ -225,9 +234,9 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Continue reading a queue at a position that the application has stored outside the broker. If the broker has lost
-     * messages before that position in a crash or a restore, reading continues at the first message that was not read,
-     * and the listener is notified.
+     * Continue reading a queue at a position that the application has saved outside the broker. If the broker has since
+     * lost messages before that position, in a crash or a restore from a backup, reading continues instead at the first
+     * message that the application has not read, and the {@link SubscriptionListener} is notified.
      *
      * @return false if the subscriber does not read that queue.
      */
@@ -241,10 +250,12 @@ public interface Subscriber extends AutoCloseable
     Position position(int topicId, int queueId);
 
     /**
-     * The point up to which the subscriber has read {@linkplain Subscription#inLogOrder() in log order}. In a handler
-     * this includes the current message. Between messages it moves past the records of other topics. Allocates.
+     * The position in the broker's log up to which this subscriber has read, if it reads its topics
+     * {@linkplain Subscription#inLogOrder() in the order of the log}. The application can save it to resume there.
+     * Inside a message handler, the current message counts as read. The position also advances over records of topics
+     * that are not subscribed. The call allocates memory.
      *
-     * @return null without log order, and until the start is known.
+     * @return null if the subscriber does not read in the order of the log, or does not know its start position yet.
      */
     default Bookmark bookmark()
     {
@@ -252,9 +263,11 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Write the {@link #bookmark()} without allocation, as {@link Bookmark#LENGTH} bytes for {@link Bookmark#decode}.
+     * Write the subscriber's current reading position in the log, the {@link #bookmark()}, to a buffer without
+     * allocating memory. It takes {@link Bookmark#LENGTH} bytes, which {@link Bookmark#decode} can read.
      *
-     * @return false if there is none.
+     * @return false if the subscriber has no such position: it does not read in the order of the log, or does not know
+     *         its start yet.
      */
     default boolean putBookmark(final MutableDirectBuffer buffer, final int offset)
     {
@@ -272,8 +285,9 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * The number of bytes of the broker's log, including other topics, that a subscriber in log order has yet to read,
-     * as the broker last reported.
+     * How far this subscriber is behind the end of the broker's log, in bytes, as the broker last reported. Records of
+     * other topics are included. This applies only to a subscriber that reads in the order of the log, instead of queue
+     * by queue.
      *
      * @return 0 if it has caught up; -1 without log order, or while it is not connected.
      */
@@ -283,9 +297,10 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * For a subscription {@linkplain Subscription#inLogOrder() in log order}: the term of the master or leader from
-     * which this subscriber reads. It is 0 until that broker has accepted the subscriber's position, and while the
-     * subscriber is disconnected or reads from another replica.
+     * The leadership term of the master or leader that this subscriber reads from, if it reads
+     * {@linkplain Subscription#inLogOrder() in the order of the broker's log}. The result is 0 until that broker has
+     * accepted the subscriber's start position, while the subscriber is disconnected, and while it reads from a slave
+     * or follower.
      */
     @Internal
     default long confirmedTerm()
@@ -299,9 +314,11 @@ public interface Subscriber extends AutoCloseable
      * not commit an offset past the message before that.
      *
      * @param position          {@code message.position()}.
-     * @param delayLevel        1 for the shortest delay of the broker, 0 for one that rises with each retry, -1 to
-     *                          store the message in the topic {@code %DLQ%GROUP} at once.
-     * @param maxReconsumeCount after so many retries it is stored in that topic.
+     * @param delayLevel        selects the delay before the retry: 1 for the broker's shortest delay level, 0 for a
+     *                          delay that grows with each retry, -1 for no retry, which stores the message in the
+     *                          dead-letter topic {@code %DLQ%GROUP} at once.
+     * @param maxReconsumeCount the number of retries after which the message is stored in the group's dead-letter topic
+     *                          instead of being retried again.
      * @return false if the broker cannot be asked now: try again after a later poll.
      */
     boolean sendBack(int topicId, int queueId, long position, int delayLevel, int maxReconsumeCount);
@@ -310,17 +327,19 @@ public interface Subscriber extends AutoCloseable
      * Report that the application has finished with a message, so that the broker may send that many more bytes of its
      * queue. This is needed only if the subscription has set {@link Subscription#returnsCredit(boolean)}.
      *
-     * @param recordLengthBytes {@code message.length()} of a message that is done.
+     * @param recordLengthBytes the {@code message.length()} of the message that the application has finished with.
      */
     void returnCredit(int topicId, int queueId, int recordLengthBytes);
 
     /**
-     * Keep measuring the latency of a message after the handler has returned. The broker samples some messages for
-     * {@link Admin#stageLatencies()}. A handler that passes a message to another thread calls this, so that the stage
-     * {@code handled} includes the work of that thread. Allocates for a sampled message only.
+     * Extend the latency measurement of a message beyond the return of its handler. The broker measures a sample of the
+     * messages for {@link Admin#stageLatencies()}. A handler that passes a message to another thread calls this method,
+     * so that the reported time of the stage {@code handled} includes that thread's work. The call allocates memory
+     * only if the message is in the sample.
      *
      * @param position {@code message.position()}.
-     * @return to be run once, by any thread, when the message is done; null if the message is not sampled.
+     * @return an action that ends the measurement. Run it once, in any thread, when the message is fully processed.
+     *         Null if this message's latency is not measured.
      */
     Runnable deferHandled(long position);
 
@@ -340,8 +359,9 @@ public interface Subscriber extends AutoCloseable
     long missedMessages(int topicId, int queueId);
 
     /**
-     * Offset of the next message to be written to a queue, as the broker last reported it. In direct read it is the
-     * offset after the last message that was read.
+     * The offset that the next message written to a queue will get, as the broker last reported it. While the
+     * subscriber reads directly from the broker's memory-mapped log, the result is instead the offset after the last
+     * message that it has read.
      *
      * @return -1 if it is not known.
      */
@@ -361,8 +381,9 @@ public interface Subscriber extends AutoCloseable
     /**
      * Poll, without taking messages, until the subscriber is connected and reading all its queues.
      *
-     * @throws PerigeeException      with the reason, after the timeout or earlier if more time cannot help. It is also
-     *                               thrown if the thread is interrupted; the interrupt flag stays set.
+     * @throws PerigeeException      if the subscriber is not connected when the timeout expires, or earlier if the
+     *                               error is permanent. It is also thrown if the thread is interrupted; the interrupt
+     *                               flag stays set.
      * @throws IllegalStateException if the subscriber is closed.
      */
     void awaitConnected(Duration timeout);
@@ -376,9 +397,9 @@ public interface Subscriber extends AutoCloseable
     boolean awaitCommits(Duration timeout);
 
     /**
-     * Start to leave the consumer group gracefully. This member keeps each of its queues until
-     * {@link SubscriptionListener#onQueueWanted} returns true for it. Close the subscriber once all queues are
-     * released, or as soon as it is disconnected.
+     * Start to leave the consumer group gracefully. For each of its queues, this member remains the owner until
+     * {@link SubscriptionListener#onQueueWanted} returns true, which signals that the application has finished with
+     * that queue. Close the subscriber once all queues are released, or as soon as it is disconnected.
      *
      * @return false if the broker is not connected, or older than version 0.4.
      */
@@ -389,8 +410,8 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * After {@link #leaveGroup()}, hand back to the broker each queue whose messages the application has finished.
-     * Returns whether the broker has answered all requests to release a queue.
+     * Release to the broker each queue whose messages the application has finished processing; to be called after
+     * {@link #leaveGroup()}. Returns true if no release request is still waiting for the broker's answer.
      */
     @Internal
     default boolean tryRelease()
@@ -399,8 +420,9 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * Close like {@link #closeNow()}, but without notifying the broker. As after a lost connection, the other members
-     * of the group get this member's queues only when its leases on them have expired.
+     * Close the subscriber like {@link #closeNow()}, but without notifying the broker, which treats it like a lost
+     * connection. The other members of the group therefore get this member's queues only when its leases (time-limited
+     * exclusive rights) on them have expired.
      */
     @Internal
     default void closeKeepingLeases()
@@ -409,10 +431,10 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
-     * End the subscriber's request and delivery sessions. The call first waits until the commits are stored, even for a
-     * broker that is still starting, but no longer than the client's close timeout. Messages whose commit could not be
-     * stored are delivered again. An interrupt does not shorten the wait, and its flag stays set. Calling it again has
-     * no effect.
+     * Close the subscriber and its sessions with the broker. The call first waits until the pending offset commits are
+     * stored, even if the broker is still starting, but no longer than the client's close timeout. Messages whose
+     * commit could not be stored will be delivered again. Interrupting the thread does not shorten the wait, and the
+     * interrupt flag stays set. Further calls have no effect.
      *
      * @throws IllegalStateException if a message handler calls it.
      */

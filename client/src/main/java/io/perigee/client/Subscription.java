@@ -103,10 +103,10 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Start at the first message that is stored after the subscriber has connected, unless the group has committed an
-     * offset. A group starts at the moment when its first member first connects. The brokers store that moment, and
-     * members pass it on to the brokers that they connect to later with the same
-     * {@link #assignment(GroupAssignment) assignment}.
+     * Start at the first message that is stored after the subscriber has connected, unless its consumer group has
+     * committed an offset. For a group, the start is the moment when its first member first connects. The brokers store
+     * that moment. If a member connects to further brokers later, it passes the moment on to them, provided that its
+     * subscribers share one {@link #assignment(GroupAssignment) assignment}.
      *
      * @return this.
      */
@@ -117,8 +117,9 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Start at the latest message like {@link #fromLatest()}, but count "latest" from a time that the application
-     * supplies. Messages stored since that time are delivered even if the subscriber reaches their queue only later.
+     * Start with new messages like {@link #fromLatest()}, but treat all messages as new that were stored since a time
+     * that the application supplies. Those messages are delivered even if the subscriber begins to read their queue
+     * only later.
      *
      * @param sinceMs supplies the time since which the application expects messages, in milliseconds since the epoch; 0
      *                while it expects none yet.
@@ -159,8 +160,9 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Read all topics in the order of the broker's log, which is the same for every subscriber and every replay. The
-     * subscriber never skips a message: where it would have to, each further poll throws a {@link PerigeeException}.
+     * Deliver the messages of all subscribed topics and queues in one sequence, in the order in which they are stored
+     * in the broker's log. That order is the same for every subscriber and every replay. The subscriber never skips a
+     * message: if it cannot continue without a gap, every further poll throws a {@link PerigeeException}.
      * <p>
      * It starts once all topics exist: {@linkplain #from(Bookmark) at a bookmark}, at the end of the log if any topic
      * has {@link #fromLatest()}, and otherwise at its start. Queues and tags can be selected; groups, other filters and
@@ -175,7 +177,8 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Read {@linkplain #inLogOrder() in log order}, and continue after a bookmark. This replaces any other start.
+     * Read all topics {@linkplain #inLogOrder() in the order of the broker's log}, and resume after a bookmark, which
+     * is a reading position that was saved earlier. This overrides any other start position.
      *
      * @param start from {@link Subscriber#bookmark()}; null for none.
      * @return this.
@@ -194,18 +197,17 @@ public final class Subscription implements Cloneable
         return isInLogOrder;
     }
 
-    /**
-     * The bookmark to start at; null for none.
-     */
+    /** The saved position in the broker's log after which reading resumes; null if none was set. */
     public Bookmark bookmark()
     {
         return bookmark;
     }
 
     /**
-     * Start each queue with a snapshot of its last values, and continue with every later message, without a gap or a
-     * duplicate. The topic must {@linkplain Admin#keepLastValues keep last values}. This replaces any other start, and
-     * the offsets of the group. A message with an empty body deletes its key.
+     * Start each queue with a snapshot, which consists of the newest stored message of each key, and then deliver every
+     * later message, without a gap or a duplicate. The topic must
+     * {@linkplain Admin#keepLastValues keep the last message of each key}. This overrides any other start position, and
+     * the committed offsets of the group. A message with an empty body means that its key was deleted.
      *
      * @return this.
      * @see SubscriptionListener#onSnapshotStart
@@ -218,9 +220,10 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Like {@link #fromLastValues()}, but a subscriber that falls behind gets the newest value of each changed key
-     * instead of a backlog. The values of one key arrive in order; those of different keys may not. At most 4 KiB of
-     * records are in flight from the broker, and less if the subscriber is slow.
+     * Start with the newest stored message of each key, like {@link #fromLastValues()}, and conflate later updates: a
+     * subscriber that falls behind gets only the newest message of each changed key, instead of the whole backlog. The
+     * messages of one key arrive in order; those of different keys may not. At most 4 KiB of records are in flight from
+     * the broker, and less if the subscriber is slow.
      *
      * @return this.
      */
@@ -230,12 +233,14 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Deliver only the newest value of each changed key to a slow subscriber, like {@link #conflate()}, with a given
-     * limit for the bytes in flight from the broker. A higher limit gives more throughput over a long distance. A value
-     * in flight cannot be replaced by a newer one, so the limit shrinks while values wait for a slow subscriber.
+     * Deliver only the newest message of each changed key to a slow subscriber, like {@link #conflate()}, with a given
+     * limit for the bytes in flight from the broker. A higher limit gives more throughput when the network latency is
+     * high. A message that is already in flight can no longer be replaced by a newer one, so the limit is lowered
+     * automatically while messages wait for a slow subscriber.
      *
-     * @param creditBytes of records that may be on their way, for all queues of the topic together; 1 or more. Each
-     *                    queue may always have one record on its way.
+     * @param creditBytes the largest number of bytes that the broker may have in flight to the subscriber, for all
+     *                    queues of the topic together; 1 or more. Regardless of this limit, each queue may have one
+     *                    record in flight.
      * @return this.
      */
     public Subscription conflate(final int creditBytes)
@@ -250,8 +255,9 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Read only messages whose key is on a watch list, which starts with these patterns. The broker selects them. The
-     * list applies together with tags and SQL, and {@link Subscriber#watch} changes it unless there is a group.
+     * Read only messages whose key matches one of these patterns; the broker does the filtering. The patterns form the
+     * topic's watch list, which {@link Subscriber#watch} can extend later unless the subscriber belongs to a consumer
+     * group. A message must also pass any tag or SQL filter.
      *
      * @param patterns to add, or none for an empty list. Each is a whole key such as {@code fx.EURUSD}, a prefix that
      *                 ends at a dot such as {@code eq.XNAS.>}, or {@code >} for all messages.
@@ -267,8 +273,8 @@ public final class Subscription implements Cloneable
     /**
      * Read only messages with one of these tags, as {@link TagFilter} compares them. The broker selects them.
      *
-     * @param tags to read. Each may be an expression of the classic API: {@code A || B}, or {@code *} for all messages.
-     *             The empty tag selects the messages without one.
+     * @param tags the tags to read. Each may also be a RocketMQ-style expression: {@code A || B}, or {@code *} for all
+     *             messages. An empty string selects the messages that have no tag.
      * @return this.
      */
     public Subscription tags(final String... tags)
@@ -281,10 +287,11 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Read only messages whose properties meet a condition in SQL, such as {@code region = 'EU' AND qty > 100}. The
-     * broker checks and evaluates it: if the condition has an error, the subscriber does not connect, and its fault
-     * names the place of the error. {@link Subscriber#nextOffset} moves past the messages that are left out, and with
-     * {@link #commitsDelivered(boolean)} so does the offset of the group. Direct read is never used for the topic.
+     * Read only messages whose properties meet an SQL condition, such as {@code region = 'EU' AND qty > 100}. The
+     * broker validates and evaluates the condition. If it is invalid, the subscriber does not connect, and reports an
+     * error that points to the faulty part. {@link Subscriber#nextOffset} advances past the messages that are filtered
+     * out; with {@link #commitsDelivered(boolean)}, so does the group's committed offset. A topic with an SQL filter is
+     * never read directly from the broker's memory-mapped log.
      *
      * @param condition of at most 16 KiB; it replaces an earlier one, and applies together with tags.
      * @return this.
@@ -348,11 +355,13 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Set whether only {@link Subscriber#returnCredit(int, int, int)} returns the credit of a message, which lets the
-     * broker send more bytes. The credit then bounds the messages that the application keeps. By default a message's
-     * credit is returned as soon as the handler returns.
+     * Set when a delivered message stops counting against the flow control limit (the credit), so that the broker may
+     * send more bytes. By default this happens as soon as the handler returns. If this option is on, it happens only
+     * when the application calls {@link Subscriber#returnCredit(int, int, int)}, so the limit also bounds the messages
+     * that the application still holds.
      *
-     * @param returnsCredit true to return credit by that call only.
+     * @param returnsCredit true if the broker may send more bytes only after the application has called
+     *                      {@code Subscriber.returnCredit} for earlier messages.
      * @return this.
      */
     public Subscription returnsCredit(final boolean returnsCredit)
@@ -374,9 +383,10 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Read new messages from the broker's mapped log, if this process runs on the broker's host as its user. Otherwise,
-     * and while the subscriber is behind, the broker sends them: see {@link Subscriber#directReadState()}. Direct read
-     * is off by default.
+     * Set whether the subscriber reads new messages directly from the broker's memory-mapped log. This works only if
+     * the process runs on the broker's host, as the same operating system user. Otherwise, and while the subscriber is
+     * lagging, the broker sends the messages as usual: see {@link Subscriber#directReadState()}. The option is off by
+     * default.
      *
      * @return this.
      */
@@ -387,7 +397,8 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Whether the subscriber reads the broker's mapped log where it can.
+     * Whether the subscriber reads messages directly from the broker's memory-mapped log when that is possible, instead
+     * of having the broker send them.
      */
     public boolean directRead()
     {
@@ -435,8 +446,8 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * The replacement for memory-mapping the broker's log in {@linkplain #directRead(boolean) direct read}, as
-     * simulations set it; null if the real file is mapped.
+     * The substitute that simulation tests use for memory-mapping the broker's log when the subscriber
+     * {@linkplain #directRead(boolean) reads that log directly}; null if the real log file is mapped.
      */
     @Internal
     public WindowMapper windowMapper()
@@ -469,7 +480,8 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Set the bytes of records that may be on their way for each queue, instead of the client's setting.
+     * Set the flow control limit of this subscription: how many bytes of each queue the broker may have in flight to
+     * the subscriber. It overrides the client's setting.
      *
      * @param bytes 0 for the client's setting.
      * @return this.
@@ -481,7 +493,8 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Bytes of records that may be on their way for each queue; 0 for the client's setting.
+     * The flow control limit: how many bytes of each queue the broker may have in flight to the subscriber; 0 if the
+     * client's setting applies.
      */
     public int creditBytes()
     {

@@ -14,13 +14,15 @@ public interface SubscriptionListener
     };
 
     /**
-     * Called when reading of a queue continues at another offset than the one after the last message. Messages were
-     * removed or lost in a crash, the broker has another log, or the offsets of the group were reset.
+     * Called when the subscriber jumps in a queue, so that the next message does not directly follow the previous one.
+     * This happens if messages were deleted or lost in a crash, if the broker's log was replaced by another one, or if
+     * the group's offsets were reset.
      *
      * @param topic      of the queue.
      * @param queueId    of the queue.
-     * @param fromOffset that would have been next; -1 if the queue had no offset yet.
-     * @param toOffset   that is next.
+     * @param fromOffset the offset that would have been read next without the jump; -1 if the subscriber had no offset
+     *                   in the queue yet.
+     * @param toOffset   the offset at which reading continues.
      * @param code       why: OFFSET_TOO_SMALL, OFFSET_TOO_LARGE, OFFSET_MOVED, LOG_CHANGED or OFFSETS_RESET.
      */
     default void onOffsetMoved(
@@ -35,7 +37,7 @@ public interface SubscriptionListener
      * @param queueId     of the queue.
      * @param queueOffset of the message.
      * @param position    of the message in the broker's log.
-     * @param file        of the broker that holds it, within the data directory.
+     * @param file        the name of the broker's file that holds the damaged message, relative to its data directory.
      */
     default void onMessageDamaged(
         final String topic, final int queueId, final long queueOffset, final long position, final String file)
@@ -46,8 +48,9 @@ public interface SubscriptionListener
      * A queue cannot be read for now. The other queues go on, and this one is tried again every second. Called once for
      * each queue and reason.
      *
-     * @param code        why, such as LIMIT_REACHED, TOPIC_NOT_READABLE or STORAGE_FULL. After MESSAGE_TOO_LARGE the
-     *                    queue waits for {@link Subscriber#seek}.
+     * @param code        why the queue cannot be read, such as LIMIT_REACHED, TOPIC_NOT_READABLE or STORAGE_FULL. After
+     *                    MESSAGE_TOO_LARGE, the queue is not read further until the application calls
+     *                    {@link Subscriber#seek}.
      * @param explanation names the limit and its setting, if one was reached; may be empty.
      */
     default void onQueueRefused(final String topic, final int queueId, final ErrorCode code, final String explanation)
@@ -55,10 +58,12 @@ public interface SubscriptionListener
     }
 
     /**
-     * A snapshot of the {@linkplain Subscription#fromLastValues() last values} of a queue starts. The snapshot omits
-     * deleted keys, so the application should discard the values that it holds for that queue. Called for each queue
-     * that the subscriber starts or acquires, and again if it may have missed a change: after {@link #onOffsetMoved} or
-     * {@link #onMessageDamaged}, or if the broker has dropped a deletion marker that it has not read.
+     * Called before the subscriber delivers a queue's snapshot, which consists of the
+     * {@linkplain Subscription#fromLastValues() newest message of each key}. The snapshot omits deleted keys, so the
+     * application should discard the values that it holds for that queue. A snapshot is delivered whenever the
+     * subscriber starts to read a queue, and again if the subscriber may have missed a change: after
+     * {@link #onOffsetMoved} or {@link #onMessageDamaged}, or if the broker has removed the record of a key's deletion
+     * before the subscriber read it.
      */
     default void onSnapshotStart(final String topic, final int queueId)
     {
@@ -68,23 +73,26 @@ public interface SubscriptionListener
      * Called when the last-value snapshot of a queue is complete: the value of each key has been delivered, and the
      * following messages are changes.
      *
-     * @param queueOffset from which the changes follow. Without conflation the snapshot is exactly the state before it.
+     * @param queueOffset the offset from which the messages after the snapshot are delivered. Unless the subscription
+     *                    conflates (skips outdated values of a key), the snapshot is exactly the state of the keys
+     *                    before this offset.
      */
     default void onSnapshotEnd(final String topic, final int queueId, final long queueOffset)
     {
     }
 
     /**
-     * Called when a pattern of {@link Subscriber#watch} has taken effect in all queues. With last values, the handler
-     * has by then received the last value of each matching key. Not called if the pattern is removed first.
+     * Called when a key pattern that was added with {@link Subscriber#watch} has taken effect in all queues of the
+     * topic. If the subscription starts with the newest stored message of each key, the handler has by then received
+     * that message for each matching key. Not called if the pattern is removed before it takes effect.
      */
     default void onWatching(final String topic, final String pattern)
     {
     }
 
     /**
-     * Called when the broker has refused a key pattern that was added with {@link Subscriber#watch}. The pattern is
-     * removed from the subscriber's watch list.
+     * Called when the broker has refused a key pattern that was added with {@link Subscriber#watch}. The subscriber
+     * removes the pattern from the topic's key filter.
      *
      * @param code        why, such as TOO_MANY_PATTERNS.
      * @param explanation names the limit and its setting.
@@ -125,16 +133,18 @@ public interface SubscriptionListener
     }
 
     /**
-     * Another member of the group reads a queue, because this one was disconnected for too long. Messages that are not
-     * done yet must not be consumed any more. Also called after {@link #onQueueEnded}.
+     * Called when this member has lost a queue to another member of the group, because it was disconnected for too
+     * long. The application must stop processing the messages of that queue that it has not finished. This method is
+     * also called after {@link #onQueueEnded}, when the queue no longer exists.
      */
     default void onQueueLost(final String topic, final int queueId)
     {
     }
 
     /**
-     * Called when a queue no longer exists. Before this call, a subscriber that reads its last values gets an empty
-     * snapshot. After it, the group member that owned the queue gets {@link #onQueueLost}.
+     * Called when a queue no longer exists. If the subscription starts with the newest message of each key, the
+     * subscriber first gets an empty snapshot for the queue, which clears its keys. In a consumer group, the member
+     * that owned the queue gets {@link #onQueueLost} after this call.
      *
      * @param code TOPIC_NOT_FOUND: the topic was deleted, so forget its offsets; a new topic of that name is read from
      *             its first message. QUEUE_NOT_FOUND: the topic has fewer queues. If the queue is added again, reading
@@ -157,7 +167,8 @@ public interface SubscriptionListener
     }
 
     /**
-     * Like {@link #onSentBack(long, ErrorCode)}, which it calls by default.
+     * Called when the broker has answered a request to send a message back for a retry, with an explanation of any
+     * error. By default it calls {@link #onSentBack(long, ErrorCode)}.
      *
      * @param explanation names the limit and its setting, if one was reached; may be empty.
      */

@@ -23,7 +23,7 @@ public final class TraceParent
     public static final String PROPERTY = "traceparent";
     /** Name of the property with the data of tracing vendors, which Perigee only carries. */
     public static final String STATE_PROPERTY = "tracestate";
-    /** The flag of a trace that the sender may have recorded. */
+    /** The W3C trace flag "sampled", which indicates that the sender may have recorded data for this trace. */
     public static final int SAMPLED = 1;
 
     private static final byte[] NAME = PROPERTY.getBytes(StandardCharsets.US_ASCII);

@@ -19,8 +19,9 @@ public interface TransactionHandler
     TransactionDecision onPrepared(long sequence, long transactionId);
 
     /**
-     * Called when the broker has refused the half message that opens a transaction. Do not run the local transaction.
-     * With OUTCOME_UNKNOWN the broker may have stored the message nevertheless, and then requests its outcome later.
+     * Called when the broker has refused the half message, which opens a transaction and is delivered only after the
+     * commit. Do not run the local transaction. If the status is OUTCOME_UNKNOWN, the broker may have stored the
+     * message after all, and will then ask for the transaction's outcome later.
      */
     void onFailure(long sequence, ErrorCode status);
 
@@ -34,7 +35,7 @@ public interface TransactionHandler
     /**
      * The broker has answered a commit or a rollback.
      *
-     * @param status OK if the transaction has that outcome.
+     * @param status OK if the transaction has been committed or rolled back as requested; otherwise the error.
      */
     default void onEnded(final long transactionId, final boolean isCommit, final ErrorCode status)
     {

@@ -14,8 +14,9 @@ import java.time.Duration;
 public interface TransactionPublisher extends AutoCloseable
 {
     /**
-     * Largest number of commits and rollbacks that can wait for the broker's answer. Once half as many wait, the
-     * publisher starts no new transactions, and does not take the broker's queries about undecided transactions.
+     * The largest number of commits and rollbacks that can wait for the broker's answer. While half this number or more
+     * are waiting, the publisher starts no new transactions, and accepts no queries from the broker about undecided
+     * transactions.
      */
     int MAX_PENDING_ENDS = 8192;
 
@@ -27,19 +28,23 @@ public interface TransactionPublisher extends AutoCloseable
     long prepare(int queueId, DirectBuffer buffer, int offset, int length);
 
     /**
-     * Open a transaction with a message that has keys or properties besides its body. Its property
-     * {@code CHECK_IMMUNITY_TIME_IN_SECONDS} sets when the broker first checks the outcome.
+     * Open a transaction with a message that has keys or properties besides its body. The message's property
+     * {@code CHECK_IMMUNITY_TIME_IN_SECONDS} sets how long the broker waits before it first asks for the outcome of the
+     * undecided transaction.
      *
-     * @param message without a topic and a delay; can be reused when this returns.
-     * @return as {@link #prepare(int, DirectBuffer, int, int)}.
+     * @param message the message, which must have neither a topic nor a delay set. It can be reused when this method
+     *                returns.
+     * @return the sequence number of the send, or a negative error constant, as for
+     *         {@link #prepare(int, DirectBuffer, int, int)}.
      */
     long prepare(OutgoingMessage message);
 
     /**
      * Commit a transaction of the group. The next polls send the request until it is answered.
      *
-     * @return false before the first connection, at {@link #MAX_PENDING_ENDS}, and after the close.
-     * @throws IllegalArgumentException if no transaction can have the id.
+     * @return false if the commit was not accepted: the publisher has never been connected, is closed, or already has
+     *         {@link #MAX_PENDING_ENDS} unanswered commits and rollbacks.
+     * @throws IllegalArgumentException if the number is not a valid transaction id.
      */
     boolean commit(long transactionId);
 
@@ -47,8 +52,9 @@ public interface TransactionPublisher extends AutoCloseable
     boolean rollback(long transactionId);
 
     /**
-     * Pass the results of half messages and the broker's checks to the {@link TransactionHandler}, send commits and
-     * rollbacks, keep the sessions alive, and connect if necessary. Never waits. That handler must not call it.
+     * Pass the broker's acknowledgements of prepared (half) messages, and its queries about undecided transactions, to
+     * the {@link TransactionHandler}. The call also sends commits and rollbacks, keeps the sessions alive, and connects
+     * if necessary. It never waits, and the handler must not call it.
      *
      * @return how much was done; 0 if nothing.
      */
@@ -78,7 +84,8 @@ public interface TransactionPublisher extends AutoCloseable
     /**
      * Poll until the publisher is connected.
      *
-     * @throws PerigeeException with the reason, after the timeout or earlier if more time cannot help.
+     * @throws PerigeeException if the publisher is not connected when the timeout expires, or earlier if the error is
+     *                          permanent.
      */
     void awaitConnected(Duration timeout);
 

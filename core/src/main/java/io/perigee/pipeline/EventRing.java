@@ -70,8 +70,9 @@ public final class EventRing<E>
     }
 
     /**
-     * Claim the next event; {@link #hasRoom()} must have returned true since the last claim. Called by the producer
-     * only. An event that was claimed and not published, after an error of the producer, is returned again.
+     * Claim the next event of the ring for filling; {@link #hasRoom()} must have returned true since the last claim.
+     * Only the ring's producer may call this. If the producer has claimed an event but failed before publishing it,
+     * that same event is returned again.
      *
      * @return the event, which still has the values of its last use.
      */
@@ -106,7 +107,7 @@ public final class EventRing<E>
     }
 
     /**
-     * The number of events in use, which may be outdated at once. Any thread may call this.
+     * The number of ring slots in use. Any thread may call this, but the value is only a snapshot.
      *
      * @return events that are claimed and not yet passed by the last stage.
      */

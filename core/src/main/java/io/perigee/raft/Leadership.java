@@ -33,15 +33,15 @@ public final class Leadership
     /**
      * The conditions under which a member that may have lost its data counts towards majorities again.
      *
-     * @param id       the number with which the member identifies this recovery; it changes with each start of the
-     *                 member.
-     * @param position up to which the member's log must be durable again. This covers all that the member can have
-     *                 acknowledged before the loss.
-     * @param round    the heartbeat round that the group must answer, which proves that the member's lost votes have
-     *                 not elected a newer leader.
+     * @param id       the number that the member has chosen to identify this recovery; it changes with each start of
+     *                 the member.
+     * @param position the log position up to which the member's log must be durable again. It covers everything that
+     *                 the member may have acknowledged before it lost its data.
+     * @param round    the number of the heartbeat round that the group must answer. The answers prove that no newer
+     *                 leader was elected with a vote that the member has forgotten.
      * @param sinceNs  when the leader first saw this recovery.
-     * @param isLate   whether that round starts so late that no election can still count a lost vote of the member. The
-     *                 answers of a quorum are then enough; otherwise all voters must answer.
+     * @param isLate   whether the required heartbeat round starts after every election that could count a forgotten
+     *                 vote of the member has ended. If so, a quorum must answer the round; otherwise all voters must.
      */
     record Recovery(long id, long position, long round, long sinceNs, boolean isLate)
     {
@@ -62,15 +62,15 @@ public final class Leadership
         return startPosition;
     }
 
-    /** Whether a record of this term is committed, and with it all older ones. */
+    /** Whether this leader has committed a record of its own term, which also commits all records of older terms. */
     public boolean isEstablished()
     {
         return log.commitPosition() > startPosition;
     }
 
     /**
-     * Record up to where a member has received and forced the log. The member's log must have been matched against the
-     * leader's in this term.
+     * Record the positions up to which a member has received the log, and has forced it to its disk. The leader must
+     * already have verified in this term that the member's log matches its own.
      */
     public void onProgress(final int memberId, final long receivedPosition, final long durablePosition)
     {
@@ -113,7 +113,10 @@ public final class Leadership
         return isEstablished() && !log.isChanging() && !isTransferring();
     }
 
-    /** Whether a member answers, is not recovering, and has nearly all committed records. */
+    /**
+     * Whether a member is in sync with the leader: it answers heartbeats, is not recovering from a data loss, and has
+     * nearly all committed records.
+     */
     public boolean isInSync(final int memberId, final long nowNs)
     {
         final Quorum.Report report = quorum.of(memberId);
@@ -143,7 +146,10 @@ public final class Leadership
         return transfer(0, true, nowNs);
     }
 
-    /** Whether a member has reported that it could not accept messages as the leader. */
+    /**
+     * Whether a member has reported that it would be unable to accept messages if it became the leader, for example
+     * because its disk is full.
+     */
     public boolean isUnfit(final int memberId)
     {
         return quorum.of(memberId).isUnfit;
@@ -154,7 +160,7 @@ public final class Leadership
      * voters both responds and has disk space. More messages would use up the space that these members reserve for
      * offset commits and new terms, and then nothing could be committed.
      *
-     * @return {@code Long.MAX_VALUE} if no majority answers.
+     * @return the highest log position for messages; {@code Long.MAX_VALUE} if no majority of the voters responds.
      */
     public long majorityLimit(final long nowNs)
     {
@@ -211,8 +217,8 @@ public final class Leadership
     }
 
     /**
-     * Return the id of the member that is to take over the leadership, once it has the whole log and that is committed.
-     * The id is returned once for each transfer; all other calls return 0.
+     * During a leadership transfer, return the id of the successor as soon as the successor has the leader's whole log
+     * and all of the log is committed. The id is returned only once for each transfer; all other calls return 0.
      */
     int pollSuccessor(final long nowNs)
     {
@@ -300,8 +306,9 @@ public final class Leadership
         if (hasNews)
         {
             hasNews = false;
-            // A membership change is committed only once a quorum has it on disk, even if messages need only be
-            // received. Otherwise a power loss could bring back removed members.
+            // A membership change is committed only when a quorum has it on disk, even if the configuration commits
+            // messages as soon as a quorum has received them in memory. Otherwise a power loss could bring back removed
+            // members.
             final boolean isForced = config.isDurable() || log.isChanging();
             final long position = quorum.reached(log.members(), isForced ? Quorum.DURABLE : Quorum.RECEIVED);
             if (position > startPosition)
@@ -316,8 +323,9 @@ public final class Leadership
         final Recovery known = quorum.of(memberId).recovery;
         if (null == known || known.id != id)
         {
-            // A voter that has lost its data may have forgotten a vote that a running election still counts. A learner
-            // never votes, so its recovery need not wait for such elections to end.
+            // A voter that has lost its data may have forgotten a vote that a running election still counts, so its
+            // recovery must allow for such elections. A learner never votes, so the last argument exempts it from that
+            // wait.
             return new Recovery(id, Math.max(log.endPosition(), startPosition + 1), round + 1, nowNs,
                 !log.members().isVoter(memberId));
         }

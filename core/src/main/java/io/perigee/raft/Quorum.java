@@ -32,7 +32,10 @@ final class Quorum
         long durablePosition;
         long limitPosition = Long.MAX_VALUE;
         boolean isUnfit;
-        /** The conditions under which the member counts again after a data loss; null unless it is recovering. */
+        /**
+         * The conditions that a member must meet after a data loss before it counts towards majorities again; null
+         * unless the member is recovering.
+         */
         Leadership.Recovery recovery;
     }
 
@@ -49,8 +52,8 @@ final class Quorum
     }
 
     /**
-     * Discard all that a member has reported, except the progress of its recovery from a data loss. That cannot become
-     * stale, because a restarted member reports a new recovery id.
+     * Discard everything that a member has reported, except the state of its recovery from a data loss. That state is
+     * safe to keep, because a restarted member reports a new recovery id, which replaces it.
      */
     void forget(final int memberId)
     {

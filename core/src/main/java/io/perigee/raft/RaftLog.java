@@ -32,7 +32,7 @@ public final class RaftLog
      * The leader's answer to a follower whose log is not a prefix of the leader's log.
      *
      * @param term        the highest term in the leader's log that is not above the follower's last term.
-     * @param endPosition of that term in the leader's log.
+     * @param endPosition the position in the leader's log at which the reported term ends.
      */
     public record Conflict(long term, long endPosition)
     {
@@ -160,16 +160,17 @@ public final class RaftLog
     }
 
     /**
-     * Cut off the records that the leader does not have, at least one. The next comparison with the leader may cut off
-     * more.
+     * Truncate this follower's log after a conflict with the leader's log, removing at least one record that the leader
+     * does not have. The next comparison with the leader may remove more.
      *
-     * @throws IllegalStateException if one of these records is committed, or there is no record to cut off.
+     * @throws IllegalStateException if a record to be removed is committed, or there is no record to remove.
      */
     public void cut(final Conflict leader)
     {
         final Conflict own = endOf(leader.term);
-        // The leader has reported where one of its terms ends. If this log does not have that term, the position may
-        // lie inside a record here, so the cut is made at the end of this log's preceding term instead.
+        // The leader has reported a term and the position at which it ends in the leader's log. If this log also has
+        // that term, truncate at the earlier of the two ends. Otherwise the leader's position may lie inside a record
+        // of this log, so truncate at the end of this log's nearest older term.
         final long position = own.term == leader.term ? Math.min(own.endPosition, leader.endPosition) : own.endPosition;
         if (position < commitPosition || position >= endPosition)
         {
@@ -197,8 +198,8 @@ public final class RaftLog
     }
 
     /**
-     * Whether another log, given by its last term and end position, is at least as up to date as this one. It then has
-     * all records of this log that can be committed.
+     * Whether another log, given by its last term and end position, is at least as up to date as this one. This is
+     * Raft's condition for granting a vote: the other log then has every record of this log that may be committed.
      */
     boolean isCoveredBy(final long lastTerm, final long position)
     {

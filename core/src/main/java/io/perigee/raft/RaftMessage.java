@@ -41,13 +41,16 @@ public final class RaftMessage
     /** The number of a heartbeat round or of an election campaign. A reply carries the number of its request. */
     public long round;
     /**
-     * A random id of the sender's current run if it is recovering from a data loss, and otherwise 0. The leader echoes
-     * this id in a heartbeat to confirm that the recovery is complete.
+     * If the sender is recovering from a data loss, a random id that it has chosen at its start; otherwise 0. The
+     * leader echoes this id in a heartbeat to confirm that the recovery is complete.
      */
     public long recoveryId;
     /** The log position up to which the sender has disk space for messages. */
     public long limitPosition = Long.MAX_VALUE;
-    /** Whether the sender could not accept messages as the leader. */
+    /**
+     * Whether the sender would be unable to accept messages if it became the leader, for example because its disk is
+     * full.
+     */
     public boolean isUnfit;
 
     /** Create a copy of this message that stays valid after the current call. */

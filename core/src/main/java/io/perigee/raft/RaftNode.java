@@ -43,8 +43,8 @@ public final class RaftNode
      */
     private static final int MAX_BACKOFF = 4;
     /**
-     * A member that could not accept messages as the leader waits this many election timeouts before it campaigns, so
-     * that another member can win first.
+     * A member that would be unable to accept messages as the leader waits this many election timeouts before it starts
+     * an election, so that another member can win first.
      */
     private static final int UNFIT_TIMEOUTS = 3;
     private static final String LEADER_GONE = "the process of the leader has ended";
@@ -53,11 +53,11 @@ public final class RaftNode
      * The settings of a Raft member, which do not change while it runs.
      *
      * @param id        of the member.
-     * @param isDurable true if a record counts towards a commit only when it is forced; false if it counts when it is
-     *                  received.
+     * @param isDurable true if a member's copy of a record counts towards the commit only once it is forced to disk;
+     *                  false if it counts as soon as it is received.
      * @param timeoutNs the election timeout: the shortest silence of the leader after which an election starts.
-     * @param isCopy    whether the member recovers by copying another member's log, and so encounters outdated member
-     *                  lists.
+     * @param isCopy    whether this member rebuilds its log by copying that of another member. While it copies, the
+     *                  latest member list in its log may be outdated.
      */
     public record Config(int id, boolean isDurable, long timeoutNs, boolean isCopy)
     {
@@ -102,12 +102,13 @@ public final class RaftNode
     private long lastBeatNs;
     private long deadlineNs;
     /**
-     * Until this time, other followers may be campaigning together with this one, because all have detected the
-     * leader's end at once. Competing pre-votes are then decided by log and member id.
+     * The end of the period after the leader's failure in which several followers may start elections at once, because
+     * all have detected the failure together. In this period, of two competing members only the one with the more
+     * up-to-date log continues or, with equal logs, the one with the lower id.
      */
     private long raceEndNs;
 
-    /** Create a follower from the vote that is on its disk. */
+    /** Create a Raft node in the follower role, from the term and vote that it has stored on its disk. */
     public RaftNode(
         final Config config,
         final RaftLog log,
@@ -124,8 +125,8 @@ public final class RaftNode
         this.nowNs = nowNs;
         raceEndNs = nowNs;
         recoveryId = random.nextLong() | 1;
-        // Campaign numbers start at a random value, because votes for a campaign before this member's restart may still
-        // arrive.
+        // Each election campaign has a number, which the votes for it carry. The numbers start at a random value, so
+        // that late votes for a campaign from before this member's restart do not match a new campaign.
         campaign = random.nextLong(Long.MAX_VALUE / 2);
         restartTimer();
     }
@@ -187,7 +188,7 @@ public final class RaftNode
         }
     }
 
-    /** Whether the given member is the leader of this one, and its next heartbeat is overdue. */
+    /** Whether the given member is the leader that this node follows, and its next heartbeat is overdue. */
     public boolean isLate(final int memberId, final long newNowNs)
     {
         final long intervalNs = config.timeoutNs() / Leadership.BEATS_PER_TIMEOUT;
@@ -268,7 +269,8 @@ public final class RaftNode
             case TRANSFER -> onTransfer(senderId);
             default ->
             {
-                // A NEWER_TERM message carries only its term, which is adopted already.
+                // Nothing is left to do for a NEWER_TERM message: it carries only a term, and acceptTerm has already
+                // adopted that term.
             }
         }
     }
@@ -281,9 +283,9 @@ public final class RaftNode
     }
 
     /**
-     * Whether this member may start an election. Only voters may. One exception applies while a member rebuilds its log
-     * from another member: if the part copied so far names it as the only voter, that member list is outdated, and it
-     * must not elect itself.
+     * Whether this member may start an election. It must be a voter. In addition, a member that is still copying its
+     * log from another member may not if its member list names it as the only voter: that list is outdated, and the
+     * member would elect itself.
      */
     private boolean mayCampaign()
     {
@@ -415,8 +417,9 @@ public final class RaftNode
     {
         if (isRecovering() && recoveryId == completedId)
         {
-            // Before it lost its data, this member may have voted in the current term. Unless it has a vote, it records
-            // one for the current leader, so that it cannot vote a second time in this term.
+            // The recovery is complete, but this member may have voted in the current term before it lost its data. If
+            // it has no vote on record, it stores one for the current leader, so that it cannot vote twice in this
+            // term.
             store(new Vote(term(), 0 == vote.candidateId() ? leaderId : vote.candidateId(), false));
         }
     }

@@ -20,7 +20,10 @@ public record Vote(long term, int candidateId, boolean isRecovering)
         return new Vote(term, candidateId, true);
     }
 
-    /** Check that a running member may replace this vote by another one. */
+    /**
+     * Assert that the given vote may replace this one: the term does not go back, the member does not change its vote
+     * within a term, and it does not start to recover while it is running.
+     */
     void checkSuccessor(final Vote next)
     {
         Invariant.checkAtMost(term, next.term, "the term of a member never goes back");

@@ -186,11 +186,13 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     }
 
     /**
-     * Find messages by an id of either kind. The id is first tried as an offset message id, which encodes a log
-     * position, and then as the unique id from a producer. The second search is also made if the first was denied
-     * access, because a unique id can look like a position that the client may not read.
+     * Find messages by an id that is either an offset message id, which encodes a log position, or the unique id from a
+     * producer. The id is first tried as an offset message id, and then as a unique id. The second search is made even
+     * if access was denied in the first, because a unique id can happen to decode to a log position that the client may
+     * not read.
      *
-     * @param topic null for any; then only an offset message id is found.
+     * @param topic the topic of the messages; null for any topic, in which case the id is tried only as an offset
+     *              message id.
      */
     @Internal
     public static List<StoredMessage> messagesById(final Admin admin, final String topic, final String id)
@@ -410,8 +412,9 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     /**
      * Ask the brokers of a topic in turn, until enough messages are found.
      *
-     * @throws MQClientException if nothing was found and a broker has failed. It reports "no such message" only if
-     *     every failed broker has reported that.
+     * @throws MQClientException if no message was found and the request to at least one broker has failed. The
+     *                           exception says that there is no such message only if that was the error of every failed
+     *                           request.
      */
     private List<MessageExt> search(
         final String topic, final int enough, final Function<Admin, List<StoredMessage>> question)
@@ -459,9 +462,9 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     }
 
     /**
-     * Log that a configured setting applies only to the low-latency API, and name the setter to use with the
-     * RocketMQ-style API instead. The level is only INFO, because the setting may be meant for a low-latency client in
-     * the same process.
+     * Log that a configured setting is ignored by this RocketMQ-style producer or consumer, and name the setter to use
+     * instead. The setting applies only to Perigee's low-latency API. The log level is only INFO, because the setting
+     * may be meant for a low-latency client in the same process.
      */
     private static void noteReplaced(final Setting<?> setting, final String setter)
     {

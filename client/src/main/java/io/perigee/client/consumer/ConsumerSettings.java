@@ -33,8 +33,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * Settings of all consumers, with RocketMQ's names and defaults. Changes after the start have no effect, except for
- * the thresholds and the pull interval.
+ * The settings that all consumers have, with RocketMQ's names and defaults. Changing them after the consumer has
+ * started has no effect, except for the limits on cached messages (the pull thresholds) and the pull interval.
  */
 abstract class ConsumerSettings extends MQAdminMethods
 {
@@ -44,8 +44,9 @@ abstract class ConsumerSettings extends MQAdminMethods
     private static final long MIN_COMMIT_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int KIB = 1024;
     /**
-     * The length of the longest message that any client can send, so a consumer accepts it. Buffers only grow to the
-     * length of the messages that arrive.
+     * The message length limit of a consumer. It equals the longest message that any client can send, so that the
+     * consumer accepts every message. The high limit costs no memory, because buffers grow only to the length of the
+     * messages that arrive.
      */
     private static final int MAX_MESSAGE_BYTES = 64 * KIB * KIB;
     private static final long DEFAULT_CONSUME_AGE_MS = 30 * 60 * 1000;
@@ -125,8 +126,8 @@ abstract class ConsumerSettings extends MQAdminMethods
 
     /**
      * Whether the consumer processes messages exactly once, by committing its offsets atomically with its output
-     * messages. Such a consumer starts at the first message by default, because only that start is the same for all
-     * members and brokers.
+     * messages. A new group of such consumers starts at the first stored message by default, because that is the only
+     * start position on which all members and brokers are sure to agree.
      */
     boolean hasSteps()
     {
@@ -188,8 +189,9 @@ abstract class ConsumerSettings extends MQAdminMethods
     }
 
     /**
-     * Set how many messages of one queue the consumer may cache. Besides these, the broker sends messages ahead that
-     * wait undecoded; they may take 1 KiB times this number, or 64 KiB if that is more.
+     * Set how many decoded messages of one queue the consumer may cache. In addition, the broker sends further messages
+     * in advance, which the consumer buffers without decoding them. That buffer is limited to 1 KiB times this number,
+     * but is at least 64 KiB.
      *
      * @param pullThresholdForQueue 1 to 65,535.
      */
@@ -311,7 +313,8 @@ abstract class ConsumerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the listener for the patterns that are added to a {@linkplain MessageSelector#byKeys watch list}.
+     * Set the listener that is told whether each key pattern that the consumer adds to its
+     * {@linkplain MessageSelector#byKeys key filter} has taken effect or was refused.
      *
      * @param watchListener null for none.
      */

@@ -151,12 +151,14 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
     }
 
     /**
-     * Add patterns to the {@linkplain MessageSelector#byKeys watch list} of a broadcasting consumer. Returns at once;
-     * the {@link WatchListener} gets the result. If the topic is read from its last values, the consumer gets the
-     * current value of each added key and then its changes, and other keys are not delivered again.
+     * Add key patterns to the {@linkplain MessageSelector#byKeys watch list} of a broadcasting consumer, which is the
+     * filter that selects a topic's messages by their keys. Returns at once; the {@link WatchListener} gets the result.
+     * If the subscription starts with the newest stored message of each key, the consumer gets that message for each
+     * newly matching key and then its later messages; other keys are not delivered again.
      *
-     * @throws MQClientException if a pattern is malformed, the list would be too long, the topic has no list, or the
-     *                           consumer is not broadcasting. The list is then unchanged.
+     * @throws MQClientException if a pattern is malformed, the topic would have too many patterns, the topic was not
+     *                           subscribed with a key filter, or the consumer is not broadcasting. The patterns are
+     *                           then unchanged.
      */
     public void watch(final String topic, final String... patterns) throws MQClientException
     {
@@ -164,9 +166,11 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
     }
 
     /**
-     * Remove patterns from a watch list. Their cached messages are dropped, unless another pattern matches them.
+     * Remove key patterns from a topic's watch list, the filter that selects messages by their keys. Cached messages
+     * with those keys are dropped, unless another pattern matches them.
      *
-     * @throws MQClientException as {@link #watch}.
+     * @throws MQClientException in the same cases as {@link #watch}, such as a malformed pattern or a topic that was
+     *                           not subscribed with a key filter.
      */
     public void unwatch(final String topic, final String... patterns) throws MQClientException
     {

@@ -182,7 +182,10 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         return readableQueues(topic);
     }
 
-    /** The object through which programs for RocketMQ call {@link #registerConsumeMessageHook}. */
+    /**
+     * Returns the implementation object that programs written for RocketMQ use to call
+     * {@link #registerConsumeMessageHook}.
+     */
     public DefaultMQPullConsumerImpl getDefaultMQPullConsumerImpl()
     {
         return new DefaultMQPullConsumerImpl(this::registerConsumeMessageHook);
@@ -363,8 +366,9 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         final PulledQueue pulled = queues.computeIfAbsent(queue, (key) -> new PulledQueue());
         synchronized (pulled)
         {
-            // The requested offset is compared with the consumer's position at every pull, because another member of
-            // the group may have read the queue since the last pull.
+            // Check at every pull that the consumer's position in the queue is still the requested offset, and seek if
+            // it is not. The position can have moved, because another member of the group may have read the queue since
+            // the last pull.
             if (null == pulled.stored || filter != pulled.filter || offset != running().position(queue))
             {
                 checkTopic(queue);
@@ -427,8 +431,9 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
     }
 
     /**
-     * Whether the queue's broker has accepted the SQL filter. A refused filter is removed, because it would stop the
-     * consumer's other topics at that broker.
+     * Whether the broker of the given queue has accepted the topic's SQL filter. If the broker has refused the filter,
+     * this method throws, after removing the filter so that it does not also block the consumer's other topics at that
+     * broker.
      */
     private boolean hasAccepted(final MessageQueue queue, final BrokerFilter filter, final long offset)
         throws MQClientException
@@ -471,7 +476,10 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         }
     }
 
-    /** Wait for messages of a queue, unless the consumer has already read up to the given end offset. */
+    /**
+     * Wait for the already stored messages of a queue to arrive from the broker. Returns an empty list if the
+     * consumer's position has reached the given end offset without any message to return.
+     */
     private List<MessageExt> awaitStored(
         final MessageQueue queue, final long endOffset, final int maxCount, final long timeoutMs)
         throws MQClientException, InterruptedException
@@ -480,8 +488,9 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
     }
 
     /**
-     * Wait for messages of a queue. Once the condition holds, wait at most {@code waitNs} longer, and return an empty
-     * list if none arrives. Throws if the timeout expires before a message arrives or the condition holds.
+     * Wait for messages of a queue, and return them as soon as they arrive. Once the given condition is true, wait at
+     * most {@code waitNs} longer, and then return an empty list. Throws if the timeout expires while no message has
+     * arrived and the condition is still false.
      */
     private List<MessageExt> await(
         final MessageQueue queue, final Condition isOver, final int maxCount, final long timeoutMs, final long waitNs)

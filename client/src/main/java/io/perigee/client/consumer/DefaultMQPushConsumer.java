@@ -157,8 +157,9 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         synchronized (this)
         {
             consumer = running;
-            // Return if the consumer was never started, or if a listener calls this while another shutdown waits for
-            // that listener.
+            // There is nothing to do if the consumer was never started. Also return if a shutdown is already under way
+            // and the caller is a message listener: that shutdown waits for the listener, so blocking here would
+            // deadlock.
             if (isShutDown ? threads.isListenerThread() : null == consumer)
             {
                 return;
@@ -200,8 +201,9 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     }
 
     /**
-     * Set a listener whose outputs are stored exactly once, in the place of a message listener. A new group then starts
-     * at the first message, unless {@link #setConsumeFromWhere} names another start.
+     * Register a listener for exactly-once processing, instead of an ordinary message listener. The output messages
+     * that it produces are stored atomically with the offsets of the consumed messages. With such a listener, a new
+     * group starts at the first stored message, unless {@link #setConsumeFromWhere} selects another start.
      */
     public void registerStepListener(final StepListener stepListener)
     {
@@ -237,12 +239,14 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     }
 
     /**
-     * Add patterns to the {@linkplain MessageSelector#byKeys watch list} of a broadcasting consumer. Returns at once;
-     * the {@link WatchListener} gets the result. If the topic is read from its last values, the consumer gets the
-     * current value of each added key and then its changes, and other keys are not delivered again.
+     * Add key patterns to the {@linkplain MessageSelector#byKeys watch list} of a broadcasting consumer, which is the
+     * filter that selects a topic's messages by their keys. Returns at once; the {@link WatchListener} gets the result.
+     * If the subscription starts with the newest stored message of each key, the consumer gets that message for each
+     * newly matching key and then its later messages; other keys are not delivered again.
      *
-     * @throws MQClientException if a pattern is malformed, the list would be too long, the topic has no list, or the
-     *                           consumer is not broadcasting. The list is then unchanged.
+     * @throws MQClientException if a pattern is malformed, the topic would have too many patterns, the topic was not
+     *                           subscribed with a key filter, or the consumer is not broadcasting. The patterns are
+     *                           then unchanged.
      */
     public void watch(final String topic, final String... patterns) throws MQClientException
     {
@@ -250,16 +254,21 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     }
 
     /**
-     * Remove patterns from a watch list. Their cached messages are dropped, unless another pattern matches them.
+     * Remove key patterns from a topic's watch list, the filter that selects messages by their keys. Cached messages
+     * with those keys are dropped, unless another pattern matches them.
      *
-     * @throws MQClientException as {@link #watch}.
+     * @throws MQClientException in the same cases as {@link #watch}, such as a malformed pattern or a topic that was
+     *                           not subscribed with a key filter.
      */
     public void unwatch(final String topic, final String... patterns) throws MQClientException
     {
         changeKeys(topic, false, patterns);
     }
 
-    /** The object through which programs for RocketMQ call {@link #registerConsumeMessageHook}. */
+    /**
+     * Returns the implementation object that programs written for RocketMQ use to call
+     * {@link #registerConsumeMessageHook}.
+     */
     public DefaultMQPushConsumerImpl getDefaultMQPushConsumerImpl()
     {
         return new DefaultMQPushConsumerImpl(this::registerConsumeMessageHook);
@@ -361,8 +370,8 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     }
 
     /**
-     * Get the running consumer, or throw if there is none. It stays available to listeners until a shutdown has waited
-     * for them to finish.
+     * Get the internal consumer that {@code start()} has created, or throw if the consumer is not running. During a
+     * shutdown it remains available until the message listeners have finished, so that they can still use it.
      */
     private RunningConsumer running() throws MQClientException
     {

@@ -15,8 +15,9 @@ import java.util.Set;
 public interface LitePullConsumer
 {
     /**
-     * Start to consume. Waits until this member is reading all its queues, up to the request timeout. Servers that
-     * cannot be reached and topics that do not exist are logged, and consumed from as soon as they are there.
+     * Start the consumer. The call waits until it is reading all its queues, but no longer than the request timeout.
+     * Unreachable servers and missing topics are only logged; the consumer reads from them as soon as they become
+     * available.
      *
      * @throws MQClientException if a setting is not valid, or the brokers refuse the consumer.
      */
@@ -56,8 +57,9 @@ public interface LitePullConsumer
     void subscribe(String topic, MessageSelector selector) throws MQClientException;
 
     /**
-     * Consume a topic, and {@linkplain DefaultLitePullConsumer#setMessageQueueListener set the listener} for the queues
-     * that this member reads, of all its topics.
+     * Subscribe to a topic, and {@linkplain DefaultLitePullConsumer#setMessageQueueListener set the listener} that is
+     * notified when the queues assigned to this consumer change. The listener applies to all subscribed topics, not
+     * only this one.
      *
      * @param subExpression tags separated by {@code ||}; null or {@code *} for all messages.
      * @throws MQClientException if the topic or the expression is not valid.
@@ -191,8 +193,9 @@ public interface LitePullConsumer
     /**
      * Commit offsets. Does not wait.
      *
-     * @param offsetMap of the next message to consume in each queue; -1 leaves a queue out. An offset past the polled
-     *                  messages is committed only once they are polled, and a warning is logged.
+     * @param offsetMap for each queue, the offset of the next message to consume; -1 to skip the queue. If an offset is
+     *                  beyond the messages that were polled so far, a warning is logged, and it is committed only once
+     *                  polling has reached it.
      * @param persist   whether the broker is to store them at once, instead of from time to time.
      * @throws IllegalStateException if a queue is not in {@link #assignment()}; the others are committed.
      * @throws IllegalArgumentException if an offset is below -1, or past the end of its queue; nothing is committed.

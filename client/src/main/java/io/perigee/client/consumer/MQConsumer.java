@@ -36,8 +36,8 @@ public interface MQConsumer extends MQAdmin
      * stored it. After the last retry it is stored in {@code %DLQ%GROUP}.
      *
      * @param msg        of a queue that this consumer reads.
-     * @param delayLevel 1 for the shortest delay of the broker, 0 for one that rises with each retry, -1 for a dead
-     *                   letter.
+     * @param delayLevel selects the delay before the retry: 1 for the broker's shortest delay level, 0 for a delay that
+     *                   grows with each retry, -1 to store the message in the dead-letter topic without a retry.
      * @param brokerName that has the message; null for the one that the message names.
      * @throws MQClientException if the consumer does not read the queue any more, or broadcasts.
      * @throws MQBrokerException if the broker refuses it.

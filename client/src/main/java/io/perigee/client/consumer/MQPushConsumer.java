@@ -10,8 +10,9 @@ import io.perigee.client.exception.MQClientException;
 public interface MQPushConsumer extends MQConsumer
 {
     /**
-     * Start to consume. Waits until this member is reading all its queues, up to the request timeout. Servers that
-     * cannot be reached and topics that do not exist are logged, and consumed from as soon as they are there.
+     * Start the consumer. The call waits until it is reading all its queues, but no longer than the request timeout.
+     * Unreachable servers and missing topics are only logged; the consumer reads from them as soon as they become
+     * available.
      *
      * @throws MQClientException if a setting is not valid, or the brokers refuse the consumer.
      */
@@ -39,9 +40,10 @@ public interface MQPushConsumer extends MQConsumer
     void registerMessageListener(MessageListenerOrderly messageListener);
 
     /**
-     * Consume a topic. All members of a group need the same subscription: a running consumer therefore leaves its group
-     * and rejoins it. While other members still have the old subscription, they get its queues, and it waits until they
-     * have changed their subscription or have left.
+     * Subscribe to a topic. All members of a consumer group must have the same subscription, so a running consumer
+     * leaves its group and rejoins it with the new one. As long as other members still have the old subscription, they
+     * take over this consumer's queues, and it gets no messages until they have changed their subscription too or have
+     * left.
      *
      * @param topic         name of the topic.
      * @param subExpression tags separated by {@code ||}; null or {@code *} for all messages.

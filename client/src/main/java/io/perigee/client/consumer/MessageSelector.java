@@ -54,9 +54,10 @@ public final class MessageSelector
     }
 
     /**
-     * Create a copy of this selector with which each queue starts with the last value of each key, whatever the group
-     * has committed. The topic must keep last values. A message with an empty body deletes its key. Only an orderly
-     * listener gets the values of a key in order.
+     * Create a copy of this selector that makes the consumer start each queue with the newest stored message of each
+     * key, regardless of the group's committed offsets. The topic must be configured to keep the last message of each
+     * key. A message with an empty body means that its key was deleted. Only an orderly listener gets the messages of a
+     * key in order.
      *
      * @see SnapshotListener
      */
@@ -70,7 +71,9 @@ public final class MessageSelector
     }
 
     /**
-     * Like {@link #fromLastValues()}, and a slow consumer gets the newest value of each key instead of a backlog.
+     * Create a copy of this selector that starts with the newest stored message of each key, like
+     * {@link #fromLastValues()}, and also conflates later updates: a slow consumer gets only the newest message of each
+     * key, instead of the whole backlog.
      */
     public MessageSelector conflate()
     {

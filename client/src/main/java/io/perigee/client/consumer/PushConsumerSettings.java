@@ -11,8 +11,8 @@ import io.perigee.transport.thread.PlacementSettings;
 import static io.perigee.client.internal.consumer.ConsumerOptions.NO_LIMIT;
 
 /**
- * Settings of a push consumer, with RocketMQ's names and defaults. Changes after the start have no effect, except for
- * the thresholds and the pull interval.
+ * The settings of a push consumer, with RocketMQ's names and defaults. Changing them after the consumer has started has
+ * no effect, except for the limits on cached messages (the pull thresholds) and the pull interval.
  */
 abstract class PushConsumerSettings extends ConsumerSettings
 {
@@ -71,12 +71,14 @@ abstract class PushConsumerSettings extends ConsumerSettings
     }
 
     /**
-     * Set whether the thread that polls the brokers also runs the listener, which saves a hand-over between threads.
-     * That thread occupies a CPU core until no message has arrived for 20 ms. A listener may block, send or shut down:
-     * after at most 60 ms, other threads take over the polling and the other calls. The setting is read when the
-     * consumer starts. RocketMQ has no such setting.
+     * Set whether the thread that polls the brokers also runs the message listener, which avoids handing messages to
+     * another thread. The polling thread then keeps a CPU core busy until no message has arrived for 20 ms. The
+     * listener may still block, send messages or shut the consumer down: after at most 60 ms, other threads take over
+     * the polling and the remaining listener calls. The setting is read when the consumer starts. RocketMQ has no such
+     * setting.
      *
-     * @param listenerOnPollingThread false by default, unless {@code perigee.cores} places threads.
+     * @param listenerOnPollingThread true to run the listener on the polling thread. The default is false, unless the
+     *                                setting {@code perigee.cores} pins threads to CPU cores.
      */
     public void setListenerOnPollingThread(final boolean listenerOnPollingThread)
     {
@@ -89,8 +91,9 @@ abstract class PushConsumerSettings extends ConsumerSettings
     }
 
     /**
-     * Set the listener for the snapshots of topics that are read {@linkplain MessageSelector#fromLastValues() from
-     * their last values}.
+     * Set the listener that is notified when a queue's initial snapshot starts and ends. Such a snapshot consists of
+     * the newest message of each key, and is delivered for topics that are subscribed
+     * {@linkplain MessageSelector#fromLastValues() from their last values}.
      *
      * @param snapshotListener null for none.
      */

@@ -3,8 +3,9 @@ package io.perigee.client.consumer;
 import io.perigee.common.message.MessageQueue;
 
 /**
- * Receives the start and the end of each snapshot of last values. A thread of the push consumer calls it after all
- * earlier messages of the queue are consumed, and before any later one.
+ * Is notified when a push consumer starts and finishes delivering a queue's snapshot, which consists of the newest
+ * stored message of each key. A thread of the consumer makes each call after all earlier messages of the queue are
+ * consumed, and before any later one.
  *
  * @see MessageSelector#fromLastValues()
  */

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One call of a listener, as a {@link ConsumeMessageHook} gets it. The setters change only this context, not the call.
+ * Describes one call of a message listener to a {@link ConsumeMessageHook}. The setters change only this object, and do
+ * not affect the listener call.
  */
 public class ConsumeMessageContext
 {

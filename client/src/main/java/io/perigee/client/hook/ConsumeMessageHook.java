@@ -1,9 +1,9 @@
 package io.perigee.client.hook;
 
 /**
- * Runs around each call of a listener, in its thread. For a pull or poll with messages, both methods run before the
- * pull or poll returns. A failure of a hook is logged, and does not change the outcome. Several threads may call a hook
- * at once.
+ * A hook that runs before and after each call of a message listener, in the listener's thread. In a pull consumer, both
+ * methods run before a pull or poll returns its messages. If the hook throws, that is logged and does not affect
+ * consumption. Several threads may call a hook at once.
  */
 public interface ConsumeMessageHook
 {

@@ -4,8 +4,8 @@ import io.perigee.client.producer.LocalTransactionState;
 import io.perigee.common.message.Message;
 
 /**
- * A producer's decision about one transaction, as an {@link EndTransactionHook} gets it. The setters change only this
- * context, not the decision.
+ * The information that an {@link EndTransactionHook} receives about a producer's decision on one transaction. The
+ * setters change only this object, and do not affect the decision.
  */
 public class EndTransactionContext
 {

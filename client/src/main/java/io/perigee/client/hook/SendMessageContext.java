@@ -9,9 +9,7 @@ import io.perigee.common.message.MessageType;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * One send, as a {@link SendMessageHook} gets it. The setters change only this context, not the send.
- */
+/** Describes one send to a {@link SendMessageHook}. The setters change only this context, not the send. */
 public class SendMessageContext
 {
     private String producerGroup;
@@ -54,8 +52,8 @@ public class SendMessageContext
     }
 
     /**
-     * The queue that was chosen first, or the queue that has the message once there is a result. Null while the route
-     * is not known.
+     * The target queue of the send: the queue that was chosen first or, once the send has a result, the queue that
+     * stores the message. Null while the topic's route is not known.
      */
     public MessageQueue getMq()
     {

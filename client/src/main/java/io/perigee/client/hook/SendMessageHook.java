@@ -13,8 +13,9 @@ public interface SendMessageHook
     void sendMessageBefore(SendMessageContext context);
 
     /**
-     * Called with the context of {@link #sendMessageBefore}, which now has a result or an exception. It runs in the
-     * sending thread, or in the thread of the callback before the callback. A one-way send has no result.
+     * Called after a send, with the context that {@link #sendMessageBefore} got. The context now holds the result or
+     * the exception; a one-way send has no result. This method runs in the sending thread or, if the send has a
+     * callback, in the callback's thread just before the callback.
      */
     void sendMessageAfter(SendMessageContext context);
 }

@@ -51,8 +51,8 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
     private boolean isShutDown;
     private volatile MessageSender sender;
     /**
-     * The sender of requests. It is set once, before the volatile field {@link #sender}, whose write makes it visible
-     * to other threads.
+     * Sends the messages of request-reply calls. This field need not be volatile: it is set once, before the volatile
+     * field {@link #sender} is written, which makes it visible to other threads.
      */
     private RequestSender requests;
 
@@ -86,7 +86,7 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
     /**
      * Create a producer with a {@link #setEnableTrace(boolean) message trace}.
      *
-     * @param customizedTraceTopic null for the default.
+     * @param customizedTraceTopic the topic for the trace records; null for the default trace topic.
      */
     public DefaultMQProducer(
         final String producerGroup, final boolean enableMsgTrace, final String customizedTraceTopic)
@@ -127,9 +127,9 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
     }
 
     /**
-     * Run callbacks of asynchronous sends in these threads instead of the producer's own.
+     * Set the executor that runs the callbacks of asynchronous sends, in place of the producer's own threads.
      *
-     * @param callbackExecutor null for the producer's own.
+     * @param callbackExecutor runs the callbacks; null to use the producer's own threads.
      */
     public synchronized void setCallbackExecutor(final ExecutorService callbackExecutor)
     {
@@ -155,7 +155,7 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
         useHooks(hooks.with(hook));
     }
 
-    /** The object through which programs for RocketMQ register hooks. */
+    /** The object through which programs written for RocketMQ register hooks with this producer. */
     public DefaultMQProducerImpl getDefaultMQProducerImpl()
     {
         return new DefaultMQProducerImpl(this::registerSendMessageHook, this::registerEndTransactionHook);

@@ -88,7 +88,7 @@ public interface MQProducer extends MQAdmin
     /**
      * Send to the queue that the selector chooses.
      *
-     * @param arg given to the selector.
+     * @param arg an argument that is passed on to the selector, such as an order id.
      */
     SendResult send(Message msg, MessageQueueSelector selector, Object arg)
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException;
@@ -143,8 +143,9 @@ public interface MQProducer extends MQAdmin
     }
 
     /**
-     * Send a request, and pass its outcome to the callback. The call blocks only until the topic's route is known,
-     * replies are subscribed to for the first time, and the limit of sends in flight allows another one.
+     * Send a request, and pass its reply or failure to the callback. The call does not wait for the reply. It blocks
+     * only while the topic's route is unknown, while the producer first subscribes to replies, and while too many sends
+     * are in flight.
      */
     default void request(final Message msg, final RequestCallback requestCallback, final long timeout)
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException
@@ -196,11 +197,13 @@ public interface MQProducer extends MQAdmin
     }
 
     /**
-     * Recall a delayed message. If this returns, the message is never delivered. The call may be repeated.
+     * Recall (cancel) a delayed message. If this method returns normally, the message is never delivered. The call may
+     * be repeated.
      *
-     * @param recallHandle of the message's {@link SendResult}, from any producer.
+     * @param recallHandle the handle from the {@link SendResult} of the delayed message, which any producer may have
+     *                     sent.
      * @return the id of the message.
-     * @throws MQBrokerException with {@code ILLEGAL_OPERATION} if the time of the message has come.
+     * @throws MQBrokerException with {@code ILLEGAL_OPERATION} if the message's delivery time has already been reached.
      */
     default String recallMessage(final String topic, final String recallHandle)
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException
@@ -212,8 +215,9 @@ public interface MQProducer extends MQAdmin
      * Send a message in a transaction. The broker stores it as a half message, which consumers do not get yet. The
      * listener then runs the local transaction, whose result commits the message or rolls it back.
      *
-     * @param arg for {@link TransactionListener#executeLocalTransaction}.
-     * @throws MQClientException             if the half message has failed; the local transaction is not made then.
+     * @param arg an argument that is passed on to {@link TransactionListener#executeLocalTransaction}.
+     * @throws MQClientException             if sending the half message has failed; the local transaction is then not
+     *                                       run.
      * @throws UnsupportedOperationException unless this is a {@link TransactionMQProducer}.
      */
     default TransactionSendResult sendMessageInTransaction(final Message msg, final Object arg)

@@ -14,8 +14,9 @@ public interface MessageQueueSelector
      * Choose a queue.
      *
      * @param mqs all queues of the topic, sorted by broker name and queue id; a copy that may be changed.
-     * @param msg that is sent.
-     * @param arg what the caller of send gave; it must not change before an asynchronous send has ended.
+     * @param msg the message that is being sent.
+     * @param arg the argument that the caller has passed to the send method; it must not change before an asynchronous
+     *            send has ended.
      * @return one of the queues.
      */
     MessageQueue select(List<MessageQueue> mqs, Message msg, Object arg);

@@ -82,9 +82,10 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Set how long one attempt may wait before its message has been transmitted. The message then goes to another
-     * broker, if one is connected, attempts are left, and its queue was neither given nor selected. A transmitted
-     * message stays with its broker, because it may be stored there.
+     * Set how long one send attempt may wait for its message to be transmitted. After that time the producer tries
+     * another broker, provided that one is connected, attempts are left, and neither the caller nor a selector has
+     * chosen the queue. A message that was transmitted is not moved to another broker, because the first one may have
+     * stored it.
      *
      * @param sendMsgMaxTimeoutPerRequest milliseconds; -1, the default, for no limit but the timeout of the send.
      */
@@ -126,7 +127,7 @@ abstract class ProducerSettings extends MQAdminMethods
     /**
      * The additional response codes after which a send is retried. Temporary refusals are always retried.
      *
-     * @return the live set.
+     * @return the producer's own set of codes, not a copy.
      */
     public Set<Integer> getRetryResponseCodes()
     {
@@ -137,7 +138,7 @@ abstract class ProducerSettings extends MQAdminMethods
      * Add a response code after which a send is retried, if the producer chooses its queue. A send whose outcome is
      * unknown is never retried in this way.
      *
-     * @param responseCode of {@link io.perigee.remoting.protocol.ResponseCode}.
+     * @param responseCode one of the constants of {@link io.perigee.remoting.protocol.ResponseCode}.
      */
     public void addRetryResponseCode(final int responseCode)
     {
@@ -165,7 +166,7 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the number of sends that may be under way; further ones wait.
+     * Set how many sends may be in flight at once; further sends wait.
      *
      * @param backPressureForAsyncSendNum 1 to 1,000,000.
      */
@@ -200,7 +201,8 @@ abstract class ProducerSettings extends MQAdminMethods
      * block, send or shut down: after at most 60 ms, other threads take over the polling and the other callbacks. The
      * setting has no effect with a callback executor. RocketMQ has no such setting.
      *
-     * @param callbackOnPollingThread false by default, unless {@code perigee.cores} places threads.
+     * @param callbackOnPollingThread true to run callbacks in the polling thread. The default is false, unless the
+     *                                system property {@code perigee.cores} pins threads to CPU cores.
      */
     public void setCallbackOnPollingThread(final boolean callbackOnPollingThread)
     {
@@ -233,7 +235,7 @@ abstract class ProducerSettings extends MQAdminMethods
     /**
      * Set the compression level. A higher level takes more time, and gives shorter bodies.
      *
-     * @param compressLevel 1 to 9 for ZLIB, 1 to 22 for ZSTD; of no use for LZ4.
+     * @param compressLevel 1 to 9 for ZLIB, 1 to 22 for ZSTD; LZ4 ignores the level.
      */
     public void setCompressLevel(final int compressLevel)
     {
@@ -314,8 +316,9 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Set whether a synchronous send to any queue is tried again, at another broker if there is one, after a status
-     * other than {@link SendStatus#SEND_OK}. The first broker keeps its copy, so consumers may get the message twice.
+     * Set whether a synchronous send is retried if its status is not {@link SendStatus#SEND_OK}. This applies only if
+     * the producer chooses the queue, and the retry goes to another broker if there is one. The first broker keeps its
+     * copy, so consumers may get the message twice.
      */
     public void setRetryAnotherBrokerWhenNotStoreOK(final boolean isRetried)
     {

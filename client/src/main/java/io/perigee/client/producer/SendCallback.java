@@ -8,12 +8,10 @@ public interface SendCallback
     /**
      * The message is stored.
      *
-     * @param sendResult where it is stored.
+     * @param sendResult tells where the message is stored.
      */
     void onSuccess(SendResult sendResult);
 
-    /**
-     * The message is not stored, or it is not known whether it is.
-     */
+    /** Called if a send has failed: its message is not stored, or it is unknown whether it is stored. */
     void onException(Throwable e);
 }

@@ -30,11 +30,12 @@ public class SendResult
     /**
      * Create the result of a send.
      *
-     * @param sendStatus   how safe the message is.
-     * @param msgId        id that the client gave; those of a batch are joined by commas.
-     * @param offsetMsgId  id that tells where it is stored; that of the first message of a batch.
-     * @param messageQueue its queue.
-     * @param queueOffset  its number in the queue; that of the first message of a batch.
+     * @param sendStatus   how safely the message is stored.
+     * @param msgId        the message id that the client has assigned; for a batch, the ids of all messages, joined by
+     *                     commas.
+     * @param offsetMsgId  the id that encodes where the message is stored; for a batch, the id of its first message.
+     * @param messageQueue the queue that stores the message.
+     * @param queueOffset  the offset of the message in its queue; for a batch, the offset of its first message.
      */
     public SendResult(
         final SendStatus sendStatus,
@@ -50,7 +51,10 @@ public class SendResult
         this.queueOffset = queueOffset;
     }
 
-    /** Create the result for a stored message. Its offset message id is computed only on demand. */
+    /**
+     * Create the result for a stored message. The offset message id, which encodes the message's location in the log,
+     * is computed only when it is requested.
+     */
     @Internal
     public SendResult(
         final SendStatus sendStatus,
@@ -69,7 +73,7 @@ public class SendResult
     /**
      * State in which the message was stored.
      *
-     * @return how safe it is.
+     * @return the status, which tells how safely the message is stored.
      */
     public SendStatus getSendStatus()
     {
@@ -84,7 +88,7 @@ public class SendResult
     /**
      * Id that the client gave the message.
      *
-     * @return the id; those of a batch are joined by commas.
+     * @return the message id; for a batch, the ids of all messages, joined by commas.
      */
     public String getMsgId()
     {
@@ -99,7 +103,7 @@ public class SendResult
     /**
      * Id that tells where the message is stored.
      *
-     * @return the id; that of the first message of a batch.
+     * @return the id that encodes the message's location; for a batch, the id of its first message.
      */
     public String getOffsetMsgId()
     {
@@ -128,7 +132,7 @@ public class SendResult
     /**
      * Number of the message in its queue.
      *
-     * @return the offset, from 0; that of the first message of a batch; -1 for a delayed message.
+     * @return the queue offset, counted from 0; for a batch, the offset of its first message; -1 for a delayed message.
      */
     public long getQueueOffset()
     {

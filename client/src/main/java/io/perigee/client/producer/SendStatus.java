@@ -1,8 +1,9 @@
 package io.perigee.client.producer;
 
 /**
- * What became of a message that a broker accepted. Anything but {@link #SEND_OK} means that it is stored, but not as
- * safely as it should be. The two timeouts exist for programs that were written for RocketMQ, and never occur.
+ * The status of a message that a broker has accepted. Any status but {@link #SEND_OK} means that the message is stored,
+ * but not as safely as it should be. The statuses {@code FLUSH_DISK_TIMEOUT} and {@code FLUSH_SLAVE_TIMEOUT} never
+ * occur; they exist only for programs written for RocketMQ.
  */
 public enum SendStatus
 {

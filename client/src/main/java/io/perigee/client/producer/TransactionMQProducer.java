@@ -51,7 +51,7 @@ public class TransactionMQProducer extends DefaultMQProducer
      * Create a producer with a {@link #setEnableTrace(boolean) message trace}.
      *
      * @param rpcHook              must be null, because Perigee has no RPC hooks.
-     * @param customizedTraceTopic null for the default.
+     * @param customizedTraceTopic the topic for the trace records; null for the default trace topic.
      */
     public TransactionMQProducer(
         final String producerGroup, final Void rpcHook, final boolean enableMsgTrace, final String customizedTraceTopic)
@@ -146,7 +146,7 @@ public class TransactionMQProducer extends DefaultMQProducer
 
     /**
      * Set an executor that answers the broker's checks of undecided transactions, in place of the producer's own
-     * threads. Set it before the start; the shutdown ends it.
+     * threads. Set it before the producer starts. Shutting the producer down also shuts the executor down.
      */
     public void setExecutorService(final ExecutorService executorService)
     {

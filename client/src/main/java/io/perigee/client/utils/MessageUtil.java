@@ -30,8 +30,8 @@ public final class MessageUtil
      * to the broker of the request, and its tag is the address of the requester. It has the request's W3C trace
      * context.
      *
-     * @param requestMessage as a consumer has got it.
-     * @throws MQClientException if that is no request.
+     * @param requestMessage the request, exactly as a consumer has received it.
+     * @throws MQClientException if the given message is not a request that a consumer has received.
      */
     public static Message createReplyMessage(final Message requestMessage, final byte[] body) throws MQClientException
     {
@@ -50,7 +50,9 @@ public final class MessageUtil
         return reply;
     }
 
-    /** The address of the requester; null if the message is no request. */
+    /**
+     * The address of the client that waits for the reply to a request message; null if the message is not a request.
+     */
     public static String getReplyToClient(final Message msg)
     {
         return msg.getProperty(MessageConst.PROPERTY_MESSAGE_REPLY_TO_CLIENT);

@@ -17,9 +17,9 @@ public enum CompressionType
     ZLIB;
 
     /**
-     * The algorithm of a name, in any letter case.
+     * Look up a compression algorithm by its name, ignoring case.
      *
-     * @throws IllegalArgumentException if there is none.
+     * @throws IllegalArgumentException if no algorithm has that name.
      */
     public static CompressionType of(final String name)
     {

@@ -7,7 +7,7 @@ public final class ExpressionType
 {
     /** Tags, separated by {@code ||}; {@code *} for all. */
     public static final String TAG = "TAG";
-    /** A condition on the properties, in the SQL of 1992. */
+    /** The subscription expression is an SQL-92 condition on the message's properties. */
     public static final String SQL92 = "SQL92";
 
     private ExpressionType()
@@ -17,8 +17,8 @@ public final class ExpressionType
     /**
      * Whether an expression type is {@link #TAG}. Null and the empty string also count as that type.
      *
-     * @param type to look at, may be null.
-     * @return true for tags.
+     * @param type the expression type to test; may be null.
+     * @return true if the type means filtering by tags.
      */
     public static boolean isTagType(final String type)
     {

@@ -93,9 +93,11 @@ public class Message implements Serializable
     }
 
     /**
-     * Create a message that deletes the value of a key in a topic that keeps last values. Its body is empty.
+     * Create a message with an empty body that deletes the value of a key, in a topic that keeps the last value of each
+     * key.
      *
-     * @param tags the tag of the key's values, so that their consumers get it; may be null or empty.
+     * @param tags the tag that the earlier messages of this key carry, so that consumers who filter by it also get the
+     *             deletion; may be null or empty.
      */
     public static Message deletionOf(final String topic, final String tags, final String key)
     {
@@ -109,7 +111,7 @@ public class Message implements Serializable
      *
      * @param name  of the property; not one of {@link MessageConst#STRING_HASH_SET}.
      * @param value of the property; not blank.
-     * @throws RuntimeException         if the system uses the name.
+     * @throws RuntimeException         if the property name is reserved for the system.
      * @throws IllegalArgumentException if name or value is null or blank.
      */
     public void putUserProperty(final String name, final String value)
@@ -158,7 +160,7 @@ public class Message implements Serializable
     /**
      * All properties, those of the system among them.
      *
-     * @return the live map, never null.
+     * @return the message's own map of properties, not a copy; never null.
      */
     public Map<String, String> getProperties()
     {
@@ -219,8 +221,8 @@ public class Message implements Serializable
     }
 
     /**
-     * RocketMQ's flag for whether the sender waits until the message is stored safely. Perigee carries the flag as a
-     * property, but acknowledges every message at the broker's own level.
+     * RocketMQ's flag for whether the sender waits until the message is stored safely. Perigee stores the flag as a
+     * property, but ignores it: the broker's configuration decides when a message is acknowledged.
      *
      * @return true unless it was set to false.
      */
@@ -248,7 +250,8 @@ public class Message implements Serializable
     }
 
     /**
-     * The delay level that was set; 0 for none, and in a consumed message.
+     * The delay level that was set on this message. It is 0 if none was set, and always 0 in a message that a consumer
+     * has received.
      */
     public int getDelayTimeLevel()
     {
@@ -264,7 +267,8 @@ public class Message implements Serializable
     }
 
     /**
-     * The delay in seconds that was set; 0 for none, and in a consumed message.
+     * The delay in seconds that was set on this message. It is 0 if none was set, and always 0 in a message that a
+     * consumer has received.
      */
     public long getDelayTimeSec()
     {
@@ -280,7 +284,8 @@ public class Message implements Serializable
     }
 
     /**
-     * The delay in milliseconds that was set; 0 for none, and in a consumed message.
+     * The delay in milliseconds that was set on this message. It is 0 if none was set, and always 0 in a message that a
+     * consumer has received.
      */
     public long getDelayTimeMs()
     {

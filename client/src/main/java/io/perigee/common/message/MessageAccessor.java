@@ -38,10 +38,11 @@ public final class MessageAccessor
     }
 
     /**
-     * Get the properties in a form that is cheaper than {@link Message#getProperties()} for a few look-ups, puts and
-     * {@code forEach}. A subclass of {@link Message} may override {@code getProperties()}, so its result is used then.
+     * Get a message's properties as a map that is cheaper than {@link Message#getProperties()} for a few look-ups, puts
+     * and {@code forEach}. For an application's subclass of {@link Message}, this method returns
+     * {@code getProperties()}, because the subclass may override it.
      *
-     * @return the live map.
+     * @return the message's properties, not a copy.
      */
     @Internal
     public static Map<String, String> properties(final Message msg)
@@ -53,7 +54,7 @@ public final class MessageAccessor
      * Replace all properties.
      *
      * @param msg        to change.
-     * @param properties which belong to the message from now on.
+     * @param properties the new properties; the message takes ownership of this map.
      */
     public static void setProperties(final Message msg, final Map<String, String> properties)
     {

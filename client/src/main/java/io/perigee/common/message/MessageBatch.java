@@ -60,7 +60,7 @@ public final class MessageBatch extends Message implements Iterable<Message>
     /**
      * The messages.
      *
-     * @return in the order in which they will be stored.
+     * @return the messages of the batch, in the order in which they will be stored.
      */
     public List<Message> messages()
     {

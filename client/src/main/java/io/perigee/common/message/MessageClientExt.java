@@ -1,8 +1,8 @@
 package io.perigee.common.message;
 
 /**
- * A message as a consumer receives it. Its id is the one that the producer's client gave; the offset message id names
- * its location.
+ * A message as a consumer receives it. It has two ids: the message id, which the producer has assigned, and the offset
+ * message id, which encodes where the message is stored.
  */
 public class MessageClientExt extends MessageExt
 {
@@ -11,7 +11,8 @@ public class MessageClientExt extends MessageExt
     /**
      * Id that names the location of the message.
      *
-     * @return log and position, in hexadecimal; the same from every replica.
+     * @return hexadecimal digits that identify the broker's log and the message's position in it; every replica returns
+     *         the same id.
      */
     public String getOffsetMsgId()
     {
@@ -38,7 +39,8 @@ public class MessageClientExt extends MessageExt
     /**
      * Id of the transaction in which the message was sent.
      *
-     * @return the id that its TransactionListener got; null for a plain message.
+     * @return the transaction id that the producer's TransactionListener has seen; null if the message was not sent in
+     *         a transaction.
      */
     @Override
     public String getTransactionId()

@@ -9,14 +9,20 @@ import java.util.Set;
  */
 public class MessageConst
 {
-    /** Start of the name of a group's retry topic, which has the messages that the group gets again. */
+    /**
+     * The prefix of the name of a consumer group's retry topic, which holds the messages that are redelivered to the
+     * group.
+     */
     public static final String RETRY_TOPIC_PREFIX = "%RETRY%";
 
     /** Keys of the message, separated by blanks. */
     public static final String PROPERTY_KEYS = "KEYS";
     /** Tag of the message. */
     public static final String PROPERTY_TAGS = "TAGS";
-    /** RocketMQ's flag for whether the sender waits until the message is stored safely. Perigee only carries it. */
+    /**
+     * The property for RocketMQ's flag that makes a sender wait until the message is stored safely. Perigee stores the
+     * flag, but ignores it.
+     */
     public static final String PROPERTY_WAIT_STORE_MSG_OK = "WAIT";
     /** Marks a message that deletes the last value of its key, and so may have an empty body. */
     public static final String PROPERTY_DELETES_KEY = "DELETES_KEY";
@@ -36,13 +42,19 @@ public class MessageConst
     public static final String PROPERTY_MIN_OFFSET = "MIN_OFFSET";
     /** The offset at which the queue ended when the message was read. */
     public static final String PROPERTY_MAX_OFFSET = "MAX_OFFSET";
-    /** Id of a buyer, which RocketMQ reserves as a property. */
+    /** The property for a buyer's id, whose name RocketMQ reserves as a system property. */
     public static final String PROPERTY_BUYER_ID = "BUYER_ID";
     /** The id that a retried message had when it was first sent. */
     public static final String PROPERTY_ORIGIN_MESSAGE_ID = "ORIGIN_MESSAGE_ID";
-    /** RocketMQ's mark for a transferred message. Perigee only reserves the name. */
+    /**
+     * The name of RocketMQ's system property that flags a message as transferred. Perigee reserves the name, but does
+     * not use the property.
+     */
     public static final String PROPERTY_TRANSFER_FLAG = "TRANSFER_FLAG";
-    /** RocketMQ's mark for a corrected message. Perigee only reserves the name. */
+    /**
+     * The name of RocketMQ's system property that flags a message as corrected. Perigee reserves the name, but does not
+     * use the property.
+     */
     public static final String PROPERTY_CORRECTION_FLAG = "CORRECTION_FLAG";
     /** A flag that RocketMQ keeps for an older messaging system. Perigee only reserves the name. */
     public static final String PROPERTY_MQ2_FLAG = "MQ2_FLAG";
@@ -64,7 +76,7 @@ public class MessageConst
     public static final String PROPERTY_TRANSACTION_PREPARED_QUEUE_OFFSET = "TRAN_PREPARED_QUEUE_OFFSET";
     /** Id of a transaction. */
     public static final String PROPERTY_TRANSACTION_ID = "__transactionId__";
-    /** How often the broker has checked a transaction. */
+    /** The property that holds how many times the broker has asked producers for the outcome of a transaction. */
     public static final String PROPERTY_TRANSACTION_CHECK_TIMES = "TRANSACTION_CHECK_TIMES";
     /** RocketMQ's id of the sender's instance. Perigee only reserves the name. */
     public static final String PROPERTY_INSTANCE_ID = "INSTANCE_ID";
@@ -80,7 +92,7 @@ public class MessageConst
     public static final String PROPERTY_PUSH_REPLY_TIME = "PUSH_REPLY_TIME";
     /** Name of the cluster. */
     public static final String PROPERTY_CLUSTER = "CLUSTER";
-    /** Kind of message. */
+    /** The property that holds the kind of a message, such as {@code reply} for the reply to a request. */
     public static final String PROPERTY_MESSAGE_TYPE = "MSG_TYPE";
     /** The handle with which a message is acknowledged in RocketMQ's pop mode, where consumers share a queue. */
     public static final String PROPERTY_POP_CK = "POP_CK";
@@ -98,9 +110,12 @@ public class MessageConst
     public static final String PROPERTY_INNER_BASE = "INNER_BASE";
     /** RocketMQ's information about a duplicated message. Perigee only reserves the name. */
     public static final String DUP_INFO = "DUP_INFO";
-    /** Seconds before the broker first checks a transaction. */
+    /**
+     * The property that holds how many seconds the broker waits before it first asks a producer for the outcome of a
+     * transaction.
+     */
     public static final String PROPERTY_CHECK_IMMUNITY_TIME_IN_SECONDS = "CHECK_IMMUNITY_TIME_IN_SECONDS";
-    /** Key that the queue was chosen by. */
+    /** The property that holds the sharding key, from which the producer has chosen the message's queue. */
     public static final String PROPERTY_SHARDING_KEY = "__SHARDINGKEY";
     /** RocketMQ's tracing context of a message. Perigee does not use this property. */
     public static final String PROPERTY_TRACE_CONTEXT = "TRACE_CONTEXT";

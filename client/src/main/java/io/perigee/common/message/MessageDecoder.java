@@ -8,9 +8,10 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * Encodes and decodes offset message ids, which name where a message is stored. An id has an IP address (4 or 16
- * bytes), a port (4) and the position of the message in its log (8), in hexadecimal. In the ids of results and
- * messages, address and port {@linkplain io.perigee.protocol.OffsetMessageId name the log}, not a host.
+ * Encodes and decodes offset message ids, which name where a message is stored. An id consists of an IP address (4 or
+ * 16 bytes), a port (4 bytes) and the position of the message in its log (8 bytes), in hexadecimal. In the ids that
+ * Perigee puts into send results and received messages, the address and port fields
+ * {@linkplain io.perigee.protocol.OffsetMessageId identify the broker's log} instead of a host.
  */
 public final class MessageDecoder
 {
@@ -28,8 +29,9 @@ public final class MessageDecoder
     /**
      * Create an offset message id, which locates a stored message as long as the broker at this address has it.
      *
-     * @param socketAddress         of the broker, resolved.
-     * @param transactionIdhashCode position in its log, in bytes. (RocketMQ's name for the parameter.)
+     * @param socketAddress         the resolved address of the broker.
+     * @param transactionIdhashCode the position of the message in the broker's log, in bytes. The misleading parameter
+     *                              name is RocketMQ's.
      * @return 32 or 56 hexadecimal digits.
      */
     public static String createMessageId(final SocketAddress socketAddress, final long transactionIdhashCode)
@@ -42,11 +44,11 @@ public final class MessageDecoder
     }
 
     /**
-     * Decode an id.
+     * Decode an offset message id into the address and the log position that it holds.
      *
      * @param msgId 32 or 56 hexadecimal digits.
      * @return where the message is stored.
-     * @throws UnknownHostException     never with an id of the right length.
+     * @throws UnknownHostException     is declared, but not thrown for an id of a valid length.
      * @throws IllegalArgumentException if it is not such an id.
      */
     public static MessageId decodeMessageId(final String msgId) throws UnknownHostException

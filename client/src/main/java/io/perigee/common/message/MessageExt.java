@@ -89,7 +89,7 @@ public class MessageExt extends Message
     }
 
     /**
-     * Room that the message takes in the log.
+     * The space that the message's record occupies in the broker's log.
      *
      * @return bytes.
      */
@@ -119,7 +119,7 @@ public class MessageExt extends Message
     }
 
     /**
-     * Flags of the system.
+     * RocketMQ's system flags of the message.
      *
      * @return 0 in this version.
      */

@@ -3,9 +3,7 @@ package io.perigee.common.message;
 import java.io.Serializable;
 import java.util.Objects;
 
-/**
- * Name of a queue: topic, broker and number.
- */
+/** Identifies a queue by its topic, the name of its broker, and its queue id. */
 public class MessageQueue implements Comparable<MessageQueue>, Serializable
 {
     private static final long serialVersionUID = 1L;

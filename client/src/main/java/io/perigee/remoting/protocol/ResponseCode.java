@@ -19,19 +19,21 @@ public class ResponseCode
     public static final int REQUEST_CODE_NOT_SUPPORTED = 3;
     /** The message is empty, too long or otherwise not allowed. */
     public static final int MESSAGE_ILLEGAL = 13;
-    /** The broker does not serve now. */
+    /**
+     * The broker is not accepting requests at the moment, for example because it is shutting down or its disk is full.
+     */
     public static final int SERVICE_NOT_AVAILABLE = 14;
     /** Client and broker do not speak the same version. */
     public static final int VERSION_NOT_SUPPORTED = 15;
-    /** The topic must not be written or read, or access control refuses the client. */
+    /** The topic's permissions forbid writing or reading, or access control has refused the client. */
     public static final int NO_PERMISSION = 16;
     /** There is no such topic. */
     public static final int TOPIC_NOT_EXIST = 17;
     /** There is such a topic already. */
     public static final int TOPIC_EXIST_ALREADY = 18;
-    /** The offset does not exist any more. */
+    /** The requested queue offset is not valid, for example because its message has been deleted. */
     public static final int PULL_OFFSET_MOVED = 21;
-    /** Nothing was found. */
+    /** A query has found no result. */
     public static final int QUERY_NOT_FOUND = 22;
     /** The subscription is not valid. */
     public static final int SUBSCRIPTION_PARSE_FAILED = 23;
@@ -61,7 +63,7 @@ public class ResponseCode
     }
 
     /**
-     * The closest response code to a code of Perigee.
+     * Map one of Perigee's error codes to the RocketMQ response code with the closest meaning.
      *
      * @param code of a failure.
      * @return one of the constants.

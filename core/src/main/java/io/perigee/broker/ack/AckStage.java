@@ -107,8 +107,8 @@ public final class AckStage implements Duty, Clients
     {
         int workCount = 0;
         cycleNs = nowNs;
-        // The current term is read before the ring is polled. If it shows that the previous term has ended, all events
-        // of that term are certain to be in the ring already.
+        // Read the current leadership term before polling the event ring. If this read shows that the previous term has
+        // ended, the poll is then certain to see all events of that previous term.
         final Term currentTerm = positions.term();
         if (stage.hasNext())
         {
@@ -116,8 +116,9 @@ public final class AckStage implements Duty, Clients
             while (workCount < FRAMES_PER_CYCLE && stage.hasNext())
             {
                 final BrokerEvent event = ring.get(stage.next());
-                // The commit position says nothing about this event if a later term has advanced it. So this check,
-                // whether the event's term has ended without committing it, must follow the read of that position.
+                // Check whether the event's term has ended without committing the event. This check must come after the
+                // read of the commit position: a later term may have advanced that position, which would make the event
+                // look committed.
                 if (isUndecided(event))
                 {
                     event.status = undecidedStatus(event).status();
@@ -293,8 +294,8 @@ public final class AckStage implements Duty, Clients
     }
 
     /**
-     * Whether a committed event must still wait until the required slaves have its records. While too few slaves are
-     * available no event waits, and a send gets the status SLAVE_NOT_AVAILABLE.
+     * Whether the answer to a committed send or request must still wait until the required number of slaves have its
+     * records. If too few slaves are available, nothing waits, and a send is answered with SLAVE_NOT_AVAILABLE.
      */
     private boolean awaitsSlaves(final BrokerEvent event)
     {
@@ -318,7 +319,8 @@ public final class AckStage implements Duty, Clients
         final ClientSession session = event.session;
         if (ErrorCode.NOT_LEADER.status() == event.status && EventKind.CONNECT != event.kind)
         {
-            // The session ends without an answer, so the client repeats the request at the next leader if that is safe.
+            // This broker is not the leader. It ends the session instead of answering, so that the client repeats the
+            // request at the next leader, if repeating it is safe.
             end(session, ErrorCode.NOT_LEADER);
         }
         if (EventKind.CONNECT == event.kind)
@@ -384,7 +386,10 @@ public final class AckStage implements Duty, Clients
         return true;
     }
 
-    /** End the sessions of an ended term; their clients reconnect, as after a restart. */
+    /**
+     * End the client sessions that were opened in a leadership term that is now over. Their clients reconnect, as they
+     * do after a restart of the broker.
+     */
     private void endOlderSessions()
     {
         for (final ClientSession session : connecting)

@@ -152,7 +152,8 @@ final class ResponsePublisher
         scratch.putLong(SEQUENCE_OFFSET, session.nextSendSequence, LITTLE_ENDIAN);
         final int length = MessageHeaderEncoder.ENCODED_LENGTH + bodyLength;
         final boolean isSent = session.offer(scratch, length);
-        // The scratch buffer is cleared, so that no byte of this frame reaches another client as padding.
+        // Clear the reused encoding buffer. Otherwise bytes of this frame could leak to another client, in the padding
+        // of a later frame.
         scratch.setMemory(0, length, (byte)0);
 
         return isSent;

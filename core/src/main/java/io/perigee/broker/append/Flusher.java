@@ -91,9 +91,9 @@ public final class Flusher implements Duty
 
         final long appendPosition = append.get();
         final long durablePosition = durable.get();
-        // Two cases need a force (fsync) at once even in async flush. The first records of a term must be durable
-        // before clients are served, so that a crash cannot cause a term number to be used twice. And if sends wait for
-        // slaves, they also wait for the force, because slaves get only durable records.
+        // Even with async flush, the log is forced to disk at once in two cases. First, at the start of a term: its
+        // first records must be durable before clients are served, so that a crash cannot cause a term number to be
+        // reused. Second, if sends wait for slaves, because slaves receive only records that are durable here.
         final boolean isDue = isSync && !gate.isHeld(durablePosition) ||
             replica.requiredSlaves > 0 || nowNs - nextFlushNs >= 0 ||
             appendPosition - durablePosition >= urgentLength || durablePosition < positions.term().readyPosition();

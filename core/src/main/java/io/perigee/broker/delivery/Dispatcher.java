@@ -100,8 +100,8 @@ public final class Dispatcher implements Duty
 
         if (isRecordPending && reader.isOvertaken())
         {
-            // The record that still waits to be indexed has left the in-memory end of the log. It is reread from the
-            // segment file, so that its bytes there are verified before they are used.
+            // The pending record, which is not indexed yet, is no longer in the in-memory buffer of the newest records.
+            // Read it again from its segment file, so that the bytes from the disk are verified before use.
             reader.seek(reader.position());
             isRecordPending = false;
         }
@@ -119,8 +119,8 @@ public final class Dispatcher implements Duty
             workCount += count;
         }
         plainMessages.set(plainPosition, lastPosition);
-        // The published position also moves past the padding at the end of a segment, even if no record follows that
-        // padding yet.
+        // Publish how far the log is indexed. Unless a record is still pending, this position also skips the padding at
+        // the end of a segment, even if no record follows that padding yet.
         dispatch.set(isRecordPending ? reader.position() : reader.cursor());
         if (workCount > 0)
         {
@@ -247,9 +247,9 @@ public final class Dispatcher implements Duty
         final Topic topic = topics.byId(topicId);
         if (null == topic)
         {
-            // The topic was deleted, perhaps by a later record. Metadata snapshots normally take the offsets of
-            // messages from the consume queues. This message enters none, so the next snapshot must read the log up to
-            // here.
+            // The message's topic was deleted, perhaps by a later record, so the message enters no consume queue. A
+            // metadata snapshot normally takes queue offsets from the consume queues and skips the log. Moving this
+            // position makes the next snapshot read the log up to and including this message.
             plainPosition = reader.cursor();
             return null;
         }

@@ -3,16 +3,25 @@ package io.perigee.broker.sequencer;
 /** The result of an attempt to append a send, or a part of a send. */
 enum AppendResult
 {
-    /** The attempt has completed its work. */
+    /** The send, or the part of it that was attempted, is appended. */
     DONE,
-    /** The send was not appended. Its event holds the reason or, for a duplicate, the original result. */
+    /**
+     * The send was not appended. Its event object holds the reason for the refusal or, if the send is a duplicate, the
+     * result of the original send.
+     */
     REFUSED,
-    /** The duty cycle has used its budget; the send continues in the next cycle. */
+    /**
+     * The send is not completely appended, because the limit of work for one duty cycle is reached; it continues in the
+     * next cycle.
+     */
     UNFINISHED,
     /** The send waits for another agent, such as the one that prepares disk space; the next duty cycle tries again. */
     NOT_READY;
 
-    /** Whether the send is incomplete, and so stays the next event of the ring for a later duty cycle. */
+    /**
+     * Whether the send is not finished yet. It then stays at the head of the request queue (the event ring), and a
+     * later duty cycle continues it.
+     */
     boolean isPending()
     {
         return UNFINISHED == this || NOT_READY == this;

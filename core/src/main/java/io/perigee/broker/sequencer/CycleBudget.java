@@ -5,7 +5,8 @@ import io.perigee.broker.request.BrokerEvent;
 import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
 
 /**
- * Limits how many records the sequencer appends for batches and steps (atomic multi-message sends) in one duty cycle.
+ * Limits how many records the log's writer appends in one duty cycle for batches and for atomic multi-message sends
+ * (called steps).
  */
 final class CycleBudget
 {

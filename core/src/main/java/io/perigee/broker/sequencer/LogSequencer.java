@@ -184,8 +184,8 @@ public final class LogSequencer
     }
 
     /**
-     * Start to lead in the term of {@link BrokerPositions#term()}. The caller continues with
-     * {@link #appendFirstRecords}.
+     * Start to act as master or leader in the term that {@link BrokerPositions#term()} returns. The caller must call
+     * {@link #appendFirstRecords} next.
      *
      * @param newLeadership the Raft leader state for that term; null without a Raft group.
      */
@@ -242,8 +242,8 @@ public final class LogSequencer
         {
             writer.clock().tryAppend(termBody);
         }
-        // While too few slaves are available, stored messages stay undelivered. New messages are refused once that
-        // backlog fills half of the tail window, the in-memory end of the log.
+        // While too few slaves are available, stored messages are not delivered. New messages are refused once these
+        // undelivered messages fill half of the in-memory buffer of the newest records (the tail window).
         sends.beginCycle(
             replica.lacksSlaves && writer.appendPosition() - positions.dispatch().get() > windowLength / 2);
         int workCount = loop.take(server, term, leadership, nowNs);
@@ -272,8 +272,8 @@ public final class LogSequencer
     public void flush()
     {
         Invariant.check(isBetweenEvents(), "no feature is flushed inside a chain");
-        // This flush is not retried, so its appends must not wait for slow background readers. The appender may
-        // therefore overwrite old records in the in-memory end of the log that these readers have yet to read.
+        // The flush is not retried, so its appends must not be blocked by slow background readers of the log. Allow the
+        // appender to overwrite records in its in-memory buffer that these readers have not read yet.
         writer.appender().overtakesReaders(true);
         for (final Feature feature : features)
         {
@@ -300,7 +300,10 @@ public final class LogSequencer
         return 1;
     }
 
-    /** Publish the append position and the finished events of the ring, so that the other agents can see them. */
+    /**
+     * Make the sequencer's progress visible to the other threads: publish the position up to which the log is appended,
+     * and pass the processed requests on to the stage that answers them.
+     */
     public void publish()
     {
         final long appendPosition = chain.endPosition();

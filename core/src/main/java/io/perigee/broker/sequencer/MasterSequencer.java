@@ -104,8 +104,8 @@ public final class MasterSequencer implements Duty
     }
 
     /**
-     * Commit the recovered records that follow the metadata snapshot. The master starts to serve clients once all these
-     * records can be read.
+     * Apply and commit the records that were recovered from the log after the last metadata snapshot. Once consumers
+     * can read all these records, begin the new term in which the master serves clients.
      */
     private int replay()
     {
@@ -134,8 +134,8 @@ public final class MasterSequencer implements Duty
     private int lead(final long nowNs)
     {
         final int workCount = sequencer.lead(nowNs);
-        // Group commit delays an fsync so that it covers more sends. It is off if sends wait for slaves, because a
-        // producer's next send then arrives too late to be worth the wait.
+        // Group commit delays an fsync in the hope that more sends arrive and share it. It is used only if sends do not
+        // wait for slaves: with that wait, a producer's next send would arrive too late to justify the delay.
         if (isSync && 0 == replica.requiredSlaves)
         {
             groupCommit.update(positions.append().get(), positions.durable().get(), nowNs);

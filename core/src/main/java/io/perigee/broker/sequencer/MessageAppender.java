@@ -20,9 +20,9 @@ import static io.perigee.broker.sequencer.AppendResult.UNFINISHED;
 import static io.perigee.broker.sequencer.CycleBudget.COPY_SLICE_LENGTH;
 
 /**
- * Appends messages as one record each: single messages, the batches of a client, and deferred sends (such as delayed
- * messages). The appenders of runs and steps use it for messages that do not go into a batch record. Part of the
- * sequencer.
+ * Appends messages to the log as one record each: single messages, the batches of a client, and deferred sends (such as
+ * delayed messages). {@link RunAppender} and {@link StepAppender} also use it for messages that they cannot combine
+ * into one batch record. Part of the sequencer.
  * <ol>
  * <li>{@link SendAdmission} accepts the send, refuses it, or answers it as a duplicate.
  * <li>The claim of the first record opens the {@link OpenChain}.
@@ -74,7 +74,10 @@ final class MessageAppender
         lastValues = admission.lastValues();
     }
 
-    /** Append an event of kind SEND, SEND_BATCH or SEND_DEFERRED, or as much of it as this cycle allows. */
+    /**
+     * Append a single message, a batch or a deferred send (such as a delayed message) to the log, or as much of it as
+     * the work limit of this duty cycle allows.
+     */
     AppendResult append(final BrokerEvent event)
     {
         final AppendResult result =
@@ -275,8 +278,8 @@ final class MessageAppender
     }
 
     /**
-     * Claim log space for the next record of a send. Before the first record, check that all records of the send fit;
-     * that claim opens the send's chain of records.
+     * Claim log space for the next record of a send. For the send's first record, also check that all of its records
+     * will fit, and mark the send as partly appended, so that no other record comes between its records.
      */
     private AppendResult beginRecord(final BrokerEvent event, final long queueOffset)
     {

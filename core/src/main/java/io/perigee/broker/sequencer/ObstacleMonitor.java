@@ -21,8 +21,8 @@ public final class ObstacleMonitor
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(1500);
     /**
-     * The most that one interval between two samples can add to the measured duration of a stall. A longer interval may
-     * mean that the whole process was paused, and not that requests are stuck.
+     * The monitor measures how long requests have been stuck by adding up the intervals between its samples. Each
+     * interval counts at most this long, because a longer one may mean that the whole process was paused.
      */
     private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(200);
 

@@ -64,8 +64,8 @@ final class OpenChain
     }
 
     /**
-     * Start the chain of records of a send, after its first record was claimed. The position is the end of the log
-     * before that claim.
+     * Mark a send as partly appended, after the space for its first record was claimed. The position is where the log
+     * ended before that claim; undoing the send truncates the log there.
      */
     void open(final long position)
     {
@@ -74,7 +74,7 @@ final class OpenChain
         startPosition = position;
     }
 
-    /** Whether a record is claimed, and its payload is not completely copied yet. */
+    /** Whether log space is claimed for a record whose payload is not completely copied yet. */
     boolean hasClaim()
     {
         return NO_CLAIM != claimedPayload;
@@ -100,15 +100,13 @@ final class OpenChain
         hasRecords = true;
     }
 
-    /**
-     * The number of messages of the current batch or step whose records are appended already; 0 if no chain is open.
-     */
+    /** How many messages of the current multi-message send are appended already; 0 if no send is in progress. */
     int doneCount()
     {
         return doneCount;
     }
 
-    /** Bytes of the send's payload that belong to the messages that are already appended. */
+    /** How many payload bytes of the current multi-message send belong to messages that are appended already. */
     int doneLength()
     {
         return doneLength;
@@ -155,8 +153,8 @@ final class OpenChain
     }
 
     /**
-     * Undo a partly appended send, if there is one: cut its records off the log, and revert its changes to the
-     * last-value keys and the queue offsets.
+     * Undo a partly appended send, if there is one: remove its records from the log, and revert its changes to the
+     * queue offsets and to the keys of topics that keep the last value of each key.
      */
     void takeBack()
     {

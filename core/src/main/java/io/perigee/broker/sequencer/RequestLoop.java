@@ -97,7 +97,10 @@ final class RequestLoop
         return workCount;
     }
 
-    /** Refuse a partly appended send, if there is one, and remove its records, because the term ends. */
+    /**
+     * Refuse the send that is partly appended, if there is one, and remove its records from the log. Called when this
+     * broker's term as master or leader ends.
+     */
     void abandon(final Server server, final Term term)
     {
         if (chain.isOpen())
@@ -134,7 +137,8 @@ final class RequestLoop
             // are committed. Otherwise a crash could lose them, and the restarted broker would reuse a term number that
             // a client has seen.
             event.endPosition = term.readyPosition();
-            // A follower with an empty log refuses sessions, because it does not have the group's log id yet.
+            // A Raft follower whose log is empty refuses connections, because it has not yet learned the id of the
+            // group's log.
             event.status = Server.FOLLOWER == server && 0 == append.get() ? server.refusal().status() : event.status;
         }
         else if (EventKind.CLOSE == event.kind)
@@ -154,9 +158,9 @@ final class RequestLoop
     }
 
     /**
-     * Whether this broker serves a request in its current role. A request from a session of an ended term is refused,
-     * because its client reconnects and does not expect it to take effect later. As an exception, a slave still serves
-     * such a request if it changes nothing.
+     * Whether this broker serves a request in its current role. A request is refused if its session was opened in a
+     * term that has ended, because the client reconnects and does not expect the request to take effect later. The
+     * exception is a slave, which still serves read-only requests of such a session.
      */
     private static boolean isServed(final Request request, final Server server, final Term term)
     {
@@ -186,7 +190,8 @@ final class RequestLoop
         audit(request);
         request.round = null != leadership && request.kind.waitsForQuorum() ? leadership.requestRound() : 0;
         event.endPosition = request.endPosition;
-        // A follower does not report a missing topic, which may exist in records that it has not applied yet.
+        // A Raft follower replaces TOPIC_NOT_FOUND by its general refusal, because the topic may have been created by a
+        // record that the follower has not applied yet.
         event.status = Server.FOLLOWER == server && ErrorCode.TOPIC_NOT_FOUND.status() == request.status ?
             server.refusal().status() : request.status;
 
@@ -194,8 +199,8 @@ final class RequestLoop
     }
 
     /**
-     * Write the audit entry of a refused request now. For a request that changes something, only prepare the entry: the
-     * ack stage writes it together with the result.
+     * Audit a request. If it was refused for lack of rights or quota, write its audit log entry now. If it changes
+     * something, only prepare the entry, which is written with the result when the request is answered.
      */
     private static void audit(final Request request)
     {

@@ -115,7 +115,8 @@ final class RunAppender
     }
 
     /**
-     * The queue of the first message of a run of sends; null if that message fails admission, or has a result already.
+     * The target queue of the first message in a run (consecutive sends of one session); null if that message may not
+     * be appended, or has been processed already.
      */
     private TopicQueue firstQueue(final BrokerEvent run)
     {
@@ -123,8 +124,8 @@ final class RunAppender
     }
 
     /**
-     * Find the queue of each message in a run of sends. Returns false if one of the queues is missing or not writable,
-     * or the sender may not write to it.
+     * Look up the target queue of each message in a run (consecutive sends of one session). Returns false if one of the
+     * queues is missing or not writable, or the sender may not write to it.
      */
     private boolean findQueues(final BrokerEvent run, final TopicQueue first)
     {
@@ -148,9 +149,9 @@ final class RunAppender
     }
 
     /**
-     * Plan the packed form of a run of sends, which stores the properties that its messages share only once. Returns
-     * the length of the run's entries in the log. The run is stored unpacked until all replicas are known to support
-     * the packed form.
+     * Decide whether a run (consecutive sends of one session) is stored packed, with the properties that its messages
+     * share written only once, and return the number of bytes that its messages will take in the log. Packing is used
+     * only if it saves space and all replicas are known to support it.
      */
     private int pack(final BrokerEvent run)
     {
@@ -239,8 +240,8 @@ final class RunAppender
     }
 
     /**
-     * Append or refuse each message of a run as if it had been sent alone. These messages are short, so each is copied
-     * within one duty cycle.
+     * Append or refuse each message of a run (consecutive sends of one session) as if it had been sent alone. These
+     * messages are short, so none takes more than one duty cycle to copy.
      */
     private AppendResult appendSingly(final BrokerEvent run)
     {

@@ -111,8 +111,8 @@ public final class SendAdmission
     }
 
     /**
-     * Whether the first message of a run of sends may be appended. An access denial is not audited here, but later,
-     * when the message is tried as a single send.
+     * Whether the first message of a run (consecutive sends of one session) may be appended. If access is denied, this
+     * method writes no audit entry; that happens later, when the message is retried as a single send.
      */
     boolean admitFirst(final BrokerEvent run)
     {
@@ -120,8 +120,9 @@ public final class SendAdmission
     }
 
     /**
-     * Whether one message of a step (an atomic multi-message send) may be appended to its queue, whose ids the caller
-     * has put into the event. {@link LastValueKeys#beginCheck} must have been called for the step.
+     * Whether one message of an atomic multi-message send (a step) may be appended to its queue. The caller must have
+     * put the message's topic id and queue id into the event, and called {@link LastValueKeys#beginCheck} once for the
+     * whole send.
      */
     boolean admitEntry(final BrokerEvent step, final DirectBuffer source, final int entry)
     {
@@ -133,8 +134,8 @@ public final class SendAdmission
     }
 
     /**
-     * Check a deferred send, such as a delayed message, and return DONE if it may be appended. Its {@link SendKind} may
-     * append other records first.
+     * Check a deferred send, such as a delayed message, and return DONE if it may be appended. During this check, the
+     * {@link SendKind} that handles the send may append other records to the log.
      */
     AppendResult admitDeferred(final BrokerEvent event)
     {
@@ -167,7 +168,10 @@ public final class SendAdmission
         return 0 != event.producerId && isDecidedBy(producers.get(event.producerId), event);
     }
 
-    /** Keep the result of an appended send, so that its duplicates get the same one. */
+    /**
+     * Remember the result of an idempotent producer's send, so that a duplicate of that send can be answered with the
+     * original result.
+     */
     void remember(final BrokerEvent event)
     {
         if (0 != event.producerId)
@@ -207,8 +211,8 @@ public final class SendAdmission
         // If the records do not fit the current segment, the rest of that segment is padded. This padding is shorter
         // than the longest record, so that length is added to the space needed.
         final long length = recordsLength + longestLength;
-        // The flusher writes the records of a send only once all are appended, so they must fit the in-memory tail
-        // window together.
+        // The records of one send are written to the disk only after all of them are appended, so together they must
+        // fit into the in-memory buffer of the newest records.
         if (length > writer.appender().buffer().capacity() - StoragePages.PAGE_LENGTH)
         {
             return refuse(event, ErrorCode.MESSAGE_TOO_LARGE);
@@ -218,8 +222,8 @@ public final class SendAdmission
     }
 
     /**
-     * Handle a send for which the {@link RecordWriter} has no space. Returns NOT_READY if the space is only not
-     * prepared yet, and otherwise refuses the send because the disk is full.
+     * Handle a send for which the {@link RecordWriter} has no space. If more disk space is still being prepared, return
+     * NOT_READY so that the send is retried; otherwise refuse the send because the disk is full.
      */
     static AppendResult onNoRoom(final BrokerEvent event, final int writerResult)
     {
@@ -324,8 +328,9 @@ public final class SendAdmission
     }
 
     /**
-     * Whether the target topic accepts a deferred send, such as a delayed message. A topic with last values does not,
-     * because its key limits can be checked only when a message enters a queue.
+     * Whether the target topic accepts a deferred send, such as a delayed message. A topic that keeps the last value of
+     * each key refuses such sends, because its limits on keys can be checked only at the moment a message enters a
+     * queue.
      */
     private boolean takesDeferred(final BrokerEvent event)
     {

@@ -57,7 +57,8 @@ public final class SendAppenders
     }
 
     /**
-     * Start a duty cycle with a new budget of records. The cycle admits no new messages if slaves are too far behind.
+     * Start a duty cycle: reset the limit on how many records it may append, and set whether it refuses new messages
+     * because slaves are too far behind.
      */
     void beginCycle(final boolean areSlavesBehind)
     {
@@ -65,7 +66,7 @@ public final class SendAppenders
         budget.renew();
     }
 
-    /** Append a send, or as much of it as this cycle allows. */
+    /** Append a send to the log, or as much of it as the work limit of this duty cycle allows. */
     AppendResult append(final BrokerEvent send)
     {
         if (chain.isOpen())

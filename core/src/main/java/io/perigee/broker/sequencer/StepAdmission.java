@@ -40,19 +40,27 @@ final class StepAdmission
         lastValues = sends.lastValues();
     }
 
-    /** The group offsets that the last admitted step commits together with its messages. Always the same instance. */
+    /**
+     * The consumer group offsets that the most recently accepted atomic send (a step) commits together with its
+     * messages. The returned object is reused for every such send.
+     */
     StepInputs inputs()
     {
         return inputs;
     }
 
-    /** The target queue of the message with this index in the step that was admitted last. */
+    /**
+     * The target queue of the message with this index in the most recently accepted atomic multi-message send (a step).
+     */
     TopicQueue queue(final int index)
     {
         return queues[index];
     }
 
-    /** The encoded length of the longest message in the step that was admitted last, in bytes. */
+    /**
+     * The encoded length, in bytes, of the longest message in the most recently accepted atomic multi-message send (a
+     * step).
+     */
     int longestRowLength()
     {
         return longestRowLength;
@@ -90,8 +98,8 @@ final class StepAdmission
     }
 
     /**
-     * Check that a queue ends at the offset that a step expects. The answer reveals the end of the queue, so the sender
-     * needs at least one right to the topic.
+     * Check one condition of an atomic send (a step): that a queue ends at the offset that the sender expects. The
+     * answer reveals the queue's end offset, so the sender must have some access right to the topic.
      */
     private ErrorCode checkCondition(final BrokerEvent step, final DirectBuffer payload, final int row)
     {

@@ -81,8 +81,9 @@ final class StepAppender
     {
         final UnsafeBuffer payload = payloads.buffer(step);
         final int offset = payloads.offset(step);
-        // Duplicates are detected first. A step can require that a queue ends at a given offset, and storing the step
-        // moves that end, so its duplicate would fail the check instead of getting the original result.
+        // Check for a duplicate before checking the conditions of this atomic send (step). A condition can require that
+        // a queue ends at a given offset. Storing the original has moved that end, so a duplicate would fail the
+        // condition instead of getting the original result.
         final boolean isNew = chain.isOpen() || !sends.isDecided(step);
         final AppendResult result = isNew ? appendNew(step, payload, offset) : REFUSED;
         if (result.isPending())
@@ -106,9 +107,9 @@ final class StepAppender
     }
 
     /**
-     * Record that a step (an atomic multi-message send) was refused, so that the client's later steps that are already
-     * in flight are refused too. The answer reports the id of the topic that has caused the refusal; it uses the field
-     * that otherwise holds a log position.
+     * Note that an atomic multi-message send (a step) was refused, so that the client's later steps that are already in
+     * flight are refused too. Also put the id of the topic that has caused the refusal into the answer's position
+     * field, which a refusal does not otherwise need.
      */
     void onRefused(final BrokerEvent step)
     {
@@ -145,7 +146,10 @@ final class StepAppender
         return result;
     }
 
-    /** Check a step, and append its first record, which holds the group offsets that the step commits. */
+    /**
+     * Check an atomic multi-message send (a step), and append its first record, which holds the consumer group offsets
+     * that are committed together with the messages.
+     */
     private AppendResult begin(final BrokerEvent step, final UnsafeBuffer payload, final int offset)
     {
         if (!budget.covers(step))
@@ -191,8 +195,9 @@ final class StepAppender
     }
 
     /**
-     * Check that the log has space for all records of a step (an atomic send with offset commits). On a full disk some
-     * space is reserved for offset commits, but steps may not use it, because they are too frequent.
+     * Check that the log has space for all records of a step (an atomic send of messages and offset commits). Steps may
+     * not use the space that a full disk keeps in reserve for ordinary offset commits, because they are so frequent
+     * that they would use it up.
      */
     private AppendResult checkRoom(final BrokerEvent step)
     {

@@ -175,7 +175,10 @@ public final class CommitLog implements AutoCloseable
         return repairs;
     }
 
-    /** Set where damaged records are reported, to be fetched from another replica. Called before the agents start. */
+    /**
+     * Set the service to which readers report damaged records, so that it fetches intact copies from another replica.
+     * Call this before the broker's threads start.
+     */
     public void repairs(final LogRepairs newRepairs)
     {
         repairs = newRepairs;
@@ -197,9 +200,9 @@ public final class CommitLog implements AutoCloseable
     }
 
     /**
-     * The position up to which records are prefetched from the disk for readers that are catching up. It lies somewhat
-     * past the start of the tail window (the in-memory end of the log), because that start keeps moving and a reader
-     * would otherwise never reach it. Any agent may call this.
+     * The log position up to which records are prefetched from the disk for readers that are catching up. Newer records
+     * are read from memory. The limit lies somewhat past the oldest record in memory, because that boundary keeps
+     * advancing, and a reader that prefetched only up to it would never reach it. Any agent may call this.
      */
     public long prefetchLimit()
     {
@@ -246,21 +249,22 @@ public final class CommitLog implements AutoCloseable
      * Let other processes read the tail window, the mapped file that holds the newest records. Only one agent may call
      * this.
      *
-     * @return the window's epoch, a number that is not 0 and differs for each start of each broker.
+     * @return a non-zero number (the epoch) that identifies the shared file's contents; it differs for each start of
+     *         each broker.
      */
     public long shareWindow()
     {
-        // The epoch must differ between starts of the broker. It combines the end position of the log with NEW_LOG_ID,
-        // which is the start time by default. The position is shifted so that changes of the two values do not cancel
-        // out.
+        // The epoch is a number that must differ for each start of the broker. It is the sum of NEW_LOG_ID (by default
+        // the start time) and the log's end position, which is shifted left so that a change in one value is unlikely
+        // to cancel a change in the other.
         final long epoch = (context.get(NEW_LOG_ID) + (tail.position() << Short.SIZE)) | Long.MIN_VALUE;
         window.share(epoch);
         return epoch;
     }
 
     /**
-     * Let other processes read the shared tail window up to a position, which must be the end of a committed record.
-     * Only one agent may call this.
+     * Publish the position up to which other processes may read the newest records from the shared mapped file (the
+     * tail window). The position must be the end of a committed record. Only one agent may call this.
      */
     public void showInWindow(final long position)
     {
@@ -286,9 +290,9 @@ public final class CommitLog implements AutoCloseable
     }
 
     /**
-     * Point a view at the key of a message in the in-memory tail window. The window may be overwritten meanwhile, so
-     * the bytes that were read are valid only if {@link #isInWindow} is still true for the record afterwards. Any agent
-     * may call this.
+     * Point the given {@link KeyView} at the key of a message in the in-memory buffer of the newest records. The buffer
+     * may be overwritten at any time, so after reading the key the caller must check that {@link #isInWindow} is still
+     * true for the record. Any agent may call this.
      *
      * @param distance of the message from the start of its batch record, in bytes; 0 if the message is a record of its
      *                 own.
@@ -327,7 +331,10 @@ public final class CommitLog implements AutoCloseable
         return identity;
     }
 
-    /** Id of the log, more than 0. Positions, offsets and terms are valid only together with it. */
+    /**
+     * The id of this log, greater than 0. A log position, queue offset or term has a meaning only within the log with
+     * this id.
+     */
     public long logId()
     {
         return identity.logId();
@@ -373,9 +380,9 @@ public final class CommitLog implements AutoCloseable
     }
 
     /**
-     * Cut off all records from a position on, including durable ones. After a crash either all of them are left or
-     * none. The housekeeping agent calls this while the appender and the flusher are idle; readers must stay before the
-     * position.
+     * Truncate the log: remove all records from a position on, including durable ones. The truncation is atomic, so a
+     * crash leaves either all of these records or none. The housekeeping agent calls this while the appender and the
+     * flusher are idle; no reader may be at or past the position.
      *
      * @param position start of a record after the checkpoint, and not inside a batch.
      */
@@ -401,8 +408,8 @@ public final class CommitLog implements AutoCloseable
         window.restart(position, endPosition, segments.segmentAt(position));
         appender.forgetReservation();
         flusher.rewind(position);
-        // The checkpoint file has two slots, and writing twice fills both. Neither then records a truncation as
-        // pending, so a recovery that finds one slot damaged does not truncate the log again.
+        // The truncation is complete, so clear the checkpoint's note that one is pending. Write twice to update both
+        // slots of the checkpoint file; otherwise a recovery that finds one slot damaged could truncate the log again.
         checkpoints.rewrite(lowered);
         checkpoints.rewrite(lowered);
     }
@@ -490,8 +497,9 @@ public final class CommitLog implements AutoCloseable
     }
 
     /**
-     * Read or create the log's identity file, and store it. If the log is a copy of another log, or recovery will cut
-     * off its end, it gets a new log id before any record is changed; the identity notes the old id as its origin.
+     * Read or create the identity of the log (which includes its id), and write it to the identity file. If the log is
+     * a copy of another log, or recovery is about to truncate it, the log gets a new id before any record is changed,
+     * and the old id is kept as its ancestor.
      */
     private void identify(final LogRecovery recovery)
     {
@@ -513,7 +521,10 @@ public final class CommitLog implements AutoCloseable
         lockIdentity();
     }
 
-    /** A lock on the identity file keeps other processes out, even if the lock file is deleted. */
+    /**
+     * Lock the log's identity file as a second guard of the data directory, which keeps other processes out even if
+     * someone deletes the regular lock file.
+     */
     private void lockIdentity()
     {
         final Path file = context.get(DIRECTORY).resolve(DirectoryLayout.IDENTITY_FILE);

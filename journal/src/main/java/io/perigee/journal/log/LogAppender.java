@@ -61,7 +61,10 @@ public final class LogAppender
 
     private long segmentEnd;
     private long position;
-    /** The log position up to which space is reserved for appends in the in-memory tail window. */
+    /**
+     * The log position up to which the appender has reserved space in the in-memory buffer of the newest records (the
+     * tail window).
+     */
     private long reserved;
     private long term;
     private long lastStoreTimestampMs;
@@ -99,11 +102,11 @@ public final class LogAppender
     /**
      * Claim space for a record at the end of the log.
      *
-     * @param payloadLength of all that follows the header, in bytes: the extension, if the record has one, keys,
-     *                      properties and body.
+     * @param payloadLength the number of bytes that follow the record's header: the header extension (if there is one),
+     *                      the keys, the properties and the body.
      * @return offset of the record in {@link #buffer()}, or {@link #NOT_READY}.
-     * @throws IllegalArgumentException if the payload is longer than {@link JournalContext#MAX_PAYLOAD_LENGTH} and an
-     *                                  extension.
+     * @throws IllegalArgumentException if the payload is longer than {@link JournalContext#MAX_PAYLOAD_LENGTH} plus the
+     *                                  length of a header extension.
      * @throws IllegalStateException    if a claim is open.
      */
     public int claim(final int payloadLength)
@@ -129,7 +132,8 @@ public final class LogAppender
         }
 
         final int offset = window.offset(position);
-        // Clear the alignment bytes after the body, which may still hold data of an abandoned claim.
+        // Zero the padding between the end of the body and the aligned end of the record. It may still hold bytes of an
+        // earlier record that was started here and then abandoned.
         buffer.putLong(offset + length - RecordLayout.ALIGNMENT, 0L);
         claimedOffset = offset;
         claimedLength = length;
@@ -176,7 +180,8 @@ public final class LogAppender
     /**
      * Complete the claimed record and publish it to readers.
      *
-     * @param durablePosition up to which this broker has forced its log; it is noted in the record's header.
+     * @param durablePosition the position up to which this broker has forced its log to disk; it is stored in the
+     *                        record's header.
      * @return position of the end of the record, the start of the next one.
      */
     public long publish(final long durablePosition)
@@ -204,10 +209,10 @@ public final class LogAppender
      * Append a record that was copied from another replica, which may be a padding record. The record stays unchanged,
      * except that its header notes the durable position of this broker.
      *
-     * @param source          that holds a valid record, which continues the log.
+     * @param source          the buffer that holds the record, which must be valid and the next record of this log.
      * @param sourceOffset    of the record.
-     * @param durablePosition of this node.
-     * @return false if the space is not ready.
+     * @param durablePosition the position up to which this broker has forced its log to disk.
+     * @return true if the record was appended; false if the log has no space for it yet.
      */
     public boolean copy(final DirectBuffer source, final int sourceOffset, final long durablePosition)
     {
@@ -239,8 +244,8 @@ public final class LogAppender
     }
 
     /**
-     * Set whether new records may overwrite parts of the tail window that the background readers of {@link
-     * CommitLog#keepInWindow} have not read. Otherwise a claim waits for them.
+     * Set whether new records may overwrite records in the in-memory buffer that the background readers registered with
+     * {@link CommitLog#keepInWindow} have not read yet. If false, an append waits for these readers.
      */
     public void overtakesReaders(final boolean overtakes)
     {
@@ -254,15 +259,15 @@ public final class LogAppender
     }
 
     /**
-     * The store time of the last record or, directly after a cut, of the first record that was cut off; 0 for an empty
-     * log.
+     * The store time of the last record in the log; 0 for an empty log. Directly after a truncation, it is the store
+     * time of the first record that was removed.
      */
     public long lastStoreTimestampMs()
     {
         return NOT_READY == lastOffset ? lastStoreTimestampMs : RecordLayout.storeTimestampMs(buffer, lastOffset);
     }
 
-    /** Abandon the claim, if there is one. */
+    /** Give up the space that was claimed for a record that is not published yet, if there is such a claim. */
     public void abandon()
     {
         claimedOffset = NOT_READY;
@@ -274,15 +279,18 @@ public final class LogAppender
         return position;
     }
 
-    /** Set the term that padding records carry. Call this at the start of each term. */
+    /**
+     * Set the leadership term that is written into the padding records that fill up the end of a segment. Call this at
+     * the start of each term.
+     */
     public void term(final long term)
     {
         this.term = term;
     }
 
     /**
-     * Cut off all records from a position on. They must not be durable, no claim may be open, and no reader may reach
-     * them: later records overwrite them.
+     * Truncate the log: remove all records from a position on. None of them may be durable yet, and no unpublished
+     * record may be in progress. No reader may read the removed records, because later records overwrite them.
      *
      * @param endPosition start of a record, or end of the log.
      */
@@ -353,8 +361,8 @@ public final class LogAppender
     {
         if (NOT_READY != lastOffset)
         {
-            // The term of a padding record must not be lower than that of the record before it. That term is read from
-            // the last record here, so that ordinary appends need not track it.
+            // The term of a padding record must not be lower than the term of the preceding record. Read that term from
+            // the preceding record now, so that ordinary appends need not keep track of it.
             term = Math.max(term, RecordLayout.term(buffer, lastOffset));
         }
         final int offset = window.offset(position);

@@ -33,8 +33,10 @@ public class ConsumeConcurrentlyContext
     /**
      * Level of the delay before failed messages are retried.
      *
-     * @return 0: 10 s, and more with each retry; 1 to 18: 1 s, 5 s, 10 s, 30 s, 1 min to 10 min, 20 min, 30 min, 1 h, 2
-     *         h, unless the broker has other levels; -1: no retry, the messages go to the topic {@code %DLQ%GROUP}.
+     * @return the delay level. 0 means 10 s for the first retry, and longer for each further one. Levels 1 to 18 mean 1
+     *         s, 5 s, 10 s, 30 s, each minute from 1 to 10 min, 20 min, 30 min, 1 h and 2 h, unless the broker is
+     *         configured with other levels. -1 means no retry: the messages go to the dead-letter topic
+     *         {@code %DLQ%GROUP}.
      */
     public int getDelayLevelWhenNextConsume()
     {

@@ -6,8 +6,9 @@ import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
 
 /**
- * Collects the output messages of one call of a {@link StepListener}. The outputs are copied at once, and sent after
- * the call. Their topics must exist at the broker of the inputs; until they do, the input queue waits.
+ * Collects the output messages that a {@link StepListener} (a listener for exactly-once processing) produces in one
+ * call. Each message is copied at once, and sent after the call returns. The output topics must exist at the broker
+ * from which the input messages came; until they do, consumption of the input queue is paused.
  */
 public interface ConsumeStepContext
 {
@@ -17,9 +18,10 @@ public interface ConsumeStepContext
     MessageQueue getMessageQueue();
 
     /**
-     * The error with which the broker has refused the output messages of an earlier attempt at this input message; null
-     * if there was no refusal. After a refusal, the listener gets that input message alone. It can send the outputs
-     * again, skip the input by sending none, or throw until the input becomes a dead letter.
+     * The error with which the broker has refused the output messages when this input message was processed before;
+     * null if there was no refusal. After a refusal, the listener gets the input message in a batch of its own. The
+     * listener can then send outputs again, skip the message by sending none, or keep throwing until the message is
+     * moved to the dead-letter topic.
      */
     default PerigeeException getRefusal()
     {
@@ -27,11 +29,12 @@ public interface ConsumeStepContext
     }
 
     /**
-     * Send an output message. Its queue id is the id of the input queue modulo the topic's number of queues, which
-     * preserves the order of the inputs. A topic that keeps last values gets the message in the queue of its key.
+     * Send an output message. It goes to the queue whose id is the input queue's id modulo the output topic's number of
+     * queues, which preserves the order of the inputs. If the output topic keeps the last message of each key, the
+     * message goes to the queue that its key maps to instead.
      *
-     * @throws MQClientException if the message is not valid, is not due yet, is a batch, or makes the outputs of the
-     *     call too large.
+     * @throws MQClientException if the message is invalid, is delayed to a future time, is a batch, or would make the
+     *                           output messages of this listener call too large in total.
      */
     void send(Message msg) throws MQClientException;
 

@@ -14,7 +14,7 @@ public interface MessageListenerConcurrently extends MessageListener
      * {@link ConsumeConcurrentlyStatus#RECONSUME_LATER}.
      *
      * @param msgs    one or more messages of one queue, not more than the consumer's consumeMessageBatchMaxSize.
-     * @param context to report more than the status.
+     * @param context lets the listener set the retry delay, or acknowledge only a part of the messages.
      */
     ConsumeConcurrentlyStatus consumeMessage(List<MessageExt> msgs, ConsumeConcurrentlyContext context);
 }

@@ -15,7 +15,7 @@ public interface MessageListenerOrderly extends MessageListener
      * {@link ConsumeOrderlyStatus#SUSPEND_CURRENT_QUEUE_A_MOMENT}.
      *
      * @param msgs    one or more messages of one queue, not more than the consumer's consumeMessageBatchMaxSize.
-     * @param context to report more than the status.
+     * @param context lets the listener turn off automatic commits, or set the pause before a retry.
      */
     ConsumeOrderlyStatus consumeMessage(List<MessageExt> msgs, ConsumeOrderlyContext context);
 }

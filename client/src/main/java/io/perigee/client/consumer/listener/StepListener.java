@@ -16,8 +16,9 @@ public interface StepListener extends MessageListener
      * Consume messages.
      *
      * @param msgs one or more messages of one queue, not more than the consumer's consumeMessageBatchMaxSize.
-     * @param step takes the outputs, during the call only.
-     * @throws Exception to drop the outputs. The messages are retried like those of a {@link MessageListenerOrderly}.
+     * @param step the context through which the listener sends its output messages; valid only during the call.
+     * @throws Exception to discard the output messages of this call. The input messages are then retried like those of
+     *                   a {@link MessageListenerOrderly}.
      */
     void consumeMessage(List<MessageExt> msgs, ConsumeStepContext step) throws Exception;
 }

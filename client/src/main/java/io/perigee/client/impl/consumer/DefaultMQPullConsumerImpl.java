@@ -19,7 +19,10 @@ public final class DefaultMQPullConsumerImpl
         this.registration = registration;
     }
 
-    /** Run a hook at each pull with messages, as the consumer's method of this name does. */
+    /**
+     * Register a hook that runs at each pull that returns messages. This method delegates to the consumer's method of
+     * the same name.
+     */
     public void registerConsumeMessageHook(final ConsumeMessageHook hook)
     {
         registration.accept(hook);

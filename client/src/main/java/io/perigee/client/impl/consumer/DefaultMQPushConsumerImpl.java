@@ -19,7 +19,10 @@ public final class DefaultMQPushConsumerImpl
         this.registration = registration;
     }
 
-    /** Run a hook around each call of the listener, as the consumer's method of this name does. */
+    /**
+     * Register a hook that runs before and after each call of the message listener. This method delegates to the
+     * consumer's method of the same name.
+     */
     public void registerConsumeMessageHook(final ConsumeMessageHook hook)
     {
         registration.accept(hook);

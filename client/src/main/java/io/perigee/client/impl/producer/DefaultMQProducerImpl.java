@@ -23,13 +23,19 @@ public final class DefaultMQProducerImpl
         this.endRegistration = endRegistration;
     }
 
-    /** Run a hook around each send, as the producer's method of this name does. */
+    /**
+     * Register a hook that runs before and after each send. This method delegates to the producer's method of the same
+     * name.
+     */
     public void registerSendMessageHook(final SendMessageHook hook)
     {
         registration.accept(hook);
     }
 
-    /** Run a hook after each decision about a transaction, as the producer's method of this name does. */
+    /**
+     * Register a hook that runs after each decision about a transaction. This method delegates to the producer's method
+     * of the same name.
+     */
     public void registerEndTransactionHook(final EndTransactionHook hook)
     {
         endRegistration.accept(hook);

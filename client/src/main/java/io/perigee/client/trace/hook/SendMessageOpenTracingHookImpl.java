@@ -11,7 +11,10 @@ import io.perigee.client.producer.SendResult;
 import io.perigee.client.producer.SendStatus;
 import io.perigee.common.message.Message;
 
-/** Reports a span {@code To_TOPIC} for each message that is sent, and adds it to the message's properties. */
+/**
+ * Reports a tracing span named {@code To_TOPIC} for each message that is sent, and adds the span's context to the
+ * message's properties.
+ */
 public class SendMessageOpenTracingHookImpl implements SendMessageHook
 {
     private final MessageSpans spans;
