@@ -25,7 +25,7 @@ import java.util.function.ToIntFunction;
  * The queues that a consumer reads at one broker: copies their messages for the dispatcher within the limits, and
  * returns credit for those that are done. Belongs to the I/O thread.
  */
-final class BrokerQueues implements MessageHandler
+final class BrokerQueues
 {
     /** Records that a cycle takes from the subscriber, and hands over for each queue. */
     static final int RUN_LIMIT = 256;
@@ -41,6 +41,8 @@ final class BrokerQueues implements MessageHandler
     private final int batchMaxSize;
     private final int runLimit;
     private final ToIntFunction<QueueIntake> handOver = this::handOver;
+    private final CompileBoundary.Stage<RecordView> hold = this::hold;
+    private final MessageHandler handler = (view) -> CompileBoundary.run(hold, view);
     private final QueueReader reader;
     private final List<CachedMessage> run = new ArrayList<>();
     private final Long2ObjectHashMap<QueueIntake> intakes = new Long2ObjectHashMap<>();
@@ -89,7 +91,7 @@ final class BrokerQueues implements MessageHandler
     {
         nowNs = newNowNs;
         arriving = null;
-        return subscriber.poll(this, limit);
+        return subscriber.poll(handler, limit);
     }
 
     /** Give the dispatcher a run of each queue, as far as the limits allow; returns the number of messages. */
@@ -145,8 +147,7 @@ final class BrokerQueues implements MessageHandler
         return workCount;
     }
 
-    @Override
-    public void onMessage(final RecordView view)
+    private void hold(final RecordView view)
     {
         final int topicId = view.topicId();
         final int queueId = view.queueId();

@@ -578,7 +578,7 @@ public final class MessageSender implements AutoCloseable
         {
             // Only now, so that callbacks that wait for a thread are bounded too.
             limit.release(lengthBytes);
-            callBack(callback, result, failure);
+            CompileBoundary.run((it) -> callBack(it.callback, it.result, it.failure), this);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.internal.message.CommonProperty;
 import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.common.message.MessageExt;
+import io.perigee.transport.thread.CompileBoundary;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -175,10 +176,8 @@ public final class ConcurrentDispatcher implements MessageDispatcher
         try
         {
             threads.onCall(messages);
-            final ConsumeConcurrentlyStatus status =
-                listener.consumeMessage(forListener(messages, threads.timeMs()), context);
-            return ConsumeConcurrentlyStatus.CONSUME_SUCCESS == status ?
-                Math.max(0, (int)Math.min(messages.size(), context.getAckIndex() + 1L)) : 0;
+            final List<MessageExt> batch = forListener(messages, threads.timeMs());
+            return CompileBoundary.call((it) -> callListener(it, context), batch);
         }
         catch (final Throwable ex)
         {
@@ -187,6 +186,13 @@ public final class ConcurrentDispatcher implements MessageDispatcher
                 " will be consumed again", ex);
             return 0;
         }
+    }
+
+    /** Returns how many of the first messages the listener has consumed. */
+    private int callListener(final List<MessageExt> messages, final ConsumeConcurrentlyContext context)
+    {
+        return ConsumeConcurrentlyStatus.CONSUME_SUCCESS == listener.consumeMessage(messages, context) ?
+            Math.max(0, (int)Math.min(messages.size(), context.getAckIndex() + 1L)) : 0;
     }
 
     /** The messages of one call of the listener. */
