@@ -36,9 +36,10 @@ final class EncodedMessage
     private String key;
     private List<String> batchKeys = List.of();
 
-    private EncodedMessage(final String msgId, final MessageAttributes attributes, final byte[] body)
+    private EncodedMessage(final MessageAttributes attributes, final byte[] body)
     {
-        this.msgId = msgId;
+        this.msgId = attributes.id;
+        this.key = attributes.key;
         this.lengthBytes = attributes.lengthBytes() + body.length;
         this.attributes = attributes;
         this.body = body;
@@ -206,9 +207,6 @@ final class EncodedMessage
         throws MQClientException
     {
         MessageClientIDSetter.setUniqID(message);
-        final EncodedMessage encoded = new EncodedMessage(
-            MessageClientIDSetter.getUniqID(message), new MessageAttributes(message, compression), body);
-        encoded.key = message.getKeys();
-        return encoded;
+        return new EncodedMessage(new MessageAttributes(message, compression), body);
     }
 }
