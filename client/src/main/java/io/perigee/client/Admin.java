@@ -145,8 +145,8 @@ public interface Admin extends AutoCloseable
      * @param queues         the group's progress in each queue that it has consumed.
      * @param rebalances     the most recent rebalances since the broker was started, the newest last.
      * @param waitingRetries messages that the group has failed on and will get again; or {@link #UNKNOWN}.
-     * @param deadLetters    the number of messages in the group's dead-letter topic {@code %DLQ%GROUP} that the group
-     *                       has not consumed there yet; or {@link #UNKNOWN}.
+     * @param deadLetters    the number of messages in the group's dead-letter topic {@code %DLQ%GROUP} that have been
+     *                       neither resent nor consumed there by the group; or {@link #UNKNOWN}.
      * @param subscription   the members' subscription as readable text; empty if it is not known, or if the caller
      *                       lacks the access right {@code monitor}.
      */

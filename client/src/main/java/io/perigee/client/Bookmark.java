@@ -20,9 +20,9 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * @param term        the leadership term in which the record at the bookmark's position was written; 0 at the start of
  *                    the log, before any record was read.
  * @param position    of the last message that was read or skipped. Reading continues after it.
- * @param lastTopicId the highest id among the topics that the subscriber has read. A subscribed topic with a higher id
- *                    was created later, perhaps as the replacement of a deleted topic, so the subscriber refuses to
- *                    resume in it. 0 turns this check off.
+ * @param lastTopicId the highest id among the topics that were subscribed when the bookmark was taken. A topic with a
+ *                    higher id was created later, perhaps as the replacement of a deleted topic, so a subscriber
+ *                    refuses to resume in it. 0 turns this check off.
  */
 public record Bookmark(long logId, long term, long position, int lastTopicId)
 {

@@ -57,7 +57,7 @@ public final class HotThread implements AutoCloseable
     }
 
     /**
-     * Pin the calling thread to CPU cores that the other threads of the process do not use. Takes some ten
+     * Pin the calling thread to CPU cores that the other threads of the process do not use. The call takes some tens of
      * milliseconds.
      *
      * @param cores which CPU cores to reserve for latency-critical threads. {@code auto} chooses them automatically,

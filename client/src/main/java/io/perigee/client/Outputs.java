@@ -33,7 +33,7 @@ public interface Outputs
      * time, even if no input message arrives. Pending timers are saved in the service's state snapshots.
      *
      * @param timeMs when the timer fires, in milliseconds since the epoch. If the service's clock has already reached
-     *               that time, the timer is set to one millisecond after the current time.
+     *               that time, the timer is set to {@link #timeMs()} plus one millisecond.
      */
     void wakeAt(long timeMs);
 }

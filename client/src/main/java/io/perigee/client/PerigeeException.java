@@ -35,8 +35,8 @@ public class PerigeeException extends RuntimeException
      */
     public PerigeeException(final ErrorCode code, final String detail, final Throwable cause)
     {
-        // If the cause is the transport's error about a bad credentials file, its text is already a complete message
-        // and is used unchanged. In all other cases the error code's standard text is put before the detail.
+        // If the cause is the transport's error about credentials or access rights, its text is already a complete
+        // message and is used unchanged. Otherwise the error code's standard text is put before the detail.
         super(cause instanceof TransportException && AccessRefusals.contains(code) ? detail : message(code, detail),
             cause);
         this.code = code;

@@ -115,7 +115,10 @@ public class MessageConst
      * transaction.
      */
     public static final String PROPERTY_CHECK_IMMUNITY_TIME_IN_SECONDS = "CHECK_IMMUNITY_TIME_IN_SECONDS";
-    /** The property that holds the sharding key, from which the producer has chosen the message's queue. */
+    /**
+     * The name of RocketMQ's property for the key by which a message's queue was chosen. Perigee's producer does not
+     * set the property, or choose a queue by it.
+     */
     public static final String PROPERTY_SHARDING_KEY = "__SHARDINGKEY";
     /** RocketMQ's tracing context of a message. Perigee does not use this property. */
     public static final String PROPERTY_TRACE_CONTEXT = "TRACE_CONTEXT";

@@ -319,8 +319,8 @@ public final class AckStage implements Duty, Clients
         final ClientSession session = event.session;
         if (ErrorCode.NOT_LEADER.status() == event.status && EventKind.CONNECT != event.kind)
         {
-            // This broker is not the leader. It ends the session instead of answering, so that the client repeats the
-            // request at the next leader, if repeating it is safe.
+            // This broker is not the leader, or its term ended before the request was committed. It ends the session
+            // instead of answering, so that the client repeats the request at the next leader, if that is safe.
             end(session, ErrorCode.NOT_LEADER);
         }
         if (EventKind.CONNECT == event.kind)
@@ -388,7 +388,8 @@ public final class AckStage implements Duty, Clients
 
     /**
      * End the client sessions that were opened in a leadership term that is now over. Their clients reconnect, as they
-     * do after a restart of the broker.
+     * do after a restart of the broker. Standby sessions, which only wait until this broker becomes the leader, stay
+     * open.
      */
     private void endOlderSessions()
     {

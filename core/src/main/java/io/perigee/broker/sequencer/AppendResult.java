@@ -3,7 +3,10 @@ package io.perigee.broker.sequencer;
 /** The result of an attempt to append a send, or a part of a send. */
 enum AppendResult
 {
-    /** The send, or the part of it that was attempted, is appended. */
+    /**
+     * The attempted operation has succeeded: the send is appended, or one stage of it, such as a check or the claim of
+     * log space, is complete.
+     */
     DONE,
     /**
      * The send was not appended. Its event object holds the reason for the refusal or, if the send is a duplicate, the

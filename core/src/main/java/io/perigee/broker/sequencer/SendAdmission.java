@@ -222,8 +222,9 @@ public final class SendAdmission
     }
 
     /**
-     * Handle a send for which the {@link RecordWriter} has no space. If more disk space is still being prepared, return
-     * NOT_READY so that the send is retried; otherwise refuse the send because the disk is full.
+     * Handle a send for which the {@link RecordWriter} has no space. If the log is only not ready yet, for example
+     * because disk space is still being prepared, return NOT_READY so that the send is retried. Otherwise refuse the
+     * send because the disk is full.
      */
     static AppendResult onNoRoom(final BrokerEvent event, final int writerResult)
     {

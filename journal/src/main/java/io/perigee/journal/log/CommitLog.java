@@ -497,9 +497,9 @@ public final class CommitLog implements AutoCloseable
     }
 
     /**
-     * Read or create the identity of the log (which includes its id), and write it to the identity file. If the log is
-     * a copy of another log, or recovery is about to truncate it, the log gets a new id before any record is changed,
-     * and the old id is kept as its ancestor.
+     * Read or create the identity of the log (which includes its id), and write it to the identity file. The log gets a
+     * new id before any record is changed if it is a copy of another log, or if recovery is about to truncate it and
+     * the broker is not a slave. The old id is kept as its ancestor.
      */
     private void identify(final LogRecovery recovery)
     {

@@ -121,7 +121,7 @@ public final class ThreadPlacement implements AutoCloseable
     }
 
     /**
-     * Place the calling thread, instead of any earlier placement of it. Takes some ten milliseconds.
+     * Place the calling thread, instead of any earlier placement of it. The call takes some tens of milliseconds.
      *
      * @param layout from {@link #layout(String)}.
      * @param cores  of the layout, for this thread.
