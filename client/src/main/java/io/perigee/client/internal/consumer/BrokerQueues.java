@@ -41,8 +41,9 @@ final class BrokerQueues
     private final int batchMaxSize;
     private final int runLimit;
     private final ToIntFunction<QueueIntake> handOver = this::handOver;
-    private final CompileBoundary.Stage<RecordView> hold = this::hold;
-    private final MessageHandler handler = (view) -> CompileBoundary.run(hold, view);
+    private final CompileBoundary.Stage<RecordView> copy = this::copyIntoQueue;
+    /** Without the boundary, the copy is compiled again into each of the subscriber's nested calls. */
+    private final MessageHandler handler = (view) -> CompileBoundary.run(copy, view);
     private final QueueReader reader;
     private final List<CachedMessage> run = new ArrayList<>();
     private final Long2ObjectHashMap<QueueIntake> intakes = new Long2ObjectHashMap<>();
@@ -147,7 +148,7 @@ final class BrokerQueues
         return workCount;
     }
 
-    private void hold(final RecordView view)
+    private void copyIntoQueue(final RecordView view)
     {
         final int topicId = view.topicId();
         final int queueId = view.queueId();

@@ -38,8 +38,8 @@ final class EncodedMessage
 
     private EncodedMessage(final MessageAttributes attributes, final byte[] body)
     {
-        this.msgId = attributes.id;
-        this.key = attributes.key;
+        this.msgId = attributes.msgId;
+        this.key = attributes.keysText;
         this.lengthBytes = attributes.lengthBytes() + body.length;
         this.attributes = attributes;
         this.body = body;

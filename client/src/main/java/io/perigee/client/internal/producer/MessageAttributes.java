@@ -28,9 +28,9 @@ public final class MessageAttributes
     private static final byte[] ID_NAME = utf8(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX);
 
     /** The unique id of the message; null for none. */
-    final String id;
+    final String msgId;
     /** The whole field of keys; null for none. */
-    final String key;
+    final String keysText;
 
     /** Keys, then properties. */
     private final byte[] bytes;
@@ -48,17 +48,17 @@ public final class MessageAttributes
      */
     public MessageAttributes(final Message message, final String compression) throws MQClientException
     {
-        id = CommonProperty.UNIQ_KEY.of(message);
-        key = message.getKeys();
+        msgId = CommonProperty.UNIQ_KEY.of(message);
+        keysText = message.getKeys();
         final String tag = message.getTags();
-        final byte[] keys = utf8(key);
+        final byte[] keys = utf8(keysText);
         flag = message.getFlag();
         tagHash = null == tag ? 0 : tag.hashCode();
         keysLength = keys.length;
         producerGroup = message instanceof HalfMessage half ? half.group : null;
         final boolean arePlain = CommonProperty.arePlain(message);
         delay = arePlain ? MessageDelay.NONE : MessageDelay.of(message);
-        bytes = null == compression && arePlain && null != id ? encodePlain(keys, tag, id) :
+        bytes = null == compression && arePlain && null != msgId ? encodePlain(keys, tag, msgId) :
             new Encoder(keys).encode(MessageAccessor.properties(message), compression);
         if (bytes.length > PropertiesCodec.MAX_LENGTH)
         {

@@ -176,8 +176,9 @@ public final class ConcurrentDispatcher implements MessageDispatcher
         try
         {
             threads.onCall(messages);
-            final List<MessageExt> batch = forListener(messages, threads.timeMs());
-            return CompileBoundary.call((it) -> callListener(it, context), batch);
+            final List<MessageExt> input = forListener(messages, threads.timeMs());
+            // The listener is compiled once, and not again with each of its callers.
+            return CompileBoundary.call((it) -> callListener(it, context), input);
         }
         catch (final Throwable ex)
         {
