@@ -38,6 +38,8 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     private static final long SENDER_POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(200);
     /** Times the length of a tick, which is long while many sends time out. */
     private static final int MIN_TICK_PAUSE = 10;
+    /** A pause of the process makes a tick long too, and must not put off the timeouts that follow. */
+    private static final long MAX_TICK_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     final SendRouter router;
     /** As long as the sends of all producers in flight, which each of them bounds. */
@@ -89,7 +91,9 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         {
             held.onTick();
             router.brokers.forEach(BrokerSends::onTick);
-            nextTickNs = nowNs + Math.max(TICK_INTERVAL_NS, MIN_TICK_PAUSE * (clock.nanoTime() - nowNs));
+            final long endNs = clock.nanoTime();
+            nextTickNs = Math.min(
+                nowNs + Math.max(TICK_INTERVAL_NS, MIN_TICK_PAUSE * (endNs - nowNs)), endNs + MAX_TICK_PAUSE_NS);
         }
         return workCount;
     }

@@ -259,6 +259,21 @@ class ProducerAgentTest
     }
 
     @Test
+    void shouldExpireSendsSoonAfterAPauseOfTheProcessDuringATick()
+    {
+        publisher.isTakingNothing = true;
+        send(route, 0, 1).whenEnded((result, failure) -> nowNs += TimeUnit.SECONDS.toNanos(2));
+        nowNs += TIMEOUT_NS;
+        agent.doWork();
+
+        final SendOperation later = send(route, 0, 1);
+        nowNs += TIMEOUT_NS;
+        agent.doWork();
+
+        assertTrue(later.isCompletedExceptionally());
+    }
+
+    @Test
     void shouldNotCheckWaitingSendsBeforeOneTimesOut()
     {
         publisher.isTakingNothing = true;
