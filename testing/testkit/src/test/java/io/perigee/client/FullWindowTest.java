@@ -37,6 +37,28 @@ class FullWindowTest
         });
     }
 
+    @PerigeeSimulation(topics = "orders", seeds = 2)
+    void shouldNotTakeTheGrantOfAFollowerToItsLeadership(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext()))
+        {
+            final Publisher publisher = client.addIdempotentPublisher("orders", "", 0);
+            publisher.awaitConnected(Duration.ofSeconds(10));
+            cluster.poll(client, publisher::poll);
+            cluster.advance(Duration.ofSeconds(3));
+            final long term = publisher.broker().term();
+
+            cluster.kill(cluster.leader());
+            cluster.await(() -> publisher.isConnected() && publisher.broker().term() > term);
+            final int firstWindow = publisher.maxInFlight();
+            offer(cluster, publisher, 1);
+            cluster.await(() -> 0 == publisher.inFlight());
+
+            assertEquals(4096, publisher.maxInFlight(), "the killed member could return with an older release");
+            assertEquals(1024, firstWindow);
+        }
+    }
+
     private void repeatFullWindow(final SimulatedCluster cluster, final Runnable fault)
     {
         offsets.clear();

@@ -252,6 +252,8 @@ public final class SessionHandshake
         brokerId = 0;
         term = notice.term();
         memberCount = notice.memberCount();
+        // The members may have changed since this grant. The first answer to a send brings the current one.
+        maxIdempotentInFlight = 0;
     }
 
     /** Sends for each one whose latency the broker measures; 0 for none. */
