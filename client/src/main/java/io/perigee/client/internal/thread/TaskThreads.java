@@ -176,11 +176,16 @@ public final class TaskThreads implements Executor
         return durationNs;
     }
 
-    /** Give the calling worker the name and class loader of this client. */
+    /** Give the calling worker the name and class loader of this client, and undo another client's priority. */
     void adoptThread(final int number)
     {
-        Thread.currentThread().setName(names.apply(number));
-        Thread.currentThread().setContextClassLoader(classLoader);
+        final Thread thread = Thread.currentThread();
+        thread.setName(names.apply(number));
+        thread.setContextClassLoader(classLoader);
+        if (Thread.NORM_PRIORITY != thread.getPriority())
+        {
+            thread.setPriority(Thread.NORM_PRIORITY);
+        }
     }
 
     Workers workers()

@@ -144,7 +144,9 @@ class TaskThreadsTest
                 assertSame(loaders.get(index), Thread.currentThread().getContextClassLoader());
                 assertTrue(Thread.currentThread().getName().startsWith("client" + index + "_"));
                 assertFalse(Thread.currentThread().isDaemon() || Thread.currentThread().isInterrupted());
+                assertTrue(0 == index || Thread.NORM_PRIORITY == Thread.currentThread().getPriority());
                 Thread.currentThread().interrupt();
+                Thread.currentThread().setPriority(0 == index ? Thread.MIN_PRIORITY : Thread.NORM_PRIORITY);
             }, clients.get(index)).join();
         }
     }
