@@ -33,11 +33,22 @@ final class InFlightLimit
     /** Take room if there is some. */
     boolean tryAcquire(final int lengthBytes)
     {
+        return tryAcquire(lengthBytes, maxSends, maxBytes);
+    }
+
+    /** Take room in a reserve, which is as large as the limits. */
+    boolean tryAcquireReserve(final int lengthBytes)
+    {
+        return tryAcquire(lengthBytes, 2 * maxSends, 2 * maxBytes);
+    }
+
+    private boolean tryAcquire(final int lengthBytes, final int sendLimit, final long byteLimit)
+    {
         long current;
         do
         {
             current = inFlight.get();
-            if (current / SEND >= maxSends || 0 != current && current % SEND + lengthBytes > maxBytes)
+            if (current / SEND >= sendLimit || 0 != current && current % SEND + lengthBytes > byteLimit)
             {
                 return false;
             }

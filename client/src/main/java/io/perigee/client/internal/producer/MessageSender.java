@@ -55,6 +55,8 @@ public final class MessageSender implements AutoCloseable
     private static final int TURN_COUNT = 64;
     /** Gives each counter a cache line of its own: the threads of a pool have consecutive ids. */
     private static final int TURN_STRIDE = BitUtil.CACHE_LINE_LENGTH / Integer.BYTES;
+    /** The callbacks that the thread is running. An array keeps no class of the client in an application's thread. */
+    private static final ThreadLocal<int[]> CALLBACK_DEPTH = ThreadLocal.withInitial(() -> new int[1]);
 
     private final ClientRuntime runtime = ClientRuntime.current();
     private final DefaultMQProducer settings;
@@ -412,6 +414,11 @@ public final class MessageSender implements AutoCloseable
 
     private boolean awaitRoom(final EncodedMessage message, final long deadlineNs) throws InterruptedException
     {
+        // A callback must not wait: the room may be held by the sends whose callbacks wait for its thread.
+        if (CALLBACK_DEPTH.get()[0] > 0 && limit.tryAcquireReserve(message.lengthBytes()))
+        {
+            return true;
+        }
         instance.pollingTurn().leave();
         return limit.acquire(message.lengthBytes(), deadlineNs - clock.nanoTime());
     }
@@ -506,6 +513,8 @@ public final class MessageSender implements AutoCloseable
 
     private static void callBack(final SendCallback callback, final SendResult result, final Throwable failure)
     {
+        final int[] depth = CALLBACK_DEPTH.get();
+        depth[0]++;
         try
         {
             if (null != callback && null == failure)
@@ -520,6 +529,10 @@ public final class MessageSender implements AutoCloseable
         catch (final RuntimeException ex)
         {
             LOGGER.log(System.Logger.Level.WARNING, "a SendCallback threw", ex);
+        }
+        finally
+        {
+            depth[0]--;
         }
     }
 

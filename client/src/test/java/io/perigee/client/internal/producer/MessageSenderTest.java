@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -293,6 +294,36 @@ class MessageSenderTest
     }
 
     @Test
+    void shouldLetACallbackSendWhileLaterCallbacksHoldAllRoom() throws Exception
+    {
+        settings.setBackPressureForAsyncSendNum(2);
+        settings.setClientCallbackExecutorThreads(1);
+        start(true);
+        final CompletableFuture<Void> isCalled = new CompletableFuture<>();
+        final CompletableFuture<Void> isFull = new CompletableFuture<>();
+        final CompletableFuture<SendResult> chained = new CompletableFuture<>();
+        final CompletableFuture<SendResult> first = sendAsync(new CompletableFuture<SendResult>()
+        {
+            @Override
+            public boolean complete(final SendResult result)
+            {
+                isCalled.complete(null);
+                isFull.join();
+                sendAsync(chained);
+                return super.complete(result);
+            }
+        });
+
+        isCalled.get();
+        sendAsync(new CompletableFuture<>());
+        sendAsync(new CompletableFuture<>());
+        isFull.complete(null);
+
+        assertEquals(0, first.get().getQueueOffset());
+        assertEquals(3, chained.get().getQueueOffset());
+    }
+
+    @Test
     void shouldTimeOut() throws Exception
     {
         start(false);
@@ -354,6 +385,25 @@ class MessageSenderTest
 
         assertTrue(assertThrows(MQClientException.class, settings::start).getMessage()
             .contains("No name server address"));
+    }
+
+    private CompletableFuture<SendResult> sendAsync(final CompletableFuture<SendResult> outcome)
+    {
+        sender.sendAsync(new Message("TopicTest", BODY), Destination.ANY, TIMEOUT_MS, new SendCallback()
+        {
+            @Override
+            public void onSuccess(final SendResult result)
+            {
+                outcome.complete(result);
+            }
+
+            @Override
+            public void onException(final Throwable failure)
+            {
+                outcome.completeExceptionally(failure);
+            }
+        });
+        return outcome;
     }
 
     private void start(final boolean isAnsweringAtOnce)
