@@ -270,6 +270,7 @@ public final class ConsumeThreads implements AutoCloseable
     /** Called by a task that calls the listener several times, after each call. The next has the whole timeout. */
     void onCallEnded()
     {
+        Thread.interrupted(); // an interrupt of one call must not reach the next
         calls.get(Thread.currentThread()).restart();
         afterCall.run();
     }

@@ -174,6 +174,7 @@ class ConsumeThreadsTest
             nowNs.addAndGet(TimeUnit.MINUTES.toNanos(minutes.get(interrupts.size())));
             threads.reportSlowCalls();
             interrupts.add(Thread.currentThread().isInterrupted());
+            Thread.currentThread().interrupt(); // as a listener that has caught an InterruptedException does
             return ConsumeOrderlyStatus.SUCCESS;
         };
         final OrderlyDispatcher dispatcher = new OrderlyDispatcher(listener, threads, 1, 10, -1);
