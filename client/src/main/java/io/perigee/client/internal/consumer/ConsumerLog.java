@@ -81,7 +81,10 @@ final class ConsumerLog
         else
         {
             isDisconnected = true;
-            warn("is not connected to " + brokerName + " yet: " + MQAdminMethods.failure(failure).getErrorMessage());
+            final boolean isAnswering = ErrorCode.OK == code && detail.isEmpty();
+            warn("is not connected to " + brokerName + " yet: " + (isAnswering ?
+                "its start takes longer than mqClientApiTimeout, and continues in the background" :
+                MQAdminMethods.failure(failure).getErrorMessage()));
         }
         return failure;
     }
