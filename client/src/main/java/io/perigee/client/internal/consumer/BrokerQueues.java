@@ -238,14 +238,17 @@ final class BrokerQueues
     /** Drop the messages of these queues that are not consumed yet. */
     void drop(final Predicate<QueueWindow> isOver)
     {
+        intakes.values().stream().filter((it) -> isOver.test(it.window())).toList().forEach(this::dropQueue);
+    }
+
+    /** Drop the messages of one queue that are not consumed yet, without a visit to all other queues. */
+    void dropQueue(final QueueIntake intake)
+    {
+        final QueueWindow window = intake.window();
         arriving = null;
-        for (final QueueIntake intake : intakes.values().stream().filter((it) -> isOver.test(it.window())).toList())
-        {
-            final QueueWindow window = intake.window();
-            intakes.remove(key(window.topicId(), window.queue().getQueueId()));
-            intake.drop(nowNs);
-            dispatcher.onDropped(window);
-        }
+        intakes.remove(key(window.topicId(), window.queue().getQueueId()));
+        intake.drop(nowNs);
+        dispatcher.onDropped(window);
     }
 
     /** Drop all queues, and return no more credit. */

@@ -188,7 +188,7 @@ final class QueueOwnership implements SubscriptionListener
                 return false;
             }
             subscriber.commit(subscriber.topicId(topic), queueId, queues.commitOffset(intake));
-            queues.drop((other) -> other == intake.window());
+            queues.dropQueue(intake);
         }
         return !dispatcher.isHeld(queue(topic, queueId));
     }
