@@ -55,8 +55,8 @@ public final class MessageSender implements AutoCloseable
     private static final int TURN_COUNT = 64;
     /** Gives each counter a cache line of its own: the threads of a pool have consecutive ids. */
     private static final int TURN_STRIDE = BitUtil.CACHE_LINE_LENGTH / Integer.BYTES;
-    /** The callbacks that the thread is running. An array keeps no class of the client in an application's thread. */
-    private static final ThreadLocal<int[]> CALLBACK_DEPTH = ThreadLocal.withInitial(() -> new int[1]);
+    /** The name that a worker has while it runs callbacks. */
+    private static final String CALLBACK_THREAD = "PerigeeCallback";
 
     private final ClientRuntime runtime = ClientRuntime.current();
     private final DefaultMQProducer settings;
@@ -91,12 +91,12 @@ public final class MessageSender implements AutoCloseable
         this.limit = new InFlightLimit(
             settings.getBackPressureForAsyncSendNum(), settings.getBackPressureForAsyncSendSize());
         // Not a thread of the callbacks, which may wait for a send that is held until the selector has run.
-        final Executor selectorThread = runtime.newExecutor(clock, "PerigeeCallback");
+        final Executor selectorThread = runtime.newExecutor(clock, CALLBACK_THREAD);
         this.origin = new SendOrigin(
             attemptTimeoutMs < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(attemptTimeoutMs),
             settings.getRetryResponseCodes(), selectorThread, this::callBackStored);
         this.callbackThreads =
-            new TaskThreads(settings.getClientCallbackExecutorThreads(), (number) -> "PerigeeCallback", clock);
+            new TaskThreads(settings.getClientCallbackExecutorThreads(), (number) -> CALLBACK_THREAD, clock);
         this.callbackExecutor = callbackThreads;
         this.trace = MessageTrace.start(settings, instance.client());
         if (settings.isCallbackOnPollingThread())
@@ -415,7 +415,7 @@ public final class MessageSender implements AutoCloseable
     private boolean awaitRoom(final EncodedMessage message, final long deadlineNs) throws InterruptedException
     {
         // A callback must not wait: the room may be held by the sends whose callbacks wait for its thread.
-        if (CALLBACK_DEPTH.get()[0] > 0 && limit.tryAcquireReserve(message.lengthBytes()))
+        if (CALLBACK_THREAD.equals(Thread.currentThread().getName()) && limit.tryAcquireReserve(message.lengthBytes()))
         {
             return true;
         }
@@ -513,8 +513,6 @@ public final class MessageSender implements AutoCloseable
 
     private static void callBack(final SendCallback callback, final SendResult result, final Throwable failure)
     {
-        final int[] depth = CALLBACK_DEPTH.get();
-        depth[0]++;
         try
         {
             if (null != callback && null == failure)
@@ -529,10 +527,6 @@ public final class MessageSender implements AutoCloseable
         catch (final RuntimeException ex)
         {
             LOGGER.log(System.Logger.Level.WARNING, "a SendCallback threw", ex);
-        }
-        finally
-        {
-            depth[0]--;
         }
     }
 
