@@ -9,6 +9,7 @@ import io.perigee.protocol.RouteScope;
 import io.perigee.transport.session.NameServerQuery;
 import org.agrona.concurrent.NanoClock;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -20,38 +21,43 @@ import java.util.concurrent.TimeUnit;
 import static io.perigee.client.ClientContext.ROUTE_INTERVAL;
 
 /**
- * Asks for the routes of topics, one after the other: the one that is due for the longest time is next. New
- * topics come first.
+ * Asks for the routes of topics: the one that is due for the longest time is next, and new topics come first. A few
+ * topics are queried one after the other. Of many, several are queried at once, or the first sends would time out.
  */
 public final class RouteQueries implements TopicRoutes
 {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
     /** Between two queries for a topic whose route is about to change. */
     private static final long MIN_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final int TOPICS_PER_LOOKUP = 32;
+    private static final int MAX_LOOKUPS = 16;
 
     private final Map<String, Route> routes = new HashMap<>();
-    /** All routes but the queried one. */
+    /** All routes but the queried ones. */
     private final TreeSet<Route> schedule = new TreeSet<>(
         Comparator.<Route>comparingLong((route) -> route.dueNs).thenComparingLong((route) -> route.number));
-    private final NameServerQuery<BrokerInfo> query;
+    private final List<Lookup> lookups = new ArrayList<>();
+    private final ClientContext context;
     private final Namespace namespace;
     private final Listener listener;
     private final NanoClock clock;
     private final long startNs;
     private final long intervalNs;
-    private Route queried;
+    private Lookup lastAnswered;
     /** Null while the schedule is empty. */
     private Route first;
     private long addedCount;
 
     public RouteQueries(final ClientContext context, final Listener listener)
     {
-        this.query = Sessions.newQuery(context, RouteScope.REPLICAS);
+        this.context = context;
         this.namespace = Namespace.of(context);
         this.listener = listener;
         this.clock = context.nanoClock();
         this.startNs = clock.nanoTime();
         this.intervalNs = context.get(ROUTE_INTERVAL);
+        lastAnswered = new Lookup();
+        lookups.add(lastAnswered);
     }
 
     @Override
@@ -66,6 +72,10 @@ public final class RouteQueries implements TopicRoutes
             final Route route = new Route(topic, addedCount++, intervalNs);
             routes.put(topic, route);
             schedule(route, 0);
+            if (lookups.size() < MAX_LOOKUPS && routes.size() > lookups.size() * TOPICS_PER_LOOKUP)
+            {
+                lookups.add(new Lookup());
+            }
         }
     }
 
@@ -73,10 +83,9 @@ public final class RouteQueries implements TopicRoutes
     public void remove(final String topic)
     {
         final Route route = routes.remove(topic);
-        if (null != route && route == queried)
+        if (null != route && null != route.lookup)
         {
-            queried = null;
-            query.close();
+            route.lookup.close();
         }
         else if (null != route)
         {
@@ -92,7 +101,7 @@ public final class RouteQueries implements TopicRoutes
         {
             route.pauseNs = Math.min(route.pauseNs, RETRY_NS);
             route.isStale = true;
-            if (route != queried)
+            if (null == route.lookup)
             {
                 schedule(route, Math.min(route.dueNs, route.answeredNs + MIN_PAUSE_NS));
             }
@@ -114,25 +123,10 @@ public final class RouteQueries implements TopicRoutes
     public int poll()
     {
         final long nowNs = clock.nanoTime();
-        final long elapsedNs = nowNs - startNs;
-        if (null == queried && null != first && first.dueNs <= elapsedNs)
+        int workCount = 0;
+        for (int i = 0; i < lookups.size(); i++)
         {
-            queried = first;
-            unschedule(queried);
-            queried.isStale = false;
-            query.begin(namespace.qualify(queried.topic), nowNs);
-        }
-        if (null == queried)
-        {
-            return 0;
-        }
-
-        final int workCount = query.poll(nowNs);
-        if (!query.isPending())
-        {
-            final Route route = queried;
-            queried = null;
-            onAnswer(route, query.result(), elapsedNs);
+            workCount += lookups.get(i).poll(nowNs);
         }
         return workCount;
     }
@@ -140,21 +134,21 @@ public final class RouteQueries implements TopicRoutes
     @Override
     public String nameServers()
     {
-        return query.servers();
+        return lastAnswered.query.servers();
     }
 
     @Override
     public void close()
     {
-        query.close();
+        lookups.forEach(Lookup::close);
         routes.clear();
         schedule.clear();
-        queried = null;
         first = null;
     }
 
-    private void onAnswer(final Route route, final ErrorCode code, final long elapsedNs)
+    private void onAnswer(final Route route, final NameServerQuery<BrokerInfo> query, final long elapsedNs)
     {
+        final ErrorCode code = query.result();
         final boolean isPartial = query.isPartial() || ErrorCode.ROUTE_INCOMPLETE == code;
         if (isPartial)
         {
@@ -178,15 +172,16 @@ public final class RouteQueries implements TopicRoutes
         }
         if (ErrorCode.OK == code || ErrorCode.TOPIC_NOT_FOUND == code)
         {
-            route.brokers.keySet().removeIf((name) -> isGone(route, name, elapsedNs));
+            route.brokers.keySet().removeIf((name) -> isGone(route, name, query.brokers(), elapsedNs));
             route.lackingSinceNs.keySet().retainAll(route.brokers.keySet());
         }
         listener.onRoute(route.topic, ErrorCode.OK == code ? List.copyOf(route.brokers.values()) : List.of(), code);
     }
 
-    private boolean isGone(final Route route, final String brokerName, final long elapsedNs)
+    private boolean isGone(
+        final Route route, final String brokerName, final List<BrokerInfo> answer, final long elapsedNs)
     {
-        return query.brokers().stream().noneMatch((broker) -> brokerName.equals(broker.name())) &&
+        return answer.stream().noneMatch((broker) -> brokerName.equals(broker.name())) &&
             elapsedNs - route.lackingSinceNs.computeIfAbsent(brokerName, (name) -> elapsedNs) >= intervalNs;
     }
 
@@ -204,6 +199,49 @@ public final class RouteQueries implements TopicRoutes
         first = schedule.isEmpty() ? null : schedule.first();
     }
 
+    /** Queries one route at a time. */
+    private final class Lookup
+    {
+        private final NameServerQuery<BrokerInfo> query = Sessions.newQuery(context, RouteScope.REPLICAS);
+        /** Null while no query is pending. */
+        private Route queried;
+
+        private int poll(final long nowNs)
+        {
+            final long elapsedNs = nowNs - startNs;
+            if (null == queried && null != first && first.dueNs <= elapsedNs)
+            {
+                queried = first;
+                unschedule(queried);
+                queried.lookup = this;
+                queried.isStale = false;
+                query.begin(namespace.qualify(queried.topic), nowNs);
+            }
+            if (null == queried)
+            {
+                return 0;
+            }
+
+            final int workCount = query.poll(nowNs);
+            if (!query.isPending())
+            {
+                final Route route = queried;
+                queried = null;
+                route.lookup = null;
+                lastAnswered = this;
+                onAnswer(route, query, elapsedNs);
+            }
+            return workCount;
+        }
+
+        /** The route is not followed any more. */
+        private void close()
+        {
+            queried = null;
+            query.close();
+        }
+    }
+
     /** A topic, its brokers, and when to ask for it. Times count from the start. */
     private static final class Route
     {
@@ -211,6 +249,8 @@ public final class RouteQueries implements TopicRoutes
         private final Map<String, Long> lackingSinceNs = new HashMap<>();
         private final String topic;
         private final long number;
+        /** The lookup that queries it now; null while it is in the schedule. */
+        private Lookup lookup;
         private long dueNs;
         private long answeredNs;
         private long pauseNs;

@@ -5,7 +5,9 @@ import io.perigee.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -33,6 +35,24 @@ class RouteQueriesTest
         brokerCounts.clear();
         passSeconds(60);
         assertEquals(List.of(2, 2), brokerCounts);
+    }
+
+    @Test
+    void shouldQueryManyNewTopicsAtOnce()
+    {
+        servers.modes.put(9876, ScriptedNameServers.Mode.SILENT);
+        IntStream.range(0, 1000).forEach((i) -> routes.add("orders" + i));
+        routes.poll();
+        assertEquals(16, servers.openPorts.size());
+
+        routes.remove("orders0");
+        routes.refresh("orders1");
+        servers.modes.put(9876, ScriptedNameServers.Mode.ANSWERS);
+        servers.openPorts.forEach(ScriptedNameServers.Port::answerLastQuery);
+        IntStream.range(0, 130).forEach((i) -> routes.poll());
+
+        assertEquals(Collections.nCopies(999, 1), brokerCounts);
+        assertEquals(List.of(), servers.openPorts);
     }
 
     private void passSeconds(final int seconds)
