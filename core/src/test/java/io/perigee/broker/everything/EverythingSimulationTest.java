@@ -21,6 +21,13 @@ class EverythingSimulationTest
         assertDoesNotThrow(new EverythingRun(plan, null)::run);
     }
 
+    /** A full disk removes the messages after the start from a follower, at which the new consumer searches. */
+    @Test
+    void shouldNotSearchForAStartAtAFollowerThatHasRemovedIt()
+    {
+        assertDoesNotThrow(new EverythingRun(Plan.draw(1967, List.of(), false), null)::run);
+    }
+
     @Test
     void shouldKeepItsPromisesUnderFaults()
     {

@@ -194,7 +194,11 @@ final class QueueLocator
     private void onFound(final QueueSubscription queue, final Answer answer)
     {
         final StartSearch search = searches.get(queue);
-        if (null != search)
+        if (null != search && answer.queueOffset() <= queue.minOffset() && awaitsMaster(answer.queueOffset()))
+        {
+            pauseEndNs = nowNs + BUSY_NS;
+        }
+        else if (null != search)
         {
             search.queueOffset = answer.queueOffset();
             search.reading = queue.topic().start().nextReading();
@@ -204,7 +208,7 @@ final class QueueLocator
             // An older broker sends no epoch.
             onGroupOffset(queue, answer.queueOffset(), Math.max(0, answer.offsets().resetEpoch()));
         }
-        else if (awaitsMaster(queue, answer.queueOffset()))
+        else if (TopicFilter.LATEST != queue.startOffset() && awaitsMaster(answer.queueOffset()))
         {
             pauseEndNs = nowNs + BUSY_NS;
         }
@@ -215,10 +219,10 @@ final class QueueLocator
     }
 
     /** The retention of a slave may have removed messages that its master still has. */
-    private boolean awaitsMaster(final QueueSubscription queue, final long startOffset)
+    private boolean awaitsMaster(final long startOffset)
     {
         return Connection.MASTER != session.handshake().brokerId() && startOffset > 0 &&
-            TopicFilter.LATEST != queue.startOffset() && nowNs - openedNs < MASTER_WAIT_NS;
+            nowNs - openedNs < MASTER_WAIT_NS;
     }
 
     /** The broker has reported where the group is in a queue. */
