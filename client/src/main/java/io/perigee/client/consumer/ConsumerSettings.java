@@ -313,8 +313,8 @@ abstract class ConsumerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the listener that is told whether each key pattern that the consumer adds to its
-     * {@linkplain MessageSelector#byKeys key filter} has taken effect or was refused.
+     * Set the listener for changes of the consumer's {@linkplain MessageSelector#byKeys key filter}. It is called when
+     * an added key pattern takes effect, or is refused.
      *
      * @param watchListener null for none.
      */

@@ -3,9 +3,9 @@ package io.perigee.client.consumer;
 import io.perigee.client.exception.MQClientException;
 
 /**
- * Is told whether each key pattern that a consumer adds to its
- * {@linkplain MessageSelector#byKeys key filter (watch list)} has taken effect or was refused. One thread of the
- * consumer calls this listener, possibly while other threads run the message listener.
+ * Receives the result of each key pattern that a consumer adds to its
+ * {@linkplain MessageSelector#byKeys key filter (watch list)}: the pattern takes effect, or is refused. One thread of
+ * the consumer calls this listener, possibly while other threads run the message listener.
  */
 public interface WatchListener
 {
