@@ -32,6 +32,10 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
@@ -61,7 +65,7 @@
       <artifactId>opentracing-api</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only to compile against: the user names the jars of Kafka, NATS and RocketMQ. -->
+    <!-- Only to compile against: the jars of Kafka, NATS and RocketMQ are fetched for a run. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
@@ -125,6 +129,21 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- The rig fetches a peer with these files. -->
+      <resource>
+        <directory>.</directory>
+        <targetPath>peers</targetPath>
+        <includes>
+          <include>kafka/pom.xml</include>
+          <include>nats/pom.xml</include>
+          <include>rocketmq/pom.xml</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -24,6 +24,7 @@ import java.util.concurrent.Callable;
 @Command(
     name = "append",
     mixinStandardHelpOptions = true,
+    hidden = true,
     description = {
         "Compare the append of a 100-byte message with a bare copy and CRC32C of a whole record.",
         "The append writes the header, chained CRC, copy into the log and ConsumeQueue entry. JMH runs both in turn.",

@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.ClientContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.perf.load.DisturbanceProcess;
+import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.Namespaces;
 import io.perigee.perf.process.RigCredentials;
 import io.perigee.perf.process.Topology;

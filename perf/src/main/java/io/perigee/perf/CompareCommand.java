@@ -3,6 +3,7 @@ package io.perigee.perf;
 import io.perigee.perf.compare.Comparison;
 import io.perigee.perf.compare.Row;
 import io.perigee.perf.compare.Rows;
+import io.perigee.perf.process.JvmFlags;
 import io.perigee.testkit.process.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * The command {@code perf compare}: Perigee beside its peers, in pairs of runs.
@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 @Command(
     name = "compare",
     mixinStandardHelpOptions = true,
-    description = "Compare Perigee with Aeron Archive, Aeron Cluster, RocketMQ and a release; prints Markdown.",
-    footer = {"", "All rows take about six hours with the defaults. A missed bound is no failure."})
+    description = "Measure a table of loads beside Aeron, RocketMQ or a release.",
+    footer = {"", "All rows take about seven hours with the defaults."})
 final class CompareCommand implements Callable<Integer>
 {
     @Option(names = "--rows", paramLabel = "NAME", split = ",",
@@ -32,11 +32,11 @@ final class CompareCommand implements Callable<Integer>
         "live, mixed, mixed-sync, mixed-lasting, placed, tail, latency, sync-placed, classic-placed, cold, " +
         "cold-archive, classic-cold, warm, warm-placed, warm-throughput, classic, polling, idle, idle-baseline, " +
         "sync, classic-async, classic-sync, raft, raft-throughput, raft-large, raft-durable, raft-cold, raft-burst, " +
-        "raft-merged, slave, loss, mirror (default: all of these); with --rocketmq-lib also gateway, gateway-sync")
+        "raft-merged, slave, loss, mirror (default: all of these); also gateway, gateway-sync")
     private List<String> names;
 
     @Option(names = "--baseline", paramLabel = "DIR",
-        description = "distribution or built checkout of version 0.2 or later; the bounds refer to 0.3")
+        description = "distribution or built checkout of version 0.2 or later")
     private Path baseline;
 
     @Option(names = "--rocketmq-lib", paramLabel = "DIR",
@@ -59,13 +59,13 @@ final class CompareCommand implements Callable<Integer>
     public Integer call()
     {
         check();
-        final List<Row> own = Rows.all(silenceNs);
-        final List<Row> gateway = Rows.gateway(rocketMqLib);
-        final List<Row> table = Stream.concat(own.stream(), gateway.stream()).toList();
-        final List<Row> chosen = null != names ? runs.named(table, names) : rocketMqLib.isEmpty() ? own : gateway;
-        if (chosen.stream().anyMatch(gateway::contains))
+        final List<Row> table = Rows.read("compare",
+            (side) -> PairedRuns.withJars(side.silenceNs() > 0 ? side.silenceNs(silenceNs) : side, rocketMqLib));
+        final List<Row> chosen = null != names ? runs.named(table, names) :
+            table.stream().filter((row) -> row.subject().settings().isRocketMq() != rocketMqLib.isEmpty()).toList();
+        if (chosen.stream().anyMatch((row) -> row.subject().settings().isRocketMq()))
         {
-            prepareRocketMq();
+            runs.defaultWarmup(RigOptions.ROCKETMQ_WARMUP_NS);
         }
         final List<String> leftOut = chosen.stream()
             .filter((row) -> null == baseline && row.needsBaseline()).map(Row::name).distinct().toList();
@@ -100,19 +100,13 @@ final class CompareCommand implements Callable<Integer>
         return null != names || !row.subject().settings().isImpaired() || Shell.isRoot();
     }
 
-    private void prepareRocketMq()
-    {
-        if (rocketMqLib.isEmpty())
-        {
-            throw runs.invalid("the rows of the gateway need --rocketmq-lib DIR, the jars of RocketMQ 5");
-        }
-        RigOptions.checkRocketMqLib(spec, rocketMqLib);
-        runs.defaultWarmup(RigOptions.ROCKETMQ_WARMUP_NS);
-    }
-
     private void check()
     {
         runs.check();
+        if (!rocketMqLib.isEmpty())
+        {
+            RigOptions.checkRocketMqLib(spec, rocketMqLib);
+        }
         runs.checkTime("--silence", silenceNs, TimeUnit.SECONDS.toMillis(1));
         baselineFlags = runs.baselineFlags(baseline);
     }

@@ -1,6 +1,7 @@
 package io.perigee.perf;
 
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.Quantity;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

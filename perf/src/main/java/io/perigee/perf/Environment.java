@@ -1,6 +1,7 @@
 package io.perigee.perf;
 
-import io.perigee.testkit.process.Shell;
+import io.perigee.perf.scenario.LoadDescription;
+import io.perigee.server.terminal.BuildVersion;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -8,7 +9,8 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
@@ -17,6 +19,7 @@ import java.util.List;
 final class Environment
 {
     private static final String UNKNOWN = "unknown";
+    private static final String MODIFIED = "-modified";
 
     private Environment()
     {
@@ -26,25 +29,37 @@ final class Environment
      * Describe this machine and this build.
      *
      * @param jvmFlags      of the measured processes.
-     * @param dataDirectory whose file system is named.
+     * @param dataDirectory whose file system is named; null for the temporary one.
      */
     static ObjectNode describe(final List<String> jvmFlags, final Path dataDirectory)
     {
         final ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.put("jdk", System.getProperty("java.vm.name") + " " + System.getProperty("java.runtime.version"));
-        node.put("jvmFlags", String.join(" ", jvmFlags));
+        node.put("jvmFlags", LoadDescription.withoutSecrets(String.join("\n", jvmFlags)).replace('\n', ' '));
         node.put("cpu", firstValue(Path.of("/proc/cpuinfo"), "model name"));
         node.put("cores", Runtime.getRuntime().availableProcessors());
         node.put("kernel", System.getProperty("os.name") + " " + System.getProperty("os.version"));
         node.put("clock", firstLine(Path.of("/sys/devices/system/clocksource/clocksource0/current_clocksource")));
         node.put("governor", firstLine(Path.of("/sys/devices/system/cpu/cpu0/cpufreq/scaling_governor")));
         node.put("loadAverage", firstLine(Path.of("/proc/loadavg")));
-        node.put("fileSystem", fileSystem(dataDirectory));
-        final String sha = command("git", "rev-parse", "HEAD");
-        final ObjectNode git = node.putObject("git");
-        git.put("sha", sha.isEmpty() ? UNKNOWN : sha);
-        git.put("dirty", !command("git", "status", "--porcelain", "--untracked-files=no").isEmpty());
+        node.put("fileSystem", fileSystem(dataPlace(dataDirectory)));
+        node.put("time", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+        node.put("version", BuildVersion.current());
+        final String commit = BuildVersion.commit();
+        node.putObject("git").put("sha", commit.replace(MODIFIED, "")).put("dirty", commit.endsWith(MODIFIED));
         return node;
+    }
+
+    /** The nearest directory that exists. */
+    static Path dataPlace(final Path dataDirectory)
+    {
+        Path place = (null == dataDirectory ? Path.of(System.getProperty("java.io.tmpdir")) : dataDirectory)
+            .toAbsolutePath();
+        while (!Files.exists(place))
+        {
+            place = place.getParent();
+        }
+        return place;
     }
 
     private static String fileSystem(final Path directory)
@@ -83,16 +98,5 @@ final class Environment
         {
             return List.of();
         }
-    }
-
-    /** Empty if there is no such command, or no repository here. */
-    private static String command(final String... words)
-    {
-        if (!Shell.has(words[0]))
-        {
-            return "";
-        }
-        final Shell.Result result = Shell.execute(List.of(words), Duration.ofSeconds(5));
-        return 0 == result.exitCode() ? result.output().trim() : "";
     }
 }

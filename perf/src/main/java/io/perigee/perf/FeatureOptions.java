@@ -1,14 +1,18 @@
 package io.perigee.perf;
 
-import io.perigee.perf.compare.Rows;
+import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.Workspace;
+import io.perigee.perf.scenario.Carrier;
+import io.perigee.perf.scenario.LatencySummary;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.UseCase;
+import io.perigee.perf.scenario.Workload;
 import io.perigee.testkit.process.RunException;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.JsonNode;
 
+import java.util.List;
+import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /**
@@ -42,18 +46,40 @@ final class FeatureOptions
         return durationNs;
     }
 
-    /** Do one run, and return its result. */
-    JsonNode measure(final UseCase useCase, final UnaryOperator<LoadSettings> load)
+    /** Do some runs, each against a new broker. */
+    RunSeries measure(final UseCase useCase, final int runs, final UnaryOperator<LoadSettings> load)
     {
         try (Workspace workspace = new Workspace())
         {
-            final LoadResult result = new Rig(workspace, new JvmFlags(jvmOptions), null, null)
-                .run(load.apply(Rows.async().useCase(useCase).warmupNs(warmUpNs).durationNs(durationNs)));
-            if (result.isFailed())
+            final RunSeries series = new RunSeries(load.apply(new LoadSettings().workload(Workload.E2E)
+                .carrier(Carrier.IPC).flush("async").threading("shared").idle(null).useCase(useCase)
+                .warmupNs(warmUpNs).durationNs(durationNs)), useCase.label());
+            new Rig(workspace, new JvmFlags(jvmOptions), null, null).fill(List.of(series), runs);
+            if (series.isFailed())
             {
-                throw new RunException(result.failure());
+                throw new RunException(series.results().get(series.results().size() - 1).failure());
             }
-            return result.json();
+            return series;
         }
+    }
+
+    /** @param latency name of a {@link LatencySummary} in the result. */
+    static double p50(final LoadResult result, final String latency)
+    {
+        return result.json().path(latency).path("p50").asDouble();
+    }
+
+    /** @param latencies names of a {@link LatencySummary} in the results. */
+    static void printLatencies(final String title, final RunSeries series, final String... latencies)
+    {
+        System.out.printf(Locale.ROOT, "%s  (us, medians of %d runs)%n%-10s", title, series.passed().size(), "");
+        LatencySummary.NAMES.forEach((name) -> System.out.printf("%10s", name));
+        for (final String latency : latencies)
+        {
+            System.out.printf("%n%-10s", latency.replaceAll("(?=[A-Z])", " ").toLowerCase(Locale.ROOT));
+            LatencySummary.NAMES.forEach((name) -> System.out.printf(Locale.ROOT, "%10.1f",
+                series.spread((result) -> result.json().path(latency).path(name).asDouble()).median()));
+        }
+        System.out.println();
     }
 }

@@ -1,6 +1,7 @@
 package io.perigee.perf;
 
 import io.perigee.perf.load.FilterLoad;
+import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.Spread;
 import io.perigee.perf.scenario.UseCase;
 import picocli.CommandLine.Command;
@@ -9,13 +10,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-import tools.jackson.databind.JsonNode;
 
 import java.util.Locale;
 import java.util.concurrent.Callable;
 
+import static io.perigee.perf.FeatureOptions.p50;
 import static io.perigee.perf.FeatureOptions.verdict;
-import static io.perigee.perf.FeatureRuns.p50;
 
 /**
  * The command {@code perf filter}: how fast a SQL filter examines messages, and what that costs a tail subscriber.
@@ -23,6 +23,7 @@ import static io.perigee.perf.FeatureRuns.p50;
 @Command(
     name = "filter",
     mixinStandardHelpOptions = true,
+    hidden = true,
     description = {
         "Measure a SQL filter that passes 1 in 1,000 stored messages, and the latency of a tail subscriber beside it.",
         "The filter runs for half of the time. Each run has a new broker in async flush, over shared memory.",
@@ -49,37 +50,30 @@ final class FilterCommand implements Callable<Integer>
     @Mixin
     private FeatureOptions options;
 
-    @Mixin
-    private FeatureRuns runs;
+    @Option(names = "--runs", paramLabel = "N", defaultValue = "5",
+        description = "number of runs (default: ${DEFAULT-VALUE})")
+    private int runs;
 
     @Override
     public Integer call()
     {
-        if (runs.count() < 1 || rate < 1 || options.durationNs() < 1 || backlog < 1 || backlog > MAX_BACKLOG ||
+        if (runs < 1 || rate < 1 || options.durationNs() < 1 || backlog < 1 || backlog > MAX_BACKLOG ||
             0 != backlog % FilterLoad.PERIOD)
         {
             throw new ParameterException(spec.commandLine(), "--runs, --rate and --duration must be more than 0, " +
                 "and --backlog a multiple of " + FilterLoad.PERIOD + " up to " + MAX_BACKLOG);
         }
 
-        runs.measure("filter", this::measure, (result) -> String.format(
-            Locale.ROOT, "%,.0f examined/s, p50 alone %.1f us, beside %.1f us",
-            examined(result), p50(result, "alone"), p50(result, "beside")));
-        return report();
+        return report(options.measure(UseCase.FILTER, runs, (load) -> load.messages(backlog).rate(rate)));
     }
 
-    private JsonNode measure()
+    private int report(final RunSeries series)
     {
-        return options.measure(UseCase.FILTER, (load) -> load.messages(backlog).rate(rate));
-    }
-
-    private int report()
-    {
-        runs.printHeading(String.format(Locale.ROOT, "filter  backlog %,d  tail %,d/s  ipc", backlog, rate));
-        runs.printRow("alone", "alone");
-        runs.printRow("beside", "beside");
-        final Spread examined = runs.spread(FilterCommand::examined);
-        final Spread ratio = runs.spread((result) -> p50(result, "beside") / p50(result, "alone"));
+        FeatureOptions.printLatencies(
+            String.format(Locale.ROOT, "filter  backlog %,d  tail %,d/s  ipc", backlog, rate),
+            series, "alone", "beside");
+        final Spread examined = series.spread(FilterCommand::examined);
+        final Spread ratio = series.spread((result) -> p50(result, "beside") / p50(result, "alone"));
         final boolean isFast = examined.median() >= MIN_EXAMINED_PER_SECOND;
         final boolean isFair = ratio.median() <= MAX_RATIO;
         System.out.printf(Locale.ROOT,
@@ -90,8 +84,8 @@ final class FilterCommand implements Callable<Integer>
         return isFast && isFair ? 0 : 1;
     }
 
-    private static double examined(final JsonNode result)
+    private static double examined(final LoadResult result)
     {
-        return result.path("examinedPerSecond").asDouble();
+        return result.json().path("examinedPerSecond").asDouble();
     }
 }

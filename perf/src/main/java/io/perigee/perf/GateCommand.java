@@ -4,7 +4,7 @@ import io.perigee.perf.gate.Build;
 import io.perigee.perf.gate.GateReport;
 import io.perigee.perf.gate.LiveRuns;
 import io.perigee.perf.gate.Scenario;
-import io.perigee.perf.gate.TextFiles;
+import io.perigee.perf.process.TextFiles;
 import io.perigee.perf.process.Workspace;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -21,6 +21,7 @@ import static io.perigee.perf.FeatureOptions.verdict;
 @Command(
     name = "last-value",
     mixinStandardHelpOptions = true,
+    hidden = true,
     description = {
         "Measure snapshots of last values, and how stale the values of a slow subscriber with conflation get.",
         "A new broker in async flush is reached over shared memory. The exit code is 1 above a bound."})
@@ -75,8 +76,9 @@ final class LastValueCommand implements Callable<Integer>
                 MAX_KEYS + ", and --size " + MIN_SIZE_BYTES + " to " + MAX_SIZE_BYTES);
         }
 
-        return report(options.measure(UseCase.LAST_VALUES,
-            (load) -> load.sizeBytes((int)sizeBytes).messages(snapshotKeys).rate(rate).conflation(keys, takeRate)));
+        return report(options.measure(UseCase.LAST_VALUES, 1,
+            (load) -> load.sizeBytes((int)sizeBytes).messages(snapshotKeys).rate(rate).conflation(keys, takeRate))
+            .passed().get(0).json());
     }
 
     private int report(final JsonNode result)

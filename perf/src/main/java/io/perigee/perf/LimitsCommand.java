@@ -15,7 +15,8 @@ import java.util.List;
     name = "limits",
     mixinStandardHelpOptions = true,
     description = {
-        "Measure the limits of this machine: raw Aeron, append and force, page cache, hand-off of threads, copies.",
+        "Measure the limits of this machine, without Perigee.",
+        "They are raw Aeron, append and force, page cache, hand-off of threads, and copies.",
         "Processes, threads, idle strategies and histograms are those of Perigee, so the results are comparable."})
 final class LimitsCommand extends RigCommand
 {

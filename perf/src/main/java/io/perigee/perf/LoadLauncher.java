@@ -1,11 +1,16 @@
 package io.perigee.perf;
 
+import io.perigee.perf.load.Hosts;
 import io.perigee.perf.load.LoadProcess;
+import io.perigee.perf.load.RunWatch;
+import io.perigee.perf.process.JvmFlags;
+import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
 import io.perigee.testkit.process.ChildProcess;
 import io.perigee.testkit.process.RunException;
+import org.agrona.collections.MutableInteger;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.nio.file.Path;
@@ -19,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 final class LoadLauncher
 {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
-    private static final long SPARE_NS = TimeUnit.SECONDS.toNanos(120);
+    private static final long SPARE_NS = TimeUnit.SECONDS.toNanos(300);
     /** Lower bound of a closed loop, which limits the time of a fixed number of messages. */
     private static final long MIN_THROUGHPUT = 10_000;
 
@@ -37,7 +42,14 @@ final class LoadLauncher
         try (ChildProcess load = start(
             "the load", LoadProcess.class, settings.isSingleJvm() && settings.isEpsilon(), settings, "load"))
         {
-            final int exitCode = load.awaitExit(Duration.ofNanos(timeoutNs(settings)));
+            final MutableInteger shown = new MutableInteger();
+            final int exitCode = load.awaitExit(Duration.ofNanos(timeoutNs(settings)), () -> load.lines().stream()
+                .filter((line) -> line.startsWith(RunWatch.PROGRESS)).skip(shown.get())
+                .forEach((line) ->
+                {
+                    shown.increment();
+                    System.err.println("  " + line.substring(RunWatch.PROGRESS.length()));
+                }));
             if (0 != exitCode)
             {
                 throw new RunException("the load failed with exit code " + exitCode + load.tail());
@@ -58,18 +70,24 @@ final class LoadLauncher
     {
         final Path settingsFile = settings.resultDirectory().resolve(fileName + ".properties");
         settings.write(settingsFile);
+        // A running broker may need the token or the credentials that this command has got.
+        final List<String> clientSettings = System.getProperties().stringPropertyNames().stream()
+            .filter((key) -> key.startsWith("perigee.client.")).map((key) -> "-D" + key + "=" + System.getProperty(key))
+            .toList();
         return new ChildProcess(
             name,
-            jvmFlags.command(isEpsilon, List.of(), mainClass.getName(), List.of(settingsFile.toString())),
+            jvmFlags.command(isEpsilon, clientSettings, mainClass.getName(), List.of(settingsFile.toString())),
             settings.resultDirectory().resolve(fileName + ".log"));
     }
 
     private static long timeoutNs(final LoadSettings settings)
     {
-        final long messagesNs = settings.messages() * TimeUnit.SECONDS.toNanos(1) / MIN_THROUGHPUT;
+        final long messagesNs = (settings.messages() + 2L * settings.get(LoadCount.BACKLOG)) *
+            (TimeUnit.SECONDS.toNanos(1) / MIN_THROUGHPUT);
         final int steps = LoadStep.maxCount(settings);
         // A closed or late loop may exceed its duration; only a hanging one is ended.
         return 3 * (steps * (settings.durationNs() + LoadStep.FURTHER_WARMUP_NS) + settings.warmupNs()) +
-            settings.silenceNs() + messagesNs + SPARE_NS;
+            settings.silenceNs() + messagesNs + SPARE_NS +
+            (settings.hasSeveralHosts() ? Hosts.JOIN_TIMEOUT.toNanos() : 0);
     }
 }

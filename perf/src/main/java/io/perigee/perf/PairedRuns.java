@@ -4,12 +4,12 @@ import io.perigee.perf.compare.Comparison;
 import io.perigee.perf.compare.Method;
 import io.perigee.perf.compare.Row;
 import io.perigee.perf.compare.Side;
+import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.RateSearch;
 import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.thread.CoreLayout;
 import io.perigee.transport.thread.ThreadPlacement;
@@ -22,7 +22,6 @@ import tools.jackson.databind.JsonNode;
 import java.io.File;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +35,6 @@ final class PairedRuns
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     private static final int MAX_PAIRS = 1000;
-    private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(2);
 
     @Option(names = "--pairs", paramLabel = "N", defaultValue = "9",
         description = "runs of each side, in turn and in new JVMs (default: ${DEFAULT-VALUE})")
@@ -129,6 +127,16 @@ final class PairedRuns
         }
     }
 
+    /** Give a side of a peer the jars that an option names. Without the option, Maven fetches them. */
+    static LoadSettings withJars(final LoadSettings side, final String directory)
+    {
+        if (directory.isEmpty() || side.peerLib().isEmpty() && !side.isRocketMq())
+        {
+            return side;
+        }
+        return side.isRocketMq() ? side.rocketMqLib(directory) : side.peerLib(directory);
+    }
+
     /** Has no effect if the user has chosen one. */
     void defaultWarmup(final long timeNs)
     {
@@ -214,12 +222,6 @@ final class PairedRuns
 
     private LoadResult run(final Side side, final LoadSettings settings, final JvmFlags baselineFlags)
     {
-        // Neither dirty pages nor deletions of the run before may slow this one.
-        if (Shell.has("sync"))
-        {
-            Shell.execute(List.of("sync", "-f", dataPlace().toString()), SYNC_TIMEOUT);
-        }
-
         final JvmFlags jvmFlags = side.isBaseline() ? baselineFlags : new JvmFlags("");
         try (Workspace workspace = new Workspace())
         {
@@ -232,14 +234,9 @@ final class PairedRuns
         }
     }
 
-    private Path dataPlace()
-    {
-        return null == dataParent ? Path.of(System.getProperty("java.io.tmpdir")) : dataParent;
-    }
-
     JsonNode environment()
     {
-        return Environment.describe(List.of(), dataPlace());
+        return Environment.describe(List.of(), dataParent);
     }
 
     String machine()

@@ -1,12 +1,15 @@
 package io.perigee.perf;
 
-import io.perigee.perf.gate.TextFiles;
+import io.perigee.perf.process.JvmFlags;
+import io.perigee.perf.process.PeerJars;
+import io.perigee.perf.process.TextFiles;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.server.FreePorts;
 import io.perigee.testkit.process.ChildProcess;
 import io.perigee.testkit.process.ProcessCluster;
+import io.perigee.testkit.process.RunException;
 import io.perigee.testkit.process.Shell;
 
 import java.io.File;
@@ -46,6 +49,7 @@ final class PeerRig
         transaction.state.log.min.isr=1
         group.coordinator.append.linger.ms=0
         add.partitions.to.txn.retry.backoff.ms=1
+        message.max.bytes=8388608
         """;
 
     private final int port = FreePorts.find(HOST, 2);
@@ -57,7 +61,11 @@ final class PeerRig
     {
         this.jvmFlags = jvmFlags;
         this.settings = settings.nameserver(HOST + ":" + port);
-        jars = settings.peerLib() + File.separator + "*";
+        if (Peer.NATS == settings.peer())
+        {
+            checkNats();
+        }
+        jars = PeerJars.of(settings.peer().label(), settings.peerLib()) + File.separator + "*";
     }
 
     LoadResult run()
@@ -91,10 +99,30 @@ final class PeerRig
         }
     }
 
+    private void checkNats()
+    {
+        if (!Shell.has(NATS_SERVER))
+        {
+            throw new RunException(NATS_SERVER + " is not on the PATH: install it, as with 'apt install nats-server'");
+        }
+        if (isSync() && Shell.run(List.of(NATS_SERVER, "-v")).matches("(?s).*v2\\.\\d\\..*"))
+        {
+            throw new RunException(NATS_SERVER + " syncs each write only from version 2.10 on: install a newer one, " +
+                "or use --flush async");
+        }
+    }
+
+    private boolean isSync()
+    {
+        return "sync".equals(settings.flush());
+    }
+
     private List<String> natsCommand()
     {
-        return List.of(Shell.path(NATS_SERVER), "--addr", HOST, "--port", Integer.toString(port),
-            "--jetstream", "--store_dir", settings.dataDirectory().toString());
+        final Path file = settings.resultDirectory().resolve("nats.conf");
+        TextFiles.replace(file, "max_payload: 8MB\n" + (isSync() ? "jetstream { sync_interval: always }\n" : ""));
+        return List.of(Shell.path(NATS_SERVER), "--config", file.toString(), "--addr", HOST, "--port",
+            Integer.toString(port), "--jetstream", "--store_dir", settings.dataDirectory().toString());
     }
 
     /** Format the data directory, and return the command of the server. */
@@ -102,7 +130,8 @@ final class PeerRig
     {
         final Path file = settings.resultDirectory().resolve("kafka.properties");
         TextFiles.replace(file,
-            KAFKA_SETTINGS.formatted(settings.nameserver(), HOST + ":" + (port + 1), settings.dataDirectory()));
+            KAFKA_SETTINGS.formatted(settings.nameserver(), HOST + ":" + (port + 1), settings.dataDirectory()) +
+            (isSync() ? "log.flush.interval.messages=1\n" : ""));
         final JvmFlags kafka = jvmFlags.after(jars);
         Shell.run(kafka.command(false, List.of("-XX:TieredStopAtLevel=1"), "kafka.tools.StorageTool",
             List.of("format", "--cluster-id", KAFKA_CLUSTER_ID, "--config", file.toString())));

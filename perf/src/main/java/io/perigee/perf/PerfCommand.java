@@ -19,6 +19,7 @@ import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 
 /**
  * The command {@code perigee perf}: measures Perigee and the machine.
@@ -28,14 +29,15 @@ import java.nio.file.Path;
     mixinStandardHelpOptions = true,
     exitCodeOnInvalidInput = GateOptions.USAGE,
     subcommands = {
-        RunCommand.class, ThroughputCommand.class, LimitsCommand.class, SoakCommand.class, AppendCommand.class,
-        RequestCommand.class, FilterCommand.class, LastValueCommand.class, StepsCommand.class, WatchCommand.class,
-        CompareCommand.class, SweepCommand.class, GateCommand.class, CalibrateCommand.class},
-    description = "Measure latency and throughput, and compare them with the limits of the machine.",
+        RunCommand.class, DiffCommand.class, GateCommand.class, CalibrateCommand.class, ThroughputCommand.class,
+        LimitsCommand.class, CompareCommand.class, SweepCommand.class, SoakCommand.class, AppendCommand.class,
+        RequestCommand.class, FilterCommand.class, LastValueCommand.class, StepsCommand.class, WatchCommand.class},
+    description = "Measure latency and throughput. Try: perigee perf run orders --out results",
     footer = {
+        "Features have these: soak, append, request, filter, last-value, steps, watch.",
         "",
-        "Exit codes: 0 all runs counted, 1 a run failed (rate missed by more than 0.1 %%, or messages lost), 2 usage,",
-        "            64 no such command, 130 interrupted. gate and calibrate have their own."})
+        "Exit codes: 0 all runs counted, 1 a run failed, 2 usage, 64 no such command,",
+        "            130 interrupted. gate and calibrate have their own."})
 public final class PerfCommand implements Runnable
 {
     private static final int HELP_WIDTH = 110;
@@ -74,6 +76,19 @@ public final class PerfCommand implements Runnable
             .setUsageHelpWidth(HELP_WIDTH)
             .setParameterExceptionHandler((exception, args) -> onUsage(exception))
             .setExecutionExceptionHandler((exception, failed, parsed) -> onFailure(exception, failed));
+    }
+
+    /** Read an input, and report an {@link IllegalArgumentException} as a mistake of the user. */
+    static <T> T checked(final CommandSpec spec, final Supplier<T> reader)
+    {
+        try
+        {
+            return reader.get();
+        }
+        catch (final IllegalArgumentException exception)
+        {
+            throw new ParameterException(spec.commandLine(), exception.getMessage(), exception);
+        }
     }
 
     static int onFailure(final Exception exception, final CommandLine failed) throws Exception

@@ -1,5 +1,6 @@
 package io.perigee.perf;
 
+import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.Spread;
 import io.perigee.perf.scenario.UseCase;
 import io.perigee.testkit.process.RunException;
@@ -9,13 +10,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-import tools.jackson.databind.JsonNode;
 
 import java.util.Locale;
 import java.util.concurrent.Callable;
 
+import static io.perigee.perf.FeatureOptions.p50;
 import static io.perigee.perf.FeatureOptions.verdict;
-import static io.perigee.perf.FeatureRuns.p50;
 
 /**
  * The command {@code perf request}: the round trip of a request, as a multiple of its way to the responder.
@@ -23,6 +23,7 @@ import static io.perigee.perf.FeatureRuns.p50;
 @Command(
     name = "request",
     mixinStandardHelpOptions = true,
+    hidden = true,
     description = {
         "Measure the round trip of requests over shared memory, open loop, beside their one-way latency.",
         "Each run has a new broker in async flush. The exit code is 1 above the bound."})
@@ -47,50 +48,47 @@ final class RequestCommand implements Callable<Integer>
     @Mixin
     private FeatureOptions options;
 
-    @Mixin
-    private FeatureRuns runs;
+    @Option(names = "--runs", paramLabel = "N", defaultValue = "5",
+        description = "number of runs (default: ${DEFAULT-VALUE})")
+    private int runs;
 
     @Override
     public Integer call()
     {
-        if (runs.count() < 1 || rate < 1 || sizeBytes < Long.BYTES || sizeBytes > MAX_SIZE_BYTES)
+        if (runs < 1 || rate < 1 || sizeBytes < Long.BYTES || sizeBytes > MAX_SIZE_BYTES)
         {
             throw new ParameterException(spec.commandLine(),
                 "--runs and --rate must be at least 1, and --size " + Long.BYTES + " to " + MAX_SIZE_BYTES);
         }
 
-        runs.measure("request", this::measure, (result) -> String.format(
-            Locale.ROOT, "one way %.1f us, round trip %.1f us, ratio %.2f",
-            p50(result, "oneWay"), p50(result, "roundTrip"), ratio(result)));
-        return report();
-    }
-
-    private JsonNode measure()
-    {
-        final JsonNode result = options.measure(UseCase.REQUESTS, (load) -> load.rate(rate).sizeBytes((int)sizeBytes));
-        if (result.path("replies").asLong() != result.path("requests").asLong() || result.path("failures").asLong() > 0)
+        final RunSeries series =
+            options.measure(UseCase.REQUESTS, runs, (load) -> load.rate(rate).sizeBytes((int)sizeBytes));
+        for (final LoadResult result : series.passed())
         {
-            throw new RunException("not every request has had a reply: " + result);
+            if (!result.json().path("replies").equals(result.json().path("requests")))
+            {
+                throw new RunException("not every request has had a reply: " + result.json());
+            }
         }
-        return result;
+        return report(series);
     }
 
-    private int report()
+    private int report(final RunSeries series)
     {
-        runs.printHeading(String.format(Locale.ROOT, "request  %,d/s x %d B  ipc  flush async", rate, sizeBytes));
-        runs.printRow("one way", "oneWay");
-        runs.printRow("round trip", "roundTrip");
-        final Spread ratio = runs.spread(RequestCommand::ratio);
+        FeatureOptions.printLatencies(
+            String.format(Locale.ROOT, "request  %,d/s x %d B  ipc  flush async", rate, sizeBytes),
+            series, "oneWay", "roundTrip");
+        final Spread ratio = series.spread(RequestCommand::ratio);
         final boolean isGood = ratio.median() <= MAX_RATIO;
         System.out.printf(Locale.ROOT,
             "allocated by requester and responder  %.2f B/request%n" +
             "ratio of p50  %.2f  (min..max %.2f..%.2f; bound %.1f)  %s%n",
-            runs.spread((result) -> result.path("allocatedBytesPerRequest").asDouble()).median(),
+            series.spread((result) -> result.json().path("allocatedBytesPerRequest").asDouble()).median(),
             ratio.median(), ratio.min(), ratio.max(), MAX_RATIO, verdict(isGood));
         return isGood ? 0 : 1;
     }
 
-    private static double ratio(final JsonNode result)
+    private static double ratio(final LoadResult result)
     {
         return p50(result, "roundTrip") / p50(result, "oneWay");
     }

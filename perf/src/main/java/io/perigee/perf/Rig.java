@@ -1,19 +1,25 @@
 package io.perigee.perf;
 
+import io.perigee.perf.compare.Runner;
 import io.perigee.perf.load.AeronProcess;
 import io.perigee.perf.load.ClusterChannels;
+import io.perigee.perf.process.JvmFlags;
+import io.perigee.perf.process.PeerJars;
 import io.perigee.perf.process.RigCredentials;
 import io.perigee.perf.process.Topology;
 import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.IntervalLog;
+import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.LoadText;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.server.FreePorts;
 import io.perigee.testkit.process.ChildProcess;
 import io.perigee.testkit.process.ProcessCluster;
 import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shell;
 import io.perigee.testkit.process.Shutdown;
 import org.agrona.IoUtil;
 
@@ -21,10 +27,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * Runs load processes, each against a fresh broker, peer or echo, and collects their results.
@@ -34,12 +40,15 @@ final class Rig
     private static final int AERON_PORTS = 2;
     /** Now and then a member of a new Aeron Cluster does not become ready. */
     private static final int MAX_CLUSTER_STARTS = 3;
+    private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(2);
 
     private final Workspace workspace;
-    private final JvmFlags jvmFlags;
-    private final LoadLauncher launcher;
+    private final JvmFlags commonFlags;
     private final Path dataParent;
     private final Path outDirectory;
+    /** Those of the current run. */
+    private JvmFlags jvmFlags;
+    private LoadLauncher launcher;
     private Path longLogDirectory;
     private RigCredentials credentials;
     private int runNumber;
@@ -55,8 +64,7 @@ final class Rig
     Rig(final Workspace workspace, final JvmFlags jvmFlags, final Path dataParent, final Path outDirectory)
     {
         this.workspace = workspace;
-        this.jvmFlags = jvmFlags;
-        this.launcher = new LoadLauncher(jvmFlags);
+        this.commonFlags = jvmFlags;
         this.dataParent = dataParent;
         this.outDirectory = outDirectory;
     }
@@ -76,63 +84,65 @@ final class Rig
     /** Run one load once, and print nothing. */
     LoadResult run(final LoadSettings settings)
     {
-        return run(new RunSeries(settings), 1);
+        return run(new RunSeries(settings, seriesName(settings)));
     }
 
-    /**
-     * Run several loads in turn, so that changes of the machine affect all of them. Every other round is in reverse
-     * order, so that none always follows the same one.
-     *
-     * @param loads to run.
-     * @param runs  number of runs of each load.
-     * @return a series for each load, in their order.
-     */
+    /** Run loads in turn, so many times each, and return a series for each in their order. */
     List<RunSeries> runAlternately(final List<LoadSettings> loads, final int runs)
     {
-        final List<RunSeries> allSeries = loads.stream().map(RunSeries::new).toList();
-        final List<RunSeries> order = new ArrayList<>(allSeries);
-        for (int run = 1; run <= runs; run++, Collections.reverse(order))
-        {
-            for (final RunSeries series : order)
-            {
-                final LoadResult result = run(series, run);
-                System.err.println(
-                    name(series.settings()) + " " + run + "/" + runs + "  " + RigTable.oneLine(result));
-                if (result.isFailed() && !result.hasBegun())
-                {
-                    // Nothing was sent, and the next run would fail in the same way.
-                    return allSeries;
-                }
-            }
-        }
+        final List<RunSeries> all = loads.stream().map((load) -> new RunSeries(load, seriesName(load))).toList();
+        fill(all, runs);
+        return all;
+    }
 
-        for (final RunSeries series : allSeries)
+    /** Add so many runs to each series, in turn, and print a line for each run. */
+    void fill(final List<RunSeries> all, final int runs)
+    {
+        // A run that has failed before its measurement would fail again, and so ends all.
+        Runner.run(all, 0, runs, (series) ->
+        {
+            final LoadResult result = run(series);
+            System.err.println(
+                series.name() + " " + series.results().size() + "/" + runs + "  " + RigTable.oneLine(result));
+            return result;
+        }, (round) -> round.stream().noneMatch((result) -> result.isFailed() && !result.hasBegun()));
+
+        for (final RunSeries series : all)
         {
             if (null != outDirectory && series.hasLatency())
             {
-                IntervalLog.writePercentiles(
-                    series.merged(), outDirectory.resolve(seriesName(series.settings()) + ".hgrm"));
+                IntervalLog.writePercentiles(series.merged(), outDirectory.resolve(series.name() + ".hgrm"));
             }
         }
-        return allSeries;
     }
 
-    private LoadResult run(final RunSeries series, final int run)
+    private LoadResult run(final RunSeries series)
     {
         final LoadSettings settings = series.settings();
-        final String name = seriesName(settings);
-        final Path directory = workspace.newDirectory(null, name + "-" + ++runNumber);
+        final Path directory = workspace.newDirectory(null, "run-" + ++runNumber);
         final LoadResult result = runOnce(settings.copy().resultDirectory(directory));
         result.settings(settings.toJson());
+        if (settings.has(LoadFlag.LATE_COUNTS))
+        {
+            result.excuseLateness();
+        }
+
         final Path log = directory.resolve(settings.workload().label() + ".hlog");
-        series.add(result, Files.exists(log) ? IntervalLog.readTotal(log) : null);
-        keep(log, name + "-run" + run + ".hlog");
+        series.add(result, result.hasBegun() && Files.exists(log) ? IntervalLog.readTotal(log) : null);
+        keep(log, series.name() + "-run" + series.results().size() + ".hlog");
         return result;
     }
 
     private LoadResult runOnce(final LoadSettings settings)
     {
         settings.dataDirectory(dataDirectory(settings));
+        jvmFlags = commonFlags.within(List.of(), settings.get(LoadText.JVM_FLAGS).lines().toList());
+        launcher = new LoadLauncher(jvmFlags);
+        // Neither dirty pages nor deletions of the run before may slow this one.
+        if (!settings.isSingleJvm() && settings.nameserver().isEmpty() && Shell.has("sync"))
+        {
+            Shell.execute(List.of("sync", "-f", settings.dataDirectory().toString()), SYNC_TIMEOUT);
+        }
         try
         {
             return switch (settings.workload())
@@ -162,11 +172,17 @@ final class Rig
     {
         if (settings.isRocketMq())
         {
-            return new RocketMqRig(workspace, jvmFlags, settings).run();
+            return new RocketMqRig(
+                workspace, jvmFlags, settings.rocketMqLib(PeerJars.of("rocketmq", settings.rocketMqLib()))).run();
         }
         if (Peer.KAFKA == settings.peer() || Peer.NATS == settings.peer())
         {
             return new PeerRig(jvmFlags, settings).run();
+        }
+        if (Peer.CLUSTER == settings.peer() || Peer.ARCHIVE == settings.peer())
+        {
+            // Aeron has one stream.
+            Stream.of(LoadCount.TOPICS, LoadCount.PRODUCERS, LoadCount.THREADS).forEach((it) -> settings.with(it, 1));
         }
         if (Peer.CLUSTER == settings.peer())
         {
@@ -270,12 +286,6 @@ final class Rig
         {
             throw new RunException("cannot write to " + outDirectory + ": " + exception.getMessage(), exception);
         }
-    }
-
-    private static String name(final LoadSettings settings)
-    {
-        return (null == settings.peer() ? "" : settings.peer().title() + " ") + settings.workload().label() +
-            (null == settings.during() ? "" : " during " + settings.during().label());
     }
 
     private static String seriesName(final LoadSettings settings)

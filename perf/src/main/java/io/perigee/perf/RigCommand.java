@@ -1,5 +1,6 @@
 package io.perigee.perf;
 
+import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
@@ -25,7 +26,7 @@ abstract class RigCommand implements Callable<Integer>
     private RigOptions options;
 
     @Override
-    public final Integer call()
+    public Integer call()
     {
         final RigReport report = new RigReport();
         final JvmFlags jvmFlags = new JvmFlags(options.jvmOptions());
@@ -35,14 +36,18 @@ abstract class RigCommand implements Callable<Integer>
             makeDirectory(options.outDirectory());
             measure(
                 new Rig(workspace, jvmFlags, options.dataDirectory(), options.outDirectory()), options, report);
-            final Path dataPlace = null == options.dataDirectory() ?
-                Path.of(System.getProperty("java.io.tmpdir")) : options.dataDirectory();
+
             return report.finish(
-                Environment.describe(jvmFlags.common(), dataPlace),
+                Environment.describe(jvmFlags.common(), options.dataDirectory()),
                 options.isJson(),
                 options.outDirectory(),
                 System.out);
         }
+    }
+
+    final RigOptions options()
+    {
+        return options;
     }
 
     /** Check the options before any process starts. */
@@ -89,6 +94,9 @@ abstract class RigCommand implements Callable<Integer>
         final RunSeries series = all.get(all.size() - 1);
         report.addRuns(series);
         report.addLines(RigTable.table(title(series.settings()), series));
+        series.passed().stream().map((run) -> run.json().path("brokerFlush").asString("")).distinct()
+            .filter((flush) -> !flush.isEmpty() && !series.settings().nameserver().isEmpty())
+            .forEach((flush) -> report.addLines(List.of("  the running broker reports " + flush + " flush")));
         report.addVerdict(series.isFailed());
         all.stream().filter((other) -> null != other.settings().peer())
             .forEach((peer) -> new PeerComparison(series, peer).addTo(report));
@@ -109,7 +117,8 @@ abstract class RigCommand implements Callable<Integer>
             (settings.has(LoadFlag.SECURE) ? "  secure" : "") +
             (!settings.isImpaired() ? "" : String.format(Locale.ROOT, "  round trip %,d us  loss %s %%",
             settings.roundTripNs() / 1000, settings.lossPercent())) +
-            (isEcho ? "" : "  flush " + settings.flush() + "  threading " + settings.threading()) +
+            (isEcho || !settings.nameserver().isEmpty() ? "" :
+                "  flush " + settings.flush() + "  threading " + settings.threading()) +
             "  window " + settings.window() + "  idle " + settings.idle() + (settings.isScaled() ? "  scaled" : "") +
             "  " + Runtime.getRuntime().availableProcessors() + " cores";
     }
@@ -119,7 +128,7 @@ abstract class RigCommand implements Callable<Integer>
         lines.forEach(System.err::println);
     }
 
-    private static void makeDirectory(final Path directory)
+    static void makeDirectory(final Path directory)
     {
         try
         {

@@ -3,6 +3,7 @@ package io.perigee.perf;
 import io.perigee.perf.gate.Load;
 import io.perigee.perf.gate.Metric;
 import io.perigee.perf.gate.Sample;
+import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;

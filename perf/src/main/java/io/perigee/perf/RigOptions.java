@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.IdleStrategies;
+import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
@@ -31,6 +32,7 @@ final class RigOptions
     private static final long MAX_SIZE_BYTES = 4L << 20;
     private static final long DEFAULT_RATE = 50_000;
     private static final long DEFAULT_ROCKETMQ_RATE = 1_000;
+    private static final int ROCKETMQ_QUEUES = 4;
     private static final long MAX_WINDOW = 1L << 16;
     private static final long MAX_SUBSCRIBERS = 64;
     private static final long MAX_ROUND_TRIP_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -200,7 +202,7 @@ final class RigOptions
         {
             throw invalid("--api is an option of run and throughput");
         }
-        return new LoadSettings()
+        return newSettings()
             .workload(workload)
             .carrier(carrierOr(isSecure ? Carrier.UDP : Carrier.IPC))
             .rate(rate())
@@ -228,6 +230,13 @@ final class RigOptions
             .with(LoadFlag.WITHOUT_ALLOCATION, isRocketMq())
             .flush(0 == replicas ? flush.toLowerCase(Locale.ROOT) : "durable".equals(level) ? "sync" : "async")
             .threading(threading.toLowerCase(Locale.ROOT));
+    }
+
+    private LoadSettings newSettings()
+    {
+        final LoadSettings settings =
+            new LoadSettings().with(LoadFlag.DETAILED, null != outDirectory || !nameserver.isEmpty());
+        return isRocketMq() ? settings.with(LoadCount.QUEUES, ROCKETMQ_QUEUES) : settings;
     }
 
     /** A window of one message cannot follow a schedule. */
@@ -282,6 +291,18 @@ final class RigOptions
         return "json".equals(output);
     }
 
+    /** Check the options that all commands use in the same way. */
+    void checkReport()
+    {
+        checkRange("--runs", runsOr(1), 1, 1000);
+        checkName("-o", output, List.of("table", "json"));
+    }
+
+    String nameserver()
+    {
+        return nameserver;
+    }
+
     String jvmOptions()
     {
         return jvmOptions;
@@ -302,7 +323,6 @@ final class RigOptions
         checkRange("--rate", rate(), LoadSettings.MAX_RATE, 100_000_000);
         checkRange("--size", sizeBytes, LoadSettings.MIN_SIZE_BYTES, MAX_SIZE_BYTES);
         checkRange("--window", window, 1, MAX_WINDOW);
-        checkRange("--runs", runsOr(1), 1, 1000);
         checkRange("--force-bytes", null == forceBytes ? 1 : forceBytes, 1, MAX_SIZE_BYTES);
         checkRange("--duration", durationNs, 1, TimeUnit.DAYS.toNanos(1));
         checkRange("--warmup", warmupNs(), 0, TimeUnit.DAYS.toNanos(1));
@@ -313,7 +333,7 @@ final class RigOptions
         checkName("--peer", null == peer ? Peer.ARCHIVE.label() : peer,
             List.of(Peer.ARCHIVE.label(), Peer.CLUSTER.label()));
         checkName("--api", null == api ? "classic" : api, List.of("classic", "classic-polling", "rocketmq"));
-        checkName("-o", output, List.of("table", "json"));
+        checkReport();
         if (isSingleJvm && !nameserver.isEmpty())
         {
             throw invalid("--single-jvm and --nameserver exclude each other");

@@ -1,13 +1,13 @@
 package io.perigee.perf;
 
-import io.perigee.testkit.process.RunException;
+import io.perigee.perf.process.TextFiles;
+import io.perigee.perf.report.Report;
+import io.perigee.perf.report.Results;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,15 +85,12 @@ final class RigReport
         final String text = MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(json);
         if (null != outDirectory)
         {
-            try
+            TextFiles.replace(outDirectory.resolve(Results.FILE), text + "\n");
+            if (json.has("runs"))
             {
-                Files.writeString(outDirectory.resolve("result.json"), text + System.lineSeparator());
-                lines.add("files: " + outDirectory.toAbsolutePath());
+                TextFiles.replace(outDirectory.resolve(Report.PAGE), new Report(sides(), true).html());
             }
-            catch (final IOException exception)
-            {
-                throw new RunException("cannot write to " + outDirectory + ": " + exception.getMessage(), exception);
-            }
+            lines.add("files: " + outDirectory.toAbsolutePath());
         }
         if (isJson)
         {
@@ -104,5 +101,12 @@ final class RigReport
             lines.forEach(out::println);
         }
         return isFailed ? 1 : 0;
+    }
+
+    private List<Results> sides()
+    {
+        final Results own = new Results("Perigee", json);
+        return !json.has("peer") ? List.of(own) : List.of(new Results(json.at("/peer/name").asString(),
+            json.withObject("/peer").deepCopy().set("environment", json.path("environment"))), own);
     }
 }

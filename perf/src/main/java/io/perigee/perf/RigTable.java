@@ -68,7 +68,7 @@ final class RigTable
         line.append(withheld(List.of(result)));
         if (result.isFailed())
         {
-            line.append("FAILED: ").append(result.failure());
+            line.append(result.isOnlyLate() ? "late: " : "FAILED: ").append(result.failure());
         }
         return line.toString().stripTrailing();
     }

@@ -1,6 +1,8 @@
 package io.perigee.perf;
 
+import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.Workspace;
+import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
@@ -71,7 +73,7 @@ final class RocketMqRig
     private LoadResult run(final List<ChildProcess> servers)
     {
         settings.nameserver(HOST + ":" + port);
-        return settings.isOpenLoop() && settings.warmupNs() > 0 ?
+        return settings.isOpenLoop() && settings.warmupNs() > 0 && 0 == settings.get(LoadCount.LATE_SUBSCRIBERS) ?
             runAfterFullLoad(servers) : runLoad(settings, servers);
     }
 
@@ -81,7 +83,13 @@ final class RocketMqRig
         final LoadResult full = runLoad(LoadStep.combine(settings, List.of(
             new LoadStep(LoadSettings.MAX_RATE, settings.window()), new LoadStep(settings.rate(), settings.window()))),
             servers);
-        return full.isFailed() ? full : full.step(1).throughput(full.json().path("throughput").asDouble());
+        if (full.isFailed())
+        {
+            return full;
+        }
+        // The report of a workload has one load in each table.
+        return settings.has(LoadFlag.LATE_COUNTS) ?
+            full.step(1) : full.step(1).throughput(full.json().path("throughput").asDouble());
     }
 
     private LoadResult runLoad(final LoadSettings load, final List<ChildProcess> servers)

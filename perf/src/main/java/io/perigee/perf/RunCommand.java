@@ -6,12 +6,14 @@ import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.MedianInterval;
 import io.perigee.perf.scenario.Workload;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,7 +24,11 @@ import java.util.Map;
 @Command(
     name = "run",
     mixinStandardHelpOptions = true,
-    description = "Measure latency at a rate, from the intended send time of each message.")
+    sortOptions = false,
+    description = {
+        "Run a workload file against Perigee or a peer.",
+        "Options replace its keys. With a file the defaults are one run, sync flush, 10k messages per second and a " +
+            "window of 16384; the defaults below are those of e2e and ack."})
 final class RunCommand extends RigCommand
 {
     private static final int DEFAULT_RUNS = 5;
@@ -32,9 +38,14 @@ final class RunCommand extends RigCommand
     private static final double MAX_RATIO = 1.5;
     private static final double MAX_RATIO_OF_SCRAPES = 1.2;
 
-    @Parameters(paramLabel = "SCENARIO", converter = ScenarioConverter.class,
-        description = "e2e: until the subscriber has the message; ack: until the publisher has its acknowledgement")
-    private Workload workload;
+    @Parameters(paramLabel = "FILE|e2e|ack",
+        description = "a workload file, or one of the shipped ones: orders, prices, reads, applications, compare, " +
+            "steps, watch. e2e and ack need no file: they measure latency until the subscriber has the message, or " +
+            "the publisher its acknowledgement")
+    private Path file;
+
+    @Mixin
+    private WorkloadOptions workloadOptions;
 
     @Option(names = "--during", paramLabel = "WHAT",
         description = "measure with and without this work of the broker, in turn: roll (segments of 64 MiB are " +
@@ -51,7 +62,23 @@ final class RunCommand extends RigCommand
     @Spec
     private CommandSpec spec;
 
+    private Workload workload;
     private LoadSettings settings;
+
+    @Override
+    public Integer call()
+    {
+        workload = Map.of("e2e", Workload.E2E, "ack", Workload.ACK).get(file.toString());
+        if (null == workload)
+        {
+            return new WorkloadRun(spec, options(), workloadOptions, file).runAlone();
+        }
+        if (workloadOptions.isUsed())
+        {
+            throw new ParameterException(spec.commandLine(), "--target, --set, --row and --role need a workload file");
+        }
+        return super.call();
+    }
 
     @Override
     void prepare(final RigOptions options)

@@ -22,13 +22,21 @@ import java.util.stream.IntStream;
 final class RunSeries
 {
     private final LoadSettings settings;
+    private final String name;
     private final List<LoadResult> results = new ArrayList<>();
     private final List<LoadResult> passed = new ArrayList<>();
     private final Histogram merged = LatencyRecorder.newHistogram();
 
-    RunSeries(final LoadSettings settings)
+    /** @param name for its files and its lines of progress. */
+    RunSeries(final LoadSettings settings, final String name)
     {
         this.settings = settings;
+        this.name = name;
+    }
+
+    String name()
+    {
+        return name;
     }
 
     /**

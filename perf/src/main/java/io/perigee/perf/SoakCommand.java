@@ -17,6 +17,7 @@ import java.util.List;
 @Command(
     name = "soak",
     mixinStandardHelpOptions = true,
+    hidden = true,
     description = "Send a number of messages, as fast as --window allows, through a broker with a heap of 256 MiB.")
 final class SoakCommand extends RigCommand
 {

@@ -1,6 +1,8 @@
 package io.perigee.perf;
 
-import io.perigee.perf.compare.UseCaseRows;
+import io.perigee.perf.compare.Row;
+import io.perigee.perf.compare.Rows;
+import io.perigee.perf.scenario.Peer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,8 +17,9 @@ import java.util.concurrent.Callable;
 @Command(
     name = "steps",
     mixinStandardHelpOptions = true,
+    hidden = true,
     description = "Compare steps, log order and services with plain clients, Kafka and Aeron Cluster.",
-    footer = {"", "All rows take over an hour with the defaults. A missed bound is no failure."})
+    footer = {"", "All rows take over an hour with the defaults."})
 final class StepsCommand implements Callable<Integer>
 {
     @Option(names = "--rows", paramLabel = "NAME", split = ",",
@@ -41,7 +44,9 @@ final class StepsCommand implements Callable<Integer>
         runs.check();
         runs.checkTime("--kafka-warmup", kafkaWarmupNs, 1);
         runs.checkJar("--kafka-lib", kafkaLib, "kafka_2.13-4");
-        return runs.print(UseCaseRows.steps(kafkaLib, kafkaWarmupNs), names,
-            kafkaLib.isEmpty() ? Map.of("kafka", "--kafka-lib DIR, the jars of Kafka 4") : Map.of(), null);
+        final List<Row> table = Rows.read("steps",
+            (side) -> Peer.KAFKA == side.peer() ? PairedRuns.withJars(side.warmupNs(kafkaWarmupNs), kafkaLib) : side);
+        return runs.print(table, names,
+            kafkaLib.isEmpty() && null == names ? Map.of("kafka", "--rows kafka, or --kafka-lib") : Map.of(), null);
     }
 }

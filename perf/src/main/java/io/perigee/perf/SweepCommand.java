@@ -4,7 +4,7 @@ import io.perigee.perf.compare.Comparison;
 import io.perigee.perf.compare.Row;
 import io.perigee.perf.compare.Rows;
 import io.perigee.perf.compare.SweepReport;
-import io.perigee.perf.gate.TextFiles;
+import io.perigee.perf.process.TextFiles;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Mixin;
@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
     name = "sweep",
     mixinStandardHelpOptions = true,
     defaultValueProvider = SweepCommand.Defaults.class,
-    description = "Find the highest rate whose p99 stays below a time, for Perigee and Aeron Archive or Cluster.",
+    description = "Find the highest rate within a p99, beside Aeron.",
     footer = {"", "A row takes about 15 minutes with the defaults. With --out it also gets a plot."})
 final class SweepCommand implements Callable<Integer>
 {

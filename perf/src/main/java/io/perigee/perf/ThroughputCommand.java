@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 @Command(
     name = "throughput",
     mixinStandardHelpOptions = true,
-    description = "Measure throughput: messages per second, as fast as --window allows, all received.")
+    description = "Measure messages per second, as fast as --window allows.")
 final class ThroughputCommand extends RigCommand
 {
     /** Shorter runs measure caches and clock boosts, which a peer has, too. */

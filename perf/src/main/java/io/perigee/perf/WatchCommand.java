@@ -1,6 +1,6 @@
 package io.perigee.perf;
 
-import io.perigee.perf.compare.UseCaseRows;
+import io.perigee.perf.compare.Rows;
 import io.perigee.testkit.process.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,8 +18,9 @@ import java.util.concurrent.Callable;
 @Command(
     name = "watch",
     mixinStandardHelpOptions = true,
+    hidden = true,
     description = "Compare watch lists with unfiltered reading, the tags of a release and NATS JetStream.",
-    footer = {"", "All rows take about 45 minutes with the defaults. A missed bound is no failure."})
+    footer = {"", "All rows take about 45 minutes with the defaults."})
 final class WatchCommand implements Callable<Integer>
 {
     @Option(names = "--rows", paramLabel = "NAME", split = ",",
@@ -48,11 +49,15 @@ final class WatchCommand implements Callable<Integer>
         {
             lacking.put("watch-tags", "--baseline DIR, an earlier release");
         }
-        if (natsLib.isEmpty() || !Shell.has(PeerRig.NATS_SERVER))
+        if (!Shell.has(PeerRig.NATS_SERVER))
         {
-            lacking.put("watch-nats",
-                natsLib.isEmpty() ? "--nats-lib DIR, the jars of its client" : PeerRig.NATS_SERVER + " on the PATH");
+            lacking.put("watch-nats", PeerRig.NATS_SERVER + " on the PATH");
         }
-        return runs.print(UseCaseRows.watch(natsLib), names, lacking, runs.baselineFlags(baseline));
+        else if (natsLib.isEmpty() && null == names)
+        {
+            lacking.put("watch-nats", "--rows watch-nats, or --nats-lib");
+        }
+        return runs.print(Rows.read("watch", (side) -> PairedRuns.withJars(side, natsLib)), names, lacking,
+            runs.baselineFlags(baseline));
     }
 }

@@ -15,9 +15,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class PeerComparisonTest
 {
-    private final RunSeries series = new RunSeries(new LoadSettings().workload(Workload.THROUGHPUT));
+    private final RunSeries series = new RunSeries(new LoadSettings().workload(Workload.THROUGHPUT), "e2e");
     private final RunSeries peer =
-        new RunSeries(new LoadSettings().workload(Workload.THROUGHPUT).peer(Peer.ARCHIVE));
+        new RunSeries(new LoadSettings().workload(Workload.THROUGHPUT).peer(Peer.ARCHIVE), "e2e");
 
     @Test
     void shouldTakeTheMedianOfTheRatiosOfPairs()

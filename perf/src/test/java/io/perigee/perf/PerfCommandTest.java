@@ -13,6 +13,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -30,6 +31,21 @@ class PerfCommandTest
     @CsvSource({
         "run",
         "run mail",
+        "run e2e --target kafka",
+        "run orders --limits",
+        "run orders --rate fast",
+        "run orders --set lunch=1",
+        "run orders --set flush",
+        "run orders --role subscriber",
+        "run orders --runs 0",
+        "run orders --nameserver 127.0.0.1:1 --flush sync",
+        "run orders --set backlog=2g --size 4MiB",
+        "run compare",
+        "run watch --row changes",
+        "diff orders flush=sync",
+        "diff no-such-result nor-this",
+        "diff orders flush=sync flush=never",
+        "diff orders producerRate=1;2 producerRate=1",
         "run e2e --rate fast",
         "run e2e --rate 0",
         "run e2e --size 8",
@@ -76,15 +92,12 @@ class PerfCommandTest
         "compare --rows lunch",
         "compare --rows ,",
         "compare --rows mixed",
-        "compare --rows gateway",
         "compare --rocketmq-lib .",
         "compare --pairs 0",
         "steps --rows lunch",
-        "steps --rows kafka",
         "steps --kafka-lib .",
         "steps --kafka-warmup 0s",
         "watch --rows watch-tags",
-        "watch --rows watch-nats",
         "watch --nats-lib .",
         "watch --baseline no-such-build",
         "sweep --rows lunch",
@@ -134,6 +147,15 @@ class PerfCommandTest
 
         assertEquals("error PG-0003: unknown verb 'rnu'.  Did you mean 'run'?" + System.lineSeparator() +
             "  See 'perigee perf --help'." + System.lineSeparator(), err.toString());
+    }
+
+    @Test
+    void shouldFitItsHelpOnOneScreenAndNameEveryCommand()
+    {
+        final List<String> lines = commandLine.getUsageMessage().lines().toList();
+
+        assertTrue(lines.size() <= 24 && lines.stream().allMatch((line) -> line.length() <= 80), lines.toString());
+        commandLine.getSubcommands().keySet().forEach((name) -> assertTrue(lines.toString().contains(name), name));
     }
 
     @Test

@@ -18,7 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class RunSeriesTest
 {
-    private final RunSeries series = new RunSeries(new LoadSettings().workload(Workload.E2E));
+    private final RunSeries series = new RunSeries(new LoadSettings().workload(Workload.E2E), "e2e");
 
     @Test
     void shouldMergeHistogramsAndTakeMediansOfRuns()

@@ -1,28 +1,21 @@
 package io.perigee.perf.compare;
 
-import io.perigee.perf.gate.TextFiles;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.process.TextFiles;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * Measures rows. Rows that share a side are a group. A round runs each side of a group once, every other round in
- * reverse order, and gives each row one pair.
+ * Measures rows. Rows with the same sides are a group, and each round of the {@link Runner} gives each of them a pair.
  */
 public final class Comparison
 {
@@ -67,15 +60,20 @@ public final class Comparison
     public void measure(final List<Row> rows, final Method method, final int pairs)
     {
         save(List.of());
-        final List<Row> remaining = new ArrayList<>(rows);
-        while (!remaining.isEmpty())
+        for (final List<Side> sides : rows.stream().map(Row::sides).distinct().toList())
         {
-            final List<RowResult> group = takeGroup(remaining).stream().map((row) -> resume(row, method)).toList();
-            for (List<RowResult> open = open(group, pairs); !open.isEmpty(); open = open(group, pairs))
-            {
-                runRound(open, method);
-                save(open);
-            }
+            final List<RowResult> group =
+                rows.stream().filter((row) -> sides.equals(row.sides())).map((row) -> resume(row, method)).toList();
+            final List<LoadStep> steps =
+                group.stream().map((result) -> result.row().step()).distinct().sorted(HEAVIEST_FIRST).toList();
+            Runner.run(sides, group.stream().mapToInt(RowResult::pairCount).min().orElseThrow(), pairs,
+                (side) -> runner.apply(side, LoadStep.combine(method.applyTo(side.settings()), steps)), (runs) ->
+                {
+                    group.stream().filter((result) -> result.pairCount() < pairs).forEach((result) ->
+                        result.add(runs.stream().map((run) -> run.step(steps.indexOf(result.row().step()))).toList()));
+                    save(group);
+                    return group.stream().noneMatch(RowResult::isFailed);
+                });
             group.forEach((result) -> progress.println(ComparisonTable.line(result)));
             progress.flush();
         }
@@ -115,41 +113,6 @@ public final class Comparison
         return results.get(row);
     }
 
-    private void runRound(final List<RowResult> open, final Method method)
-    {
-        final Map<Side, List<LoadStep>> stepsBySide = new LinkedHashMap<>();
-        for (final RowResult result : open)
-        {
-            result.row().sides().forEach((side) -> stepsBySide.put(side, steps(side, open)));
-        }
-
-        final List<Side> order = new ArrayList<>(stepsBySide.keySet());
-        if (1 == open.get(0).pairCount() % 2)
-        {
-            Collections.reverse(order);
-        }
-        final Map<Side, LoadResult> runs = new HashMap<>();
-        for (final Side side : order)
-        {
-            final LoadSettings settings = side.settings().copy();
-            if (!settings.has(LoadFlag.COLD) && 0 == settings.warmupNs())
-            {
-                settings.warmupNs(method.warmupNs());
-            }
-            if (0 == settings.durationNs())
-            {
-                settings.durationNs(method.durationNs());
-            }
-            runs.put(side, runner.apply(side, LoadStep.combine(settings, stepsBySide.get(side))));
-        }
-
-        for (final RowResult result : open)
-        {
-            result.add(result.row().sides().stream()
-                .map((side) -> runs.get(side).step(stepsBySide.get(side).indexOf(result.row().step()))).toList());
-        }
-    }
-
     private void save(final List<RowResult> changed)
     {
         if (null != directory)
@@ -157,30 +120,5 @@ public final class Comparison
             changed.forEach((result) -> result.write(directory));
             TextFiles.replace(directory.resolve(tableFile), markdown());
         }
-    }
-
-    private static List<LoadStep> steps(final Side side, final List<RowResult> open)
-    {
-        return open.stream().map(RowResult::row).filter((row) -> row.sides().contains(side))
-            .map(Row::step).distinct().sorted(HEAVIEST_FIRST).toList();
-    }
-
-    private static List<RowResult> open(final List<RowResult> group, final int pairs)
-    {
-        return group.stream().filter((result) -> !result.isFailed() && result.pairCount() < pairs).toList();
-    }
-
-    /** Remove the first row, and all rows that shared sides connect with it. */
-    private static List<Row> takeGroup(final List<Row> rows)
-    {
-        final Set<Side> sides = new LinkedHashSet<>(rows.get(0).sides());
-        List<Row> group;
-        do
-        {
-            group = rows.stream().filter((row) -> !Collections.disjoint(sides, row.sides())).toList();
-        }
-        while (sides.addAll(group.stream().flatMap((row) -> row.sides().stream()).toList()));
-        rows.removeAll(group);
-        return group;
     }
 }

@@ -1,7 +1,5 @@
 package io.perigee.perf.compare;
 
-import io.perigee.perf.compare.Row.Bound;
-import io.perigee.perf.scenario.LoadStep;
 import io.perigee.perf.scenario.MedianInterval;
 import io.perigee.perf.scenario.Spread;
 
@@ -14,16 +12,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
- * Formats results as Markdown: a table of all rows, and a shorter one by API and flush mode.
+ * Formats results as Markdown: a table of all rows, and the methods that gave them.
  */
-final class ComparisonTable
+public final class ComparisonTable
 {
     private static final MathContext DIGITS = new MathContext(3);
-    private static final double MICROS_PER_MILLI = 1_000;
 
     private ComparisonTable()
     {
@@ -32,22 +27,11 @@ final class ComparisonTable
     static String markdown(final List<RowResult> results)
     {
         final List<String> lines = new ArrayList<>(List.of(
-            "| row | load | figure | Perigee | against | its figure | ratio | bound (aim) | met |",
-            "|---|---|---|---:|---|---:|---:|---:|---|"));
+            "| row | load | figure | Perigee | against | its figure | ratio | result |",
+            "|---|---|---|---:|---|---:|---:|---|"));
         results.forEach((result) -> lines.add(line(result)));
         lines.add("");
         lines.addAll(methods(results.stream().filter((result) -> result.pairCount() > 0).toList()));
-
-        final List<String> summary = new ArrayList<>();
-        addSummary(summary, "classic | sync (default)", "classic-sync", "classic-sync", results);
-        addSummary(summary, "classic | async", "classic-async", "classic-async", results);
-        addSummary(summary, "low-latency | sync (default)", "sync", "forces", results);
-        addSummary(summary, "low-latency | async", "latency", "throughput", results);
-        if (!summary.isEmpty())
-        {
-            lines.addAll(List.of("", "| API | flush | figure | Perigee | Aeron Archive |", "|---|---|---|---:|---:|"));
-            lines.addAll(summary);
-        }
         return String.join("\n", lines) + "\n";
     }
 
@@ -64,25 +48,17 @@ final class ComparisonTable
             isPaired ? row.reference().title() : "",
             hasFigures && isPaired ? spread(result.reference()) : "",
             hasFigures && isPaired ? ratio(result.ratio()) : "",
-            bound(row),
             verdict(result));
     }
 
     private static String verdict(final RowResult result)
     {
-        final Bound bound = result.row().bound();
         if (result.isFailed())
         {
             return "**failed**: " + result.failure().replace('|', '/');
         }
-        return null == bound ? "" : result.meets(bound.limit()) ? "yes" : "**no**";
-    }
-
-    private static String bound(final Row row)
-    {
-        final Bound bound = row.bound();
-        return null == bound ? "" : (row.figure().isHigherBetter() ? ">= " : "<= ") + plain(bound.limit()) +
-            (bound.aim() == bound.limit() ? "" : " (" + plain(bound.aim()) + ")");
+        final Row row = result.row();
+        return null == row.reference() ? "" : row.figure().verdict(result.ratio(), "Perigee", row.reference().title());
     }
 
     /** One sentence, or one for each method with its rows. */
@@ -106,55 +82,18 @@ final class ComparisonTable
         return lines;
     }
 
-    private static void addSummary(
-        final List<String> lines,
-        final String title,
-        final String latencyName,
-        final String throughputName,
-        final List<RowResult> results)
-    {
-        final List<RowResult> latencies = find(results, latencyName, Rows.RATE_10K);
-        if (2 == latencies.size())
-        {
-            lines.add(summaryLine(title, "p50 / p99 at 10,000/s", latencies, ComparisonTable::time));
-        }
-        final List<RowResult> throughput = find(results, throughputName, Rows.FULL_LOAD);
-        if (!throughput.isEmpty())
-        {
-            lines.add(summaryLine(title, "messages/s", throughput, (millions) -> number(millions) + " M"));
-        }
-    }
-
-    /** Bold marks where Archive is ahead. */
-    private static String summaryLine(
-        final String title, final String figure, final List<RowResult> results, final Function<Double, String> format)
-    {
-        return cells(title, figure,
-            results.stream().map((result) -> format.apply(result.subject().median()))
-                .collect(Collectors.joining(" / ")),
-            results.stream().map((result) ->
-                String.format(result.meets(1) ? "%s" : "**%s**", format.apply(result.reference().median())))
-                .collect(Collectors.joining(" / ")));
-    }
-
-    private static List<RowResult> find(final List<RowResult> results, final String name, final LoadStep step)
-    {
-        return results.stream().filter((result) ->
-            result.pairCount() > 0 && name.equals(result.row().name()) && step.equals(result.row().step())).toList();
-    }
-
     private static String cells(final String... cells)
     {
         return ("| " + String.join(" | ", cells) + " |").replace("  ", " ");
     }
 
-    static String spread(final Spread spread)
+    public static String spread(final Spread spread)
     {
         return spread.min() == spread.max() ?
             number(spread.median()) : range(spread.median(), spread.min(), spread.max());
     }
 
-    private static String ratio(final MedianInterval ratio)
+    public static String ratio(final MedianInterval ratio)
     {
         return ratio.hasInterval() ? range(ratio.median(), ratio.low(), ratio.high()) : number(ratio.median());
     }
@@ -164,13 +103,8 @@ final class ComparisonTable
         return number(median) + " (" + number(low) + "-" + number(high) + ")";
     }
 
-    private static String time(final double micros)
-    {
-        return micros < MICROS_PER_MILLI ? number(micros) + " us" : number(micros / MICROS_PER_MILLI) + " ms";
-    }
-
     /** Three significant digits, and at most three decimals. */
-    private static String number(final double value)
+    public static String number(final double value)
     {
         if (!Double.isFinite(value) || 0 == value)
         {
@@ -181,13 +115,13 @@ final class ComparisonTable
             rounded);
     }
 
-    static String exactTime(final double micros)
+    public static String exactTime(final double micros)
     {
         return scaled(micros, " us", " ms", " s");
     }
 
     /** All digits, in the largest unit that fits. */
-    static String scaled(final double value, final String one, final String thousand, final String million)
+    public static String scaled(final double value, final String one, final String thousand, final String million)
     {
         return value < 1e3 ? plain(value) + one :
             value < 1e6 ? plain(value / 1e3) + thousand : plain(value / 1e6) + million;

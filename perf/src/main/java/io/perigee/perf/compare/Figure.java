@@ -1,19 +1,30 @@
 package io.perigee.perf.compare;
 
 import io.perigee.perf.scenario.LoadResult;
+import io.perigee.perf.scenario.MedianInterval;
 
 import java.util.stream.Stream;
 
 /**
  * The number that a row takes from a run.
  */
-enum Figure
+public enum Figure
 {
     THROUGHPUT("million messages/s", "/throughput", 1e6),
     P50("p50, us", "/latencyUs/p50", 1),
     P99("p99, us", "/latencyUs/p99", 1),
     P999("p99.9, us", "/latencyUs/p999", 1),
     THOUSANDS("thousand messages/s", "/throughput", 1e3),
+    RATE("messages/s", "/achievedRate", 1),
+    FULL_RATE("messages/s", "/throughput", 1),
+    CATCH_UP("messages/s of a late subscription", "/catchUpRate", 1),
+    P90("p90, us", "/latencyUs/p90", 1),
+    P9999("p99.99, us", "/latencyUs/p9999", 1),
+    MAX("max, us", "/latencyUs/max", 1),
+    ACK_P50("acknowledgement p50, us", "/ackLatencyUs/p50", 1),
+    ACK_P99("acknowledgement p99, us", "/ackLatencyUs/p99", 1),
+    LOAD_CPU("CPU time of the clients per message, us", "/loadCpuUs", 1),
+    LOG_BYTES("log bytes per message", "/logBytesPerMessage", 1),
     /** Of a sweep. */
     HIGHEST_RATE("thousand messages/s", "/highestRate", 1e3),
     /** Of a mirror. */
@@ -22,7 +33,7 @@ enum Figure
     CORES("cores of the servers", "/serverCpuUs", 1e3),
     IDLE_CPU("% of a core", "/idleCpuPercent", 1),
     SERVER_CPU("CPU time of the broker per message, us", "/serverCpuUs", 1),
-    FORCES("fsyncs per input", "/forcesPerMessage", 1),
+    FORCES("fsyncs per message", "/forcesPerMessage", 1),
     UNWANTED("unwanted messages", "/unwanted", 1),
     ROUND_TRIPS("p50, in round trips of a request", "/roundTrips", 1),
     PATTERN_BYTES("heap per pattern, bytes", "/heapBytesPerPattern", 1),
@@ -43,7 +54,7 @@ enum Figure
         this.unit = unit;
     }
 
-    String title()
+    public String title()
     {
         return title;
     }
@@ -53,13 +64,24 @@ enum Figure
         return P50 == this || P99 == this || P999 == this;
     }
 
-    boolean isHigherBetter()
+    boolean isOfFullLoad()
     {
-        return HIGHEST_RATE == this || THROUGHPUT.pointer.equals(pointer);
+        return THROUGHPUT.pointer.equals(pointer);
     }
 
-    /** NaN, which meets no bound, if the run has not measured it. */
-    double of(final LoadResult result)
+    /** Which side is ahead, if the interval of the ratio of the first to the second shows it. */
+    public String verdict(final MedianInterval ratio, final String first, final String second)
+    {
+        if (!ratio.hasInterval() || ratio.low() <= 1 && 1 <= ratio.high())
+        {
+            return ratio.hasInterval() ? "no clear difference" : "too few runs";
+        }
+        final boolean isHigherBetter = isOfFullLoad() || HIGHEST_RATE == this || RATE == this || CATCH_UP == this;
+        return (isHigherBetter == ratio.low() > 1 ? first : second) + " is ahead";
+    }
+
+    /** NaN if the run has not measured it. */
+    public double of(final LoadResult result)
     {
         return (ALLOCATED == this ? Stream.of("broker", "publisher", "subscriber") : Stream.of(""))
             .mapToDouble((part) -> result.json().at(pointer + part).asDouble(Double.NaN)).sum() / unit;

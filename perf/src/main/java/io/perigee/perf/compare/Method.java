@@ -1,5 +1,8 @@
 package io.perigee.perf.compare;
 
+import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadSettings;
+
 import java.math.BigDecimal;
 
 /**
@@ -11,6 +14,14 @@ import java.math.BigDecimal;
  */
 public record Method(long warmupNs, long durationNs, String build)
 {
+    /** A copy of the settings with this warm-up and duration, unless they have their own. */
+    public LoadSettings applyTo(final LoadSettings settings)
+    {
+        return settings.copy()
+            .warmupNs(settings.has(LoadFlag.COLD) || settings.warmupNs() > 0 ? settings.warmupNs() : warmupNs)
+            .durationNs(settings.durationNs() > 0 ? settings.durationNs() : durationNs);
+    }
+
     /** For example "2 s after 20 s of warm-up". */
     String text()
     {

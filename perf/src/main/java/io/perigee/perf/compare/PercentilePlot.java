@@ -1,41 +1,51 @@
 package io.perigee.perf.compare;
 
 import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadResult;
+import tools.jackson.databind.JsonNode;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** The latency by percentile of the sides of a row. */
-final class PercentilePlot
+/**
+ * The latency by percentile of one or two sides.
+ */
+public final class PercentilePlot
 {
-    /** The first percentiles of a {@link LatencySummary}, as one message in so many. */
-    private static final List<Double> ONE_IN = List.of(2.0, 10.0, 100.0, 1_000.0, 10_000.0);
-    private static final List<String> LABELS = List.of("50", "90", "99", "99.9", "99.99");
+    /** The first percentiles of a {@link LatencySummary} and further ones, as one message in so many. */
+    private static final List<Double> ONE_IN = List.of(2.0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6);
+    private static final List<String> LABELS = List.of("50", "90", "99", "99.9", "99.99", "99.999", "99.9999");
 
     private PercentilePlot()
     {
     }
 
-    /** @param result with at least one pair. */
-    static String svg(final RowResult result)
+    /** @param runs of each side, at least one of them with latencies. */
+    public static String svg(final String title, final List<String> sides, final List<List<LoadResult>> runs)
     {
-        final List<Side> sides = result.row().sides();
-        final Plot plot = new Plot(result.row().name() + ": " + result.row().load(),
-            ONE_IN.stream().mapToDouble(Double::doubleValue),
-            sides.stream().flatMap((side) -> dots(result, side).stream()).mapToDouble(Plot.Dot::micros));
-        plot.drawAxes("percentile", (tick) -> ONE_IN.contains(tick) ? LABELS.get(ONE_IN.indexOf(tick)) : null, "time");
+        final List<List<Plot.Dot>> dots =
+            runs.stream().map((side) -> side.stream().flatMap(PercentilePlot::dots).toList()).toList();
+        final Plot plot = new Plot(title,
+            Plot.Axis.logarithmic("percentile", dots.stream().flatMap(List::stream).mapToDouble(Plot.Dot::x),
+                (tick) -> ONE_IN.contains(tick) ? LABELS.get(ONE_IN.indexOf(tick)) : null),
+            Plot.Axis.latencies("time", dots.stream().flatMap(List::stream).mapToDouble(Plot.Dot::y)));
         for (int i = 0; i < sides.size(); i++)
         {
-            plot.drawSide(i, sides.get(i).title(), dots(result, sides.get(i)));
+            plot.drawSide(i, false, sides.get(i), dots.get(i));
         }
-        return plot.end("Dots: all runs. Curves: their medians. Runs of each side: " + result.pairCount() + ".");
+        return plot.end("Dots: all runs. Curves: their medians. Runs of each side: " + runs.get(0).size() + ".");
     }
 
-    private static List<Plot.Dot> dots(final RowResult result, final Side side)
+    private static Stream<Plot.Dot> dots(final LoadResult run)
     {
-        return result.runs(side).stream().map((run) -> LatencySummary.of(run.json().path("latencyUs")))
-            .flatMap((latency) -> IntStream.range(0, ONE_IN.size())
-                .mapToObj((i) -> new Plot.Dot(ONE_IN.get(i), latency.micros(LatencySummary.NAMES.get(i)))))
-            .toList();
+        final JsonNode fine = run.json().path("percentilesUs");
+        if (!fine.isEmpty())
+        {
+            return fine.valueStream().map((entry) -> new Plot.Dot(entry.path(0).asDouble(), entry.path(1).asDouble()));
+        }
+        final LatencySummary latency = LatencySummary.of(run.json().path("latencyUs"));
+        return IntStream.range(0, LatencySummary.NAMES.size() - 1)
+            .mapToObj((i) -> new Plot.Dot(ONE_IN.get(i), latency.micros(LatencySummary.NAMES.get(i))));
     }
 }

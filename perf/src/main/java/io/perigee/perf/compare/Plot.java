@@ -5,17 +5,21 @@ import io.perigee.perf.scenario.Spread;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
 import java.util.function.DoubleFunction;
+import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 
-/** Latencies of the sides of a row, as SVG with logarithmic axes. */
-final class Plot
+/**
+ * Curves as SVG.
+ */
+public final class Plot
 {
     private static final int WIDTH = 800;
     private static final int HEIGHT = 500;
     private static final double LEFT = 80;
     private static final double RIGHT = WIDTH - 50;
-    private static final double TOP = 76;
+    private static final double TOP = 96;
     private static final double BOTTOM = HEIGHT - 76;
     /** Distinct with any colour vision. */
     private static final List<String> COLOURS = List.of("#0072b2", "#d55e00");
@@ -25,66 +29,127 @@ final class Plot
 
     private final StringBuilder svg = new StringBuilder();
     private final Axis across;
-    private final Axis times;
+    private final Axis up;
 
-    /** The axes have room for these values, and for these latencies in microseconds. */
-    Plot(final String title, final DoubleStream values, final DoubleStream micros)
+    /**
+     * A point of a curve.
+     *
+     * @param x on the horizontal axis.
+     * @param y on the vertical axis.
+     */
+    public record Dot(double x, double y)
     {
-        across = Axis.around(values, LEFT, RIGHT);
-        times = Axis.around(micros, BOTTOM, TOP);
-        add("<svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d' viewBox='0 0 %1$d %2$d' " +
-            "font-family='sans-serif' font-size='12'>", WIDTH, HEIGHT);
-        add("<rect width='100%%' height='100%%' fill='white'/>");
-        add("<text x='%.1f' y='28' font-size='15' font-weight='bold'>%s</text>", LEFT, title);
     }
 
-    /** @param labels of the horizontal axis; null leaves a tick out. */
-    void drawAxes(final String acrossName, final DoubleFunction<String> labels, final String timeName)
+    /**
+     * An axis.
+     *
+     * @param name          beside it.
+     * @param min           at its start.
+     * @param max           at its end.
+     * @param isLogarithmic or else linear.
+     * @param labels        of the ticks; null leaves one out.
+     */
+    public record Axis(String name, double min, double max, boolean isLogarithmic, DoubleFunction<String> labels)
     {
-        for (final double value : across.ticks())
+        /** A factor at both ends, wide enough that even a single value has a tick. */
+        private static final double MARGIN = 1.6;
+        private static final double MAX_FINE_SPAN = 1e4;
+        private static final int MAX_LINEAR_TICKS = 8;
+
+        public static Axis logarithmic(
+            final String name, final DoubleStream values, final DoubleFunction<String> labels)
         {
-            if (null != labels.apply(value))
-            {
-                line(across.pixel(value), TOP, across.pixel(value), BOTTOM, GRID, SOLID);
-                text(across.pixel(value), BOTTOM + 18, "middle", INK, labels.apply(value));
-            }
+            final DoubleSummaryStatistics range = values.map((value) -> Math.max(1, value)).summaryStatistics();
+            return new Axis(name, range.getMin() / MARGIN, range.getMax() * MARGIN, true, labels);
         }
-        for (final double micros : times.ticks())
+
+        public static Axis latencies(final String name, final DoubleStream micros)
         {
-            line(LEFT, times.pixel(micros), RIGHT, times.pixel(micros), GRID, SOLID);
-            text(LEFT - 8, times.pixel(micros) + 4, "end", INK, ComparisonTable.exactTime(micros));
+            return logarithmic(name, micros, ComparisonTable::exactTime);
+        }
+
+        /** From 0. */
+        public static Axis linear(final String name, final DoubleStream values)
+        {
+            return new Axis(name, 0, 1.05 * Math.max(1, values.max().orElse(1)), false,
+                (value) -> ComparisonTable.scaled(value, "", "k", "M"));
+        }
+
+        /** From 0 to 1. */
+        double share(final double value)
+        {
+            return isLogarithmic ? Math.log(Math.max(min, value) / min) / Math.log(max / min) : value / max;
+        }
+
+        double[] ticks()
+        {
+            final DoubleStream round = DoubleStream.iterate(1, (decade) -> decade <= max, (decade) -> 10 * decade)
+                .flatMap((decade) -> isLogarithmic && max / min > MAX_FINE_SPAN ?
+                    DoubleStream.of(decade) : DoubleStream.of(decade, 2 * decade, 5 * decade));
+            if (isLogarithmic)
+            {
+                return round.filter((tick) -> tick >= min && tick <= max).toArray();
+            }
+            final double step = round.filter((tick) -> max / tick <= MAX_LINEAR_TICKS).findFirst().orElse(1);
+            return DoubleStream.iterate(0, (tick) -> tick <= max, (tick) -> tick + step).toArray();
+        }
+    }
+
+    public Plot(final String title, final Axis across, final Axis up)
+    {
+        this.across = across;
+        this.up = up;
+        add("<svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d' viewBox='0 0 %1$d %2$d' role='img' " +
+            "aria-label='%s' font-family='sans-serif' font-size='13'>", WIDTH, HEIGHT, escape(title));
+        add("<rect width='100%%' height='100%%' fill='white'/>");
+        add("<text x='%.1f' y='24' font-size='16' font-weight='bold'>%s</text>", LEFT, escape(title));
+        DoubleStream.of(across.ticks()).filter((tick) -> null != across.labels.apply(tick)).forEach((tick) ->
+        {
+            line(x(tick), TOP, x(tick), BOTTOM, GRID, SOLID);
+            text(x(tick), BOTTOM + 18, "middle", INK, across.labels.apply(tick));
+        });
+        for (final double tick : up.ticks())
+        {
+            line(LEFT, y(tick), RIGHT, y(tick), GRID, SOLID);
+            text(LEFT - 8, y(tick) + 4, "end", INK, up.labels.apply(tick));
         }
         line(LEFT, TOP, LEFT, BOTTOM, INK, SOLID);
         line(LEFT, BOTTOM, RIGHT, BOTTOM, INK, SOLID);
-        text(LEFT - 8, TOP - 12, "end", INK, timeName);
-        text((LEFT + RIGHT) / 2, BOTTOM + 38, "middle", INK, acrossName);
+        text(LEFT - 8, TOP - 12, "end", INK, up.name);
+        text((LEFT + RIGHT) / 2, BOTTOM + 38, "middle", INK, across.name);
     }
 
-    void drawLimit(final double micros)
+    /** Text for HTML or SVG, also within quotes. */
+    public static String escape(final String text)
     {
-        line(LEFT, times.pixel(micros), RIGHT, times.pixel(micros), INK, "6 4");
-        text(RIGHT + 6, times.pixel(micros) + 4, "start", INK, "limit");
+        return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;").replace("'", "&#39;")
+            .replace("\"", "&quot;");
     }
 
-    /** Draw the dots of a side, and a curve through their medians. */
-    void drawSide(final int side, final String legend, final List<Dot> dots)
+    void drawLimit(final double value)
+    {
+        line(LEFT, y(value), RIGHT, y(value), INK, "6 4");
+        text(RIGHT + 6, y(value) + 4, "start", INK, "limit");
+    }
+
+    /** Draw the dots of a side, and a curve through their medians. Each side can have a second, dashed curve. */
+    public void drawSide(final int side, final boolean isDashed, final String legend, final List<Dot> dots)
     {
         final String colour = COLOURS.get(side);
-        dots.forEach((dot) -> add("<circle cx='%.1f' cy='%.1f' r='2.5' fill='%s' fill-opacity='0.4'/>",
-            across.pixel(dot.value), times.pixel(dot.micros), colour));
-
-        add("<polyline fill='none' stroke='%s' stroke-width='2' stroke-linejoin='round' points='", colour);
-        for (final double value : dots.stream().mapToDouble(Dot::value).distinct().sorted().toArray())
-        {
-            final Spread micros =
-                Spread.of(dots.stream().filter((dot) -> value == dot.value).mapToDouble(Dot::micros).toArray());
-            add("%.1f,%.1f", across.pixel(value), times.pixel(micros.median()));
-        }
+        final String dashes = isDashed ? "6 4" : SOLID;
+        dots.forEach((dot) ->
+            add("<circle cx='%.1f' cy='%.1f' r='2.5' fill='%s' fill-opacity='0.4'/>", x(dot.x), y(dot.y), colour));
+        add("<polyline fill='none' stroke='%s' stroke-width='2' stroke-dasharray='%s' points='", colour, dashes);
+        dots.stream().collect(Collectors.groupingBy(Dot::x, TreeMap::new, Collectors.toList())).forEach((x, same) ->
+            add("%.1f,%.1f", x(x), y(Spread.of(same.stream().mapToDouble(Dot::y).toArray()).median())));
         add("'/>");
 
         final double legendX = LEFT + side * (RIGHT - LEFT) / 2;
-        add("<rect x='%.1f' y='46' width='18' height='4' fill='%s'/>", legendX, colour);
-        text(legendX + 24, 52, "start", colour, legend);
+        final double legendY = isDashed ? 64 : 46;
+        add("<path d='M%.1f %.1fh26' stroke='%s' stroke-width='3' stroke-dasharray='%s'/>",
+            legendX, legendY, colour, dashes);
+        text(legendX + 32, legendY + 4, "start", INK, legend);
     }
 
     /** Draw a dotted line, unless the value lies before the axis. */
@@ -92,15 +157,25 @@ final class Plot
     {
         if (value >= across.min)
         {
-            line(across.pixel(value), TOP, across.pixel(value), BOTTOM, COLOURS.get(side), "2 3");
+            line(x(value), TOP, x(value), BOTTOM, COLOURS.get(side), "2 3");
         }
     }
 
-    String end(final String caption)
+    public String end(final String caption)
     {
         text(LEFT, HEIGHT - 12, "start", INK, caption);
         add("</svg>");
         return svg.toString();
+    }
+
+    private double x(final double value)
+    {
+        return LEFT + (RIGHT - LEFT) * across.share(value);
+    }
+
+    private double y(final double value)
+    {
+        return BOTTOM + (TOP - BOTTOM) * up.share(value);
     }
 
     private void line(
@@ -111,41 +186,11 @@ final class Plot
 
     private void text(final double x, final double y, final String anchor, final String colour, final String text)
     {
-        add("<text x='%.1f' y='%.1f' text-anchor='%s' fill='%s'>%s</text>", x, y, anchor, colour, text);
+        add("<text x='%.1f' y='%.1f' text-anchor='%s' fill='%s'>%s</text>", x, y, anchor, colour, escape(text));
     }
 
     private void add(final String format, final Object... values)
     {
         svg.append(String.format(Locale.ROOT, format, values)).append('\n');
-    }
-
-    record Dot(double value, double micros)
-    {
-    }
-
-    private record Axis(double min, double max, double minPixel, double maxPixel)
-    {
-        /** A factor at both ends, wide enough that even a single value has a tick. */
-        private static final double MARGIN = 1.6;
-        private static final double MAX_FINE_SPAN = 1e5;
-
-        static Axis around(final DoubleStream values, final double minPixel, final double maxPixel)
-        {
-            final DoubleSummaryStatistics range = values.map((value) -> Math.max(1, value)).summaryStatistics();
-            return new Axis(range.getMin() / MARGIN, range.getMax() * MARGIN, minPixel, maxPixel);
-        }
-
-        double pixel(final double value)
-        {
-            return minPixel + (maxPixel - minPixel) * Math.log(Math.max(min, value) / min) / Math.log(max / min);
-        }
-
-        double[] ticks()
-        {
-            return DoubleStream.iterate(1, (decade) -> decade <= max, (decade) -> 10 * decade)
-                .flatMap((decade) -> max / min > MAX_FINE_SPAN ?
-                    DoubleStream.of(decade) : DoubleStream.of(decade, 2 * decade, 5 * decade))
-                .filter((tick) -> tick >= min && tick <= max).toArray();
-        }
     }
 }

@@ -13,11 +13,10 @@ import java.util.Locale;
  * @param load      in words.
  * @param step      of both sides.
  * @param figure    that is compared.
- * @param subject   that is judged.
- * @param reference that it is divided by; null if the figure itself is judged.
- * @param bound     that the median must meet; null if the line only informs.
+ * @param subject   whose figure it is.
+ * @param reference that it is divided by; null without one.
  */
-public record Row(String name, String load, LoadStep step, Figure figure, Side subject, Side reference, Bound bound)
+public record Row(String name, String load, LoadStep step, Figure figure, Side subject, Side reference)
 {
     /** Unique, and fit for a file name. */
     String id()
@@ -38,15 +37,5 @@ public record Row(String name, String load, LoadStep step, Figure figure, Side s
     public boolean isPlaced()
     {
         return subject.settings().has(LoadFlag.PLACED);
-    }
-
-    /**
-     * What a row must reach.
-     *
-     * @param limit that the median must meet.
-     * @param aim   beyond the limit; the limit itself without one.
-     */
-    record Bound(double limit, double aim)
-    {
     }
 }

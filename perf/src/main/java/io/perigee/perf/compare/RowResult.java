@@ -1,6 +1,6 @@
 package io.perigee.perf.compare;
 
-import io.perigee.perf.gate.TextFiles;
+import io.perigee.perf.process.TextFiles;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.MedianInterval;
 import io.perigee.perf.scenario.Spread;
@@ -88,7 +88,8 @@ final class RowResult
         TextFiles.replace(file(row, directory), json.toPrettyString() + "\n");
         if (row.figure().isPercentile() && !pairs.isEmpty())
         {
-            TextFiles.replace(directory.resolve(row.id() + ".svg"), PercentilePlot.svg(this));
+            TextFiles.replace(directory.resolve(row.id() + ".svg"), PercentilePlot.svg(row.name() + ": " + row.load(),
+                row.sides().stream().map(Side::title).toList(), row.sides().stream().map(this::runs).toList()));
         }
     }
 
@@ -158,12 +159,6 @@ final class RowResult
     {
         return MedianInterval.of(DoubleStream.of(values((pair) -> figure(pair, 0) / figure(pair, 1)))
             .filter((ratio) -> !Double.isNaN(ratio)).toArray());
-    }
-
-    boolean meets(final double limit)
-    {
-        final double median = null == row.reference() ? subject().median() : ratio().median();
-        return row.figure().isHigherBetter() ? median >= limit && subject().median() > 0 : median <= limit;
     }
 
     private double figure(final List<LoadResult> pair, final int side)

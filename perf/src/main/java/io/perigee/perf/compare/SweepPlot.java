@@ -20,15 +20,17 @@ final class SweepPlot
         final List<Side> sides = result.row().sides();
         final double limitUs = RateSearch.of(result.row().subject().settings()).limitUs();
         final List<Plot.Dot> all = sides.stream().flatMap((side) -> probes(result, side).stream()).toList();
-        final Plot plot = new Plot(result.row().load(), all.stream().mapToDouble(Plot.Dot::value),
-            DoubleStream.concat(all.stream().mapToDouble(Plot.Dot::micros), DoubleStream.of(limitUs)));
-        plot.drawAxes("messages per second", (rate) -> ComparisonTable.scaled(rate, "", "k", "M"), "p99");
+        final Plot plot = new Plot(result.row().load(),
+            Plot.Axis.logarithmic("messages per second", all.stream().mapToDouble(Plot.Dot::x),
+                (rate) -> ComparisonTable.scaled(rate, "", "k", "M")),
+            Plot.Axis.latencies(
+                "p99", DoubleStream.concat(all.stream().mapToDouble(Plot.Dot::y), DoubleStream.of(limitUs))));
         plot.drawLimit(limitUs);
         for (int i = 0; i < sides.size(); i++)
         {
             final Spread highest = result.highestRate(sides.get(i));
             final String rate = 0 == highest.max() ? "no rate passed" : ComparisonTable.spread(highest) + " /s";
-            plot.drawSide(i, sides.get(i).title() + ": " + rate, probes(result, sides.get(i)));
+            plot.drawSide(i, false, sides.get(i).title() + ": " + rate, probes(result, sides.get(i)));
             plot.drawMark(i, highest.median());
         }
         return plot.end(

@@ -1,6 +1,6 @@
 package io.perigee.perf.compare;
 
-import io.perigee.perf.gate.TextFiles;
+import io.perigee.perf.process.TextFiles;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.MedianInterval;
 import io.perigee.perf.scenario.RateSearch;

@@ -1,5 +1,6 @@
 package io.perigee.perf.gate;
 
+import io.perigee.perf.process.TextFiles;
 import io.perigee.server.input.TextFile;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.settings.TypedText;

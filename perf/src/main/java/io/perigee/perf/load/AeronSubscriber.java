@@ -1,8 +1,11 @@
 package io.perigee.perf.load;
 
 import io.aeron.FragmentAssembler;
+import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.FragmentHandler;
+
+import java.util.function.LongSupplier;
 
 /**
  * Receives messages from a stream of Aeron.
@@ -10,20 +13,29 @@ import io.aeron.logbuffer.FragmentHandler;
 final class AeronSubscriber implements LoadSubscriber
 {
     private final Subscription subscription;
-    private LoadHandler handler;
-    private final FragmentHandler fragmentHandler = new FragmentAssembler(
-        (buffer, offset, length, header) -> handler.onMessage(buffer, offset, length));
+    private final Image image;
+    private final LongSupplier limitPosition;
+    private final FragmentHandler fragmentHandler;
 
-    AeronSubscriber(final Subscription subscription)
+    /**
+     * Read a connected subscription.
+     *
+     * @param limitPosition up to which the stream is read; null for no limit.
+     */
+    AeronSubscriber(final Subscription subscription, final LongSupplier limitPosition, final LoadHandler handler)
     {
         this.subscription = subscription;
+        this.limitPosition = limitPosition;
+        image = subscription.imageAtIndex(0);
+        fragmentHandler =
+            new FragmentAssembler((buffer, offset, length, header) -> handler.onMessage(0, buffer, offset, length));
     }
 
     @Override
-    public int poll(final LoadHandler loadHandler, final int limit)
+    public int poll(final int limit)
     {
-        handler = loadHandler;
-        return subscription.poll(fragmentHandler, limit);
+        return null == limitPosition ?
+            image.poll(fragmentHandler, limit) : image.boundedPoll(fragmentHandler, limitPosition.getAsLong(), limit);
     }
 
     @Override

@@ -10,10 +10,10 @@ import io.aeron.archive.status.RecordingPos;
 import io.aeron.driver.MediaDriver;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.protocol.DataHeaderFlyweight;
-import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.Sizes;
 import io.perigee.testkit.process.RunException;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
@@ -25,7 +25,8 @@ import java.util.List;
 /**
  * Aeron Archive through a recorded publication. A message is acknowledged when the recorded position has passed it, and
  * each subscriber follows a replay: as with Perigee, it gets only what is in the log, at its own pace. With
- * {@link LoadFlag#LIVE} it is a {@link LiveSubscriber} instead.
+ * {@link LoadFlag#LIVE} it reads the recorded stream itself, up to the recorded position, and the publisher
+ * waits for it.
  */
 final class ArchiveTarget implements LoadTarget
 {
@@ -41,7 +42,6 @@ final class ArchiveTarget implements LoadTarget
     private final AeronArchive archive;
     private final ExclusivePublication publication;
     private final int positionId;
-    private int replayStreamId = RawAeron.PONG_STREAM_ID;
 
     ArchiveTarget(final LoadSettings settings)
     {
@@ -59,7 +59,7 @@ final class ArchiveTarget implements LoadTarget
 
         archive.startRecording(RawAeron.receivingChannel(settings.carrier(), settings.pingPort()),
             RawAeron.PING_STREAM_ID, SourceLocation.REMOTE);
-        final int sizeBytes = settings.has(LoadFlag.MIXED) ? MixedLoad.MAX_LENGTH : settings.sizeBytes();
+        final int sizeBytes = Sizes.of(settings).max();
         publication = aeron.addExclusivePublication(
             new ChannelUriStringBuilder(RawAeron.channel(settings.carrier(), settings.pingPort()))
                 .termLength(termLength(sizeBytes, settings.window())).build(),
@@ -93,42 +93,36 @@ final class ArchiveTarget implements LoadTarget
     }
 
     @Override
-    public LoadSubscriber newSubscriber()
+    public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
-        return settings.has(LoadFlag.LIVE) ? newLiveSubscriber() : newReplaySubscriber();
+        return settings.has(LoadFlag.LIVE) ? newLiveSubscriber(handler) : newReplaySubscriber(index, handler);
     }
 
-    private LoadSubscriber newLiveSubscriber()
+    private LoadSubscriber newLiveSubscriber(final LoadHandler handler)
     {
         final Subscription subscription = controlAeron.addSubscription(
             RawAeron.receivingChannel(settings.carrier(), settings.pingPort()), RawAeron.PING_STREAM_ID);
         RawAeron.await(subscription::isConnected, "the recorded stream did not connect");
         final CountersReader counters = controlAeron.countersReader();
-        return new LiveSubscriber(subscription, () -> counters.getCounterValue(positionId));
+        return new AeronSubscriber(subscription, () -> counters.getCounterValue(positionId), handler);
     }
 
-    private LoadSubscriber newReplaySubscriber()
+    private LoadSubscriber newReplaySubscriber(final int index, final LoadHandler handler)
     {
         final String channel = RawAeron.receivingChannel(settings.carrier(), settings.pongPort());
-        final int streamId = replayStreamId++;
+        final int streamId = RawAeron.PONG_STREAM_ID + index;
         final Subscription subscription = aeron.addSubscription(channel, streamId);
         archive.startReplay(
             RecordingPos.getRecordingId(controlAeron.countersReader(), positionId), 0,
             AeronArchive.REPLAY_ALL_AND_FOLLOW, channel, streamId);
         RawAeron.await(subscription::isConnected, "the replay did not start");
-        return new AeronSubscriber(subscription);
+        return new AeronSubscriber(subscription, null, handler);
     }
 
     @Override
     public List<String> dataPathThreads()
     {
         return null == driver ? List.of() : RawAeron.DRIVER_THREADS;
-    }
-
-    @Override
-    public AllocationSnapshot brokerAllocation()
-    {
-        return AllocationSnapshot.NONE;
     }
 
     @Override

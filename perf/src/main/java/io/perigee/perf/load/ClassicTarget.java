@@ -1,49 +1,49 @@
 package io.perigee.perf.load;
 
 import io.perigee.client.ClientConfig;
+import io.perigee.client.consumer.AllocateMessageQueueStrategy;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
-import io.perigee.client.consumer.listener.ConsumeOrderlyContext;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.producer.DefaultMQProducer;
+import io.perigee.client.producer.MessageQueueSelector;
 import io.perigee.client.producer.SendCallback;
 import io.perigee.client.producer.SendResult;
+import io.perigee.client.producer.SendStatus;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
-import io.perigee.perf.scenario.AllocationSnapshot;
+import io.perigee.common.message.MessageQueue;
 import io.perigee.perf.scenario.Carrier;
+import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.remoting.exception.RemotingException;
 import io.perigee.testkit.process.RunException;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.thread.CoreLayout;
 import io.perigee.transport.thread.PlacementSettings;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * Perigee through RocketMQ's API: asynchronous sends, and a consumer with an orderly listener.
+ * Perigee through RocketMQ's API: asynchronous sends, and consumers with orderly listeners.
  */
-final class ClassicTarget implements LoadTarget
+final class ClassicTarget extends PerigeeTarget
 {
-    private static final String GROUP = "perf";
+    private static final MessageQueueSelector BY_INDEX = (queues, message, index) -> queues.get((Integer)index);
+    /** A full window can wait longer than the default while the code is cold. */
+    private static final int SEND_TIMEOUT_MS = 20_000;
 
-    private final LoadSettings settings;
-    private final PerigeeTarget perigee;
+    private final String[] topics = IntStream.range(0, traffic().topics()).mapToObj(this::topic).toArray(String[]::new);
+    private final boolean isSynchronous = settings().has(LoadFlag.SYNCHRONOUS);
 
     ClassicTarget(final LoadSettings settings)
     {
-        this.settings = settings;
-        perigee = new PerigeeTarget(settings);
+        super(settings);
         if (settings.has(LoadFlag.PLACED))
         {
             System.setProperty(PlacementSettings.CORES.name(), CoreLayout.AUTO);
@@ -57,129 +57,111 @@ final class ClassicTarget implements LoadTarget
     @Override
     public LoadPublisher newPublisher(final AckListener ackListener)
     {
-        final DefaultMQProducer producer = new DefaultMQProducer(GROUP);
+        final DefaultMQProducer producer = new DefaultMQProducer(topic());
         configure(producer);
+        producer.setSendMsgTimeout(SEND_TIMEOUT_MS);
         producer.setBackPressureForAsyncSendNum(
-            Math.max(settings.window(), producer.getBackPressureForAsyncSendNum()));
-        if (settings.has(LoadFlag.POLLING))
+            Math.max(settings().window(), producer.getBackPressureForAsyncSendNum()));
+        if (settings().has(LoadFlag.POLLING))
         {
             producer.setCallbackOnPollingThread(true);
         }
         try
         {
             producer.start();
-            producer.fetchPublishMessageQueues(perigee.topic());
+            for (final String name : topics)
+            {
+                producer.fetchPublishMessageQueues(name);
+            }
         }
         catch (final MQClientException ex)
         {
             throw new RunException("the producer did not start: " + ex.getMessage(), ex);
         }
-        return new ClassicPublisher(producer, perigee.topic(), ackListener);
+        return new ClassicPublisher(producer, ackListener);
     }
 
     @Override
-    public LoadSubscriber newSubscriber()
+    public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
-        final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(GROUP);
-        configure(consumer);
-        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
-        if (settings.has(LoadFlag.POLLING))
+        final ThreadedSubscriber subscriber = new ThreadedSubscriber(handler);
+        final int members = settings().get(LoadCount.CONSUMERS);
+        return subscriber.open(topics.length, members, (topic, member) ->
         {
-            consumer.setListenerOnPollingThread(true);
-        }
-        return new ClassicSubscriber(consumer, perigee.topic());
+            final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(topics[topic] + "-group-" + index);
+            configure(consumer);
+            consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+            if (settings().has(LoadFlag.POLLING))
+            {
+                consumer.setListenerOnPollingThread(true);
+            }
+            if (members > 1)
+            {
+                consumer.setInstanceName("member-" + member);
+                consumer.setAllocateMessageQueueStrategy(new FixedShare(member, members));
+            }
+            consumer.subscribe(topics[topic], "*");
+            consumer.registerMessageListener((MessageListenerOrderly)(messages, context) ->
+            {
+                for (final MessageExt message : messages)
+                {
+                    subscriber.deliver(topic * traffic().queues() + message.getQueueId(), message.getBody());
+                }
+                return ConsumeOrderlyStatus.SUCCESS;
+            });
+            consumer.start();
+            return consumer::shutdown;
+        });
     }
 
     @Override
-    public List<String> dataPathThreads()
+    public boolean needsCores()
     {
-        return perigee.dataPathThreads();
-    }
-
-    @Override
-    public AllocationSnapshot brokerAllocation()
-    {
-        return perigee.brokerAllocation();
-    }
-
-    @Override
-    public void close()
-    {
-        perigee.close();
+        return settings().get(LoadCount.THREADS) > 1;
     }
 
     private void configure(final ClientConfig client)
     {
-        client.setNamesrvAddr(settings.nameserver());
-        if (settings.has(LoadFlag.SECURE))
+        client.setNamesrvAddr(settings().nameserver());
+        if (settings().has(LoadFlag.SECURE))
         {
-            client.setCredentials(Path.of(settings.credentials()));
+            client.setCredentials(Path.of(settings().credentials()));
         }
     }
 
-    private static final class ClassicPublisher implements LoadPublisher, SendCallback
+    private final class ClassicPublisher extends ThreadedPublisher
     {
         private final DefaultMQProducer producer;
-        private final String topic;
-        private final AckListener ackListener;
-        private final AtomicLong stored = new AtomicLong();
-        private long reported;
-        private volatile Throwable failure;
 
-        ClassicPublisher(final DefaultMQProducer producer, final String topic, final AckListener ackListener)
+        ClassicPublisher(final DefaultMQProducer producer, final AckListener ackListener)
         {
+            super(ackListener);
             this.producer = producer;
-            this.topic = topic;
-            this.ackListener = ackListener;
         }
 
         @Override
-        public boolean offer(final DirectBuffer buffer, final int offset, final int length)
+        void send(final long sequence, final byte[] body, final long stampNs) throws Exception
         {
-            final byte[] body = new byte[length];
-            buffer.getBytes(offset, body);
-            try
+            final Traffic traffic = traffic();
+            final Message message = new Message(topics[traffic.topic(sequence)], body);
+            if (traffic.tags() > 0)
             {
-                producer.send(new Message(topic, body), this);
-                return true;
+                message.setTags(Traffic.tagText(traffic.tag(sequence)));
             }
-            catch (final MQClientException | RemotingException ex)
+            final Answer answer = new Answer(this, stampNs);
+            if (traffic.hasKeys())
             {
-                throw new RunException("the producer failed: " + ex.getMessage(), ex);
+                message.setKeys(Traffic.keyText(traffic.key(sequence)));
+                send(message, traffic.queue(sequence), answer);
             }
-            catch (final InterruptedException ex)
+            else if (isSynchronous)
             {
-                Thread.currentThread().interrupt();
-                throw new RunException("interrupted", ex);
+                answer.onSuccess(producer.send(message));
             }
-        }
-
-        @Override
-        public void onSuccess(final SendResult sendResult)
-        {
-            stored.incrementAndGet();
-        }
-
-        @Override
-        public void onException(final Throwable ex)
-        {
-            failure = ex;
-        }
-
-        @Override
-        public int poll()
-        {
-            if (null != failure)
+            else
             {
-                throw new RunException("a send failed: " + failure.getMessage(), failure);
+                producer.send(message, answer);
             }
-            final int count = (int)(stored.get() - reported);
-            if (count > 0)
-            {
-                reported += count;
-                ackListener.onSettled(count, true);
-            }
-            return count;
         }
 
         @Override
@@ -187,72 +169,51 @@ final class ClassicTarget implements LoadTarget
         {
             producer.shutdown();
         }
+
+        private void send(final Message message, final int queue, final Answer answer) throws Exception
+        {
+            if (isSynchronous)
+            {
+                answer.onSuccess(producer.send(message, BY_INDEX, queue));
+            }
+            else
+            {
+                producer.send(message, BY_INDEX, queue, answer);
+            }
+        }
     }
 
-    /** The handler is called by the threads of the consumer, one at a time, because the topic has one queue. */
-    private static final class ClassicSubscriber implements LoadSubscriber, MessageListenerOrderly
+    private record Answer(ThreadedPublisher publisher, long stampNs) implements SendCallback
     {
-        private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
-
-        private final DefaultMQPushConsumer consumer;
-        private final String topic;
-        private final UnsafeBuffer body = new UnsafeBuffer();
-        private final AtomicLong received = new AtomicLong();
-        private LoadHandler handler;
-        private long polled;
-
-        ClassicSubscriber(final DefaultMQPushConsumer consumer, final String topic)
+        @Override
+        public void onSuccess(final SendResult result)
         {
-            this.consumer = consumer;
-            this.topic = topic;
+            publisher.onAnswer(stampNs,
+                SendStatus.SEND_OK == result.getSendStatus() ? null : new RunException(result.getSendStatus().name()));
         }
 
         @Override
-        public int poll(final LoadHandler loadHandler, final int limit)
+        public void onException(final Throwable ex)
         {
-            if (null == handler)
-            {
-                start(loadHandler);
-            }
-            // This thread only counts, and must not take a core from those of the consumer.
-            LockSupport.parkNanos(POLL_NS);
-            final long count = received.get() - polled;
-            polled += count;
-            return (int)count;
+            publisher.onAnswer(stampNs, ex);
+        }
+    }
+
+    // A member has the same queues whichever members have joined, so no queue changes its owner during the run.
+    private record FixedShare(int member, int members) implements AllocateMessageQueueStrategy
+    {
+        @Override
+        public List<MessageQueue> allocate(
+            final String group, final String client, final List<MessageQueue> queues, final List<String> clients)
+        {
+            return queues.stream().filter((queue) -> member == queue.getQueueId() % members)
+                .collect(Collectors.toList());
         }
 
         @Override
-        public ConsumeOrderlyStatus consumeMessage(
-            final List<MessageExt> msgs, final ConsumeOrderlyContext context)
+        public String getName()
         {
-            for (final MessageExt message : msgs)
-            {
-                body.wrap(message.getBody());
-                handler.onMessage(body, 0, body.capacity());
-            }
-            received.addAndGet(msgs.size());
-            return ConsumeOrderlyStatus.SUCCESS;
-        }
-
-        @Override
-        public void close()
-        {
-            consumer.shutdown();
-        }
-
-        private void start(final LoadHandler loadHandler)
-        {
-            handler = loadHandler;
-            try
-            {
-                consumer.subscribe(topic, "*");
-                consumer.registerMessageListener(this);
-                consumer.start();
-            }
-            catch (final MQClientException ex)
-            {
-                throw new RunException("the consumer did not start: " + ex.getMessage(), ex);
-            }
+            return "PERF";
         }
     }
 }

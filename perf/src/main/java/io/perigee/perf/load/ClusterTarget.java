@@ -7,14 +7,12 @@ import io.aeron.cluster.client.EgressListener;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
-import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.testkit.process.RunException;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.AgentInvoker;
 
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -54,21 +52,9 @@ final class ClusterTarget implements LoadTarget
     }
 
     @Override
-    public LoadSubscriber newSubscriber()
+    public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
         throw new RunException("Aeron Cluster has no subscribers");
-    }
-
-    @Override
-    public List<String> dataPathThreads()
-    {
-        return List.of();
-    }
-
-    @Override
-    public AllocationSnapshot brokerAllocation()
-    {
-        return AllocationSnapshot.NONE;
     }
 
     @Override

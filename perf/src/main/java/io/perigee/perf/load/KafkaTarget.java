@@ -1,12 +1,11 @@
 package io.perigee.perf.load;
 
-import io.perigee.perf.scenario.AllocationSnapshot;
+import io.perigee.perf.scenario.LoadCount;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.testkit.process.RunException;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.apache.kafka.clients.admin.AdminClient;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -15,131 +14,151 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Kafka in place of steps: a thread copies the inputs of each poll to two topics, in one transaction with their offset.
- * The subscriber reads committed outputs only.
+ * Kafka through its Java client. Each consumer has a thread, and partitions that are assigned without a group.
  */
-final class KafkaTarget implements LoadTarget
+class KafkaTarget implements LoadTarget
 {
-    private static final String INPUT = "inputs";
-    private static final List<String> OUTPUTS = List.of("first", "second");
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
+    /** At a rate a message does not wait for others. At full load, large batches are faster. */
+    private static final Map<String, Object> AT_RATE = Map.of("linger.ms", 0, "batch.size", 128 * 1024);
+    private static final Map<String, Object> AT_FULL_LOAD = Map.of("linger.ms", 1, "batch.size", 1024 * 1024);
+    private static final int MAX_RECORD_LENGTH = 8 * 1024 * 1024;
+    private static final int BUFFER_LENGTH = 256 * 1024 * 1024;
 
-    private final Thread stage = new Thread(this::runStage, "perf-stage");
     private final LoadSettings settings;
-    private final KafkaProducer<byte[], byte[]> inputs;
-    private final KafkaProducer<byte[], byte[]> transactions;
-    private volatile boolean isClosed;
-    private volatile RuntimeException stageFailure;
+    private final Traffic traffic;
+    private final String[] topics;
 
     KafkaTarget(final LoadSettings settings)
     {
         this.settings = settings;
-        try (AdminClient admin = AdminClient.create(Map.<String, Object>of("bootstrap.servers", settings.nameserver())))
-        {
-            admin.createTopics(Stream.concat(Stream.of(INPUT), OUTPUTS.stream())
-                .map((name) -> new NewTopic(name, 1, (short)1)).toList()).all().get();
-        }
-        catch (final ExecutionException | InterruptedException ex)
-        {
-            throw new RunException("Kafka did not create the topics: " + ex.getMessage(), ex);
-        }
-        inputs = newProducer(Map.of("linger.ms", 0));
-        transactions = newProducer(Map.of("linger.ms", 0, "transactional.id", "perf"));
-        transactions.initTransactions();
-        stage.setDaemon(true);
-        stage.start();
+        traffic = new Traffic(settings);
+        topics = IntStream.range(0, traffic.topics()).mapToObj((i) -> "perf-" + i).toArray(String[]::new);
+        createTopics(topics);
     }
 
     @Override
     public LoadPublisher newPublisher(final AckListener ackListener)
     {
-        return new SleepingPublisher(ackListener, settings.window())
+        final boolean isBatching = !settings.isOpenLoop() && !settings.has(LoadFlag.SYNCHRONOUS);
+        final Map<String, Object> config = new HashMap<>(isBatching ? AT_FULL_LOAD : AT_RATE);
+        // Each partition can have an open batch, and one in flight.
+        final int bufferLength = Math.max(MAX_RECORD_LENGTH, BUFFER_LENGTH / settings.get(LoadCount.PRODUCERS));
+        config.merge("batch.size", bufferLength / 2 / topics.length / traffic.queues(),
+            (best, room) -> Math.min((Integer)best, (Integer)room));
+        config.putAll(Map.of("buffer.memory", bufferLength, "max.request.size", MAX_RECORD_LENGTH));
+        final KafkaProducer<byte[], byte[]> producer = newProducer(config);
+        Stream.of(topics).forEach(producer::partitionsFor);
+        return new ThreadedPublisher(ackListener)
         {
             @Override
-            void send(final long sequence, final byte[] body)
+            void send(final long sequence, final byte[] body, final long stampNs)
             {
-                inputs.send(new ProducerRecord<>(INPUT, body), (metadata, error) -> onAnswer(error));
+                final byte[] key = !traffic.hasKeys() ? null :
+                    Traffic.keyText(traffic.key(sequence)).getBytes(StandardCharsets.US_ASCII);
+                producer.send(new ProducerRecord<>(topics[traffic.topic(sequence)], key, body),
+                    (metadata, error) -> onAnswer(stampNs, error));
+            }
+
+            @Override
+            public void close()
+            {
+                producer.close(Duration.ZERO);
             }
         };
     }
 
     @Override
-    public LoadSubscriber newSubscriber()
+    public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
-        return new OutputReader();
+        final ThreadedSubscriber subscriber = new ThreadedSubscriber(handler);
+        final int members = Math.min(settings.get(LoadCount.CONSUMERS), traffic.queues());
+        return subscriber.open(topics.length, members, (topic, member) ->
+        {
+            final KafkaConsumer<byte[], byte[]> consumer = newConsumer(
+                IntStream.range(0, traffic.queues()).filter((queue) -> member == queue % members)
+                    .mapToObj((queue) -> new TopicPartition(topics[topic], queue)),
+                Map.of("max.partition.fetch.bytes", MAX_RECORD_LENGTH));
+            return poll(consumer, subscriber::failed, (records) -> records.forEach(
+                (record) -> subscriber.deliver(topic * traffic.queues() + record.partition(), record.value())));
+        });
     }
 
     @Override
-    public List<String> dataPathThreads()
+    public boolean needsCores()
     {
-        return List.of();
-    }
-
-    @Override
-    public AllocationSnapshot brokerAllocation()
-    {
-        return AllocationSnapshot.NONE;
+        return true;
     }
 
     @Override
     public void close()
     {
-        isClosed = true;
-        inputs.close(Duration.ZERO);
-        transactions.close(Duration.ZERO);
     }
 
-    private void runStage()
+    final String topic()
     {
-        try (KafkaConsumer<byte[], byte[]> consumer =
-            newConsumer(List.of(INPUT), Map.of("group.id", "perf", "enable.auto.commit", false)))
-        {
-            while (!isClosed)
-            {
-                copyOnePoll(consumer);
-            }
-        }
-        catch (final RuntimeException ex)
-        {
-            stageFailure = ex;
-        }
+        return topics[0];
     }
 
-    private void copyOnePoll(final KafkaConsumer<byte[], byte[]> consumer)
+    final void createTopics(final String... names)
     {
-        final ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_TIMEOUT);
-        if (!records.isEmpty())
+        try (AdminClient admin = AdminClient.create(config(Map.of())))
         {
-            transactions.beginTransaction();
-            for (final ConsumerRecord<byte[], byte[]> input : records)
-            {
-                OUTPUTS.forEach((topic) -> transactions.send(new ProducerRecord<>(topic, input.value())));
-            }
-            transactions.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
-            transactions.commitTransaction();
+            admin.createTopics(Stream.of(names).map((name) -> new NewTopic(name, traffic.queues(), (short)1)).toList())
+                .all().get();
+        }
+        catch (final ExecutionException | InterruptedException ex)
+        {
+            throw new RunException("Kafka did not create the topics: " + ex.getMessage(), ex);
         }
     }
 
-    private KafkaProducer<byte[], byte[]> newProducer(final Map<String, Object> own)
+    final KafkaProducer<byte[], byte[]> newProducer(final Map<String, Object> own)
     {
         return new KafkaProducer<>(config(own), new ByteArraySerializer(), new ByteArraySerializer());
     }
 
-    private KafkaConsumer<byte[], byte[]> newConsumer(final List<String> topics, final Map<String, Object> own)
+    /** Returns when the consumer has found the start of its partitions. */
+    final KafkaConsumer<byte[], byte[]> newConsumer(
+        final Stream<TopicPartition> partitions, final Map<String, Object> own)
     {
         final KafkaConsumer<byte[], byte[]> consumer =
             new KafkaConsumer<>(config(own), new ByteArrayDeserializer(), new ByteArrayDeserializer());
-        consumer.assign(topics.stream().map((topic) -> new TopicPartition(topic, 0)).toList());
+        consumer.assign(partitions.toList());
         consumer.seekToBeginning(consumer.assignment());
+        consumer.assignment().forEach(consumer::position);
         return consumer;
+    }
+
+    /** Poll a consumer on a new thread, until the result is closed. */
+    static AutoCloseable poll(
+        final KafkaConsumer<byte[], byte[]> consumer,
+        final Consumer<Throwable> onFailure,
+        final Consumer<ConsumerRecords<byte[], byte[]>> onRecords)
+    {
+        final AtomicBoolean isClosed = new AtomicBoolean();
+        final Thread thread = new Thread(() ->
+        {
+            while (!isClosed.get())
+            {
+                onRecords.accept(consumer.poll(POLL_TIMEOUT));
+            }
+        }, "perf-consumer");
+        thread.setUncaughtExceptionHandler((ended, cause) -> onFailure.accept(cause));
+        thread.setDaemon(true);
+        thread.start();
+        return () -> isClosed.set(true);
     }
 
     private Map<String, Object> config(final Map<String, Object> own)
@@ -148,35 +167,5 @@ final class KafkaTarget implements LoadTarget
         config.putAll(Map.of(
             "bootstrap.servers", settings.nameserver(), "retry.backoff.ms", 1, "enable.metrics.push", false));
         return config;
-    }
-
-    private final class OutputReader implements LoadSubscriber
-    {
-        private final KafkaConsumer<byte[], byte[]> consumer =
-            newConsumer(OUTPUTS, Map.of("isolation.level", "read_committed"));
-        private final OutputPairs pairs = new OutputPairs(settings.sizeBytes());
-        private final UnsafeBuffer body = new UnsafeBuffer();
-
-        @Override
-        public int poll(final LoadHandler handler, final int limit)
-        {
-            if (null != stageFailure)
-            {
-                throw new RunException("a transaction failed: " + stageFailure.getMessage(), stageFailure);
-            }
-            final ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_TIMEOUT);
-            for (final ConsumerRecord<byte[], byte[]> output : records)
-            {
-                body.wrap(output.value());
-                pairs.onOutput(OUTPUTS.indexOf(output.topic()), body, 0, body.capacity(), handler);
-            }
-            return records.count();
-        }
-
-        @Override
-        public void close()
-        {
-            consumer.close();
-        }
     }
 }

@@ -1,9 +1,14 @@
 package io.perigee.perf.load;
 
+import io.perigee.client.PerigeeException;
+import io.perigee.perf.load.Progress.Count;
+import io.perigee.testkit.process.RunException;
+import org.agrona.collections.ArrayUtil;
+
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Shared state of the threads of a load process. The conductor sets the phase; publisher and subscriber follow it and
+ * Shared state of the threads of a load process. The conductor sets the phase; publishers and subscribers follow it and
  * publish their progress.
  */
 final class LoadControl
@@ -23,72 +28,56 @@ final class LoadControl
         END
     }
 
-    private final SharedPosition sent = new SharedPosition();
-    private final SharedPosition settled = new SharedPosition();
-    private final SharedPosition received = new SharedPosition();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
-    private volatile Phase phase = Phase.CONNECT;
-    private volatile Phase publisherDone;
-    private volatile boolean isPublisherConnected;
-    private volatile boolean isSubscriberConnected;
+    private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.CONNECT);
+
+    private volatile Progress[] publishers = {};
+    private volatile Progress[] subscribers = {};
 
     Phase phase()
     {
-        return phase;
+        return phase.get();
     }
 
+    /** The end is final. */
     void phase(final Phase next)
     {
-        phase = next;
+        phase.updateAndGet((current) -> Phase.END == current ? current : next);
     }
 
-    /** The last phase whose messages the publisher has sent. */
-    Phase publisherDone()
+    boolean isRunning()
     {
-        return publisherDone;
+        return Phase.END != phase();
     }
 
-    void publisherDone(final Phase done)
+    synchronized Progress addPublisher(final Progress progress)
     {
-        publisherDone = done;
+        publishers = ArrayUtil.add(publishers, progress);
+        return progress;
     }
 
-    boolean isPublisherConnected()
+    /** Late subscriptions are not added, because nothing waits for them during the load. */
+    synchronized Progress addSubscriber(final Progress progress)
     {
-        return isPublisherConnected;
+        subscribers = ArrayUtil.add(subscribers, progress);
+        return progress;
     }
 
-    void publisherConnected()
+    long ofPublishers(final Count count)
     {
-        isPublisherConnected = true;
+        return count.of(publishers, 0);
     }
 
-    boolean isSubscriberConnected()
+    long ofSubscribers(final Count count)
     {
-        return isSubscriberConnected;
+        return count.of(subscribers, Count.CONNECTED == count ? 1 : 0);
     }
 
-    void subscriberConnected()
+    /** Messages that the slowest subscription has yet to get; 0 without one. */
+    long lag()
     {
-        isSubscriberConnected = true;
-    }
-
-    /** Messages that the transport has taken; written by the publisher at the end of a phase. */
-    SharedPosition sent()
-    {
-        return sent;
-    }
-
-    /** Messages acknowledged or refused; written by the publisher. */
-    SharedPosition settled()
-    {
-        return settled;
-    }
-
-    /** Messages that have arrived, without duplicates; written by the subscriber. */
-    SharedPosition received()
-    {
-        return received;
+        final long wanted = ofPublishers(Count.WANTED);
+        return wanted - Count.RECEIVED.of(subscribers, wanted);
     }
 
     /** The failure of a thread, or null. */
@@ -97,9 +86,28 @@ final class LoadControl
         return failure.get();
     }
 
+    /** The message of an exception that is meant for users, or the whole exception; empty without a failure. */
+    String failureText()
+    {
+        final Throwable first = failure();
+        if (first instanceof RunException || first instanceof PerigeeException)
+        {
+            return first.getMessage();
+        }
+        return null == first ? "" : "the load ended: " + first;
+    }
+
     void failed(final Throwable throwable)
     {
         failure.compareAndSet(null, throwable);
-        phase = Phase.END;
+        phase.set(Phase.END);
+    }
+
+    void checkFailure()
+    {
+        if (null != failure())
+        {
+            throw new RunException(failureText());
+        }
     }
 }

@@ -7,9 +7,15 @@ import io.perigee.perf.machine.ForceMeasurement;
 import io.perigee.perf.machine.HandoffMeasurement;
 import io.perigee.perf.machine.PageCacheMeasurement;
 import io.perigee.perf.process.ParentWatch;
+import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.LoadText;
 import io.perigee.perf.scenario.Peer;
+import io.perigee.perf.scenario.UseCase;
+import io.perigee.perf.scenario.Workload;
+import io.perigee.testkit.process.Deadline;
+import io.perigee.testkit.process.RunException;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -17,6 +23,9 @@ import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 
 /**
@@ -27,6 +36,8 @@ public final class LoadProcess
 {
     public static final String RESULT_FILE = "result.json";
 
+    private static final int MAX_OWN_LINKS = 65;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(8);
     private static final ObjectMapper MAPPER = JsonMapper.builder().build();
 
     private LoadProcess()
@@ -42,25 +53,38 @@ public final class LoadProcess
     public static void main(final String[] args) throws IOException
     {
         ParentWatch.start();
-        // Whatever the size of /dev/shm. By name, because the load also runs on builds without that setting.
-        System.getProperties().putIfAbsent("perigee.client.links", "own");
         final LoadSettings settings = LoadSettings.read(Path.of(args[0]));
+        // Whatever the size of /dev/shm. By name, because the load also runs on builds without that setting.
+        System.getProperties().putIfAbsent("perigee.client.links",
+            settings.consumers() + settings.get(LoadCount.PRODUCERS) > MAX_OWN_LINKS ? "shared" : "own");
+        final LoadControl control = new LoadControl();
+        final AtomicBoolean isOver = new AtomicBoolean(settings.useCase().isMeasuredAlone());
+        // After a signal the targets still delete their topics.
+        Runtime.getRuntime().addShutdownHook(new Thread(() ->
+        {
+            control.failed(new RunException("it was interrupted"));
+            Deadline.after(CLOSE_TIMEOUT).await(isOver::get);
+        }));
         LoadResult result;
         try
         {
-            result = run(settings);
+            result = run(settings, control);
         }
         catch (final RuntimeException exception)
         {
-            exception.printStackTrace();
-            result = new LoadResult(settings.workload().label()).judge("the load failed: " + exception.getMessage());
+            control.failed(exception);
+            result = new LoadResult(settings.workload().label()).judge(control.failureText());
+        }
+        finally
+        {
+            isOver.set(true);
         }
         Files.writeString(
             settings.resultDirectory().resolve(RESULT_FILE), MAPPER.writeValueAsString(result.json()));
         System.exit(0);
     }
 
-    private static LoadResult run(final LoadSettings settings)
+    private static LoadResult run(final LoadSettings settings, final LoadControl control)
     {
         return switch (settings.useCase())
         {
@@ -68,7 +92,7 @@ public final class LoadProcess
             case FILTER -> runWithClient(settings, FilterLoad::measure);
             case REQUESTS -> runWithClient(settings, RequestLoad::measure);
             case LAST_VALUES -> runWithClient(settings, LastValueLoad::measure);
-            default -> runWorkload(settings);
+            default -> runWorkload(settings, control);
         };
     }
 
@@ -81,7 +105,7 @@ public final class LoadProcess
         }
     }
 
-    private static LoadResult runWorkload(final LoadSettings settings)
+    private static LoadResult runWorkload(final LoadSettings settings, final LoadControl control)
     {
         return switch (settings.workload())
         {
@@ -89,36 +113,58 @@ public final class LoadProcess
             case PAGE_CACHE -> new PageCacheMeasurement(settings).run();
             case HANDOFF -> new HandoffMeasurement(settings).run();
             case COPY -> new CopyMeasurement(settings).run();
-            case ECHO, ECHO_THROUGHPUT ->
-            {
-                final LoadControl control = new LoadControl();
-                try (LoadTarget target = new RawEchoTarget(settings, control))
-                {
-                    yield new LoadRun(settings, target, control).run();
-                }
-            }
-            case E2E, ACK, THROUGHPUT, SOAK ->
-            {
-                try (LoadTarget target = Peer.ARCHIVE == settings.peer() ? new ArchiveTarget(settings) :
-                    Peer.CLUSTER == settings.peer() ? new ClusterTarget(settings) :
-                    settings.isRocketMq() ? new RocketMqTarget(settings) :
-                    settings.isClassic() ? new ClassicTarget(settings) : targetOfUseCase(settings))
-                {
-                    yield new LoadRun(settings, target, new LoadControl()).run();
-                }
-            }
+            case ECHO, ECHO_THROUGHPUT, E2E, ACK, THROUGHPUT, SOAK -> runLoad(settings, control);
         };
     }
 
-    static LoadTarget targetOfUseCase(final LoadSettings settings)
+    static LoadResult runLoad(final LoadSettings settings, final LoadControl control)
+    {
+        try (Hosts hosts = settings.hasSeveralHosts() ? new Hosts(settings, control) : null)
+        {
+            try (LoadTarget target =
+                newTarget(null == hosts ? settings : settings.with(LoadText.TOPIC, hosts.join()), control))
+            {
+                return new LoadRun(settings, target, control, hosts).run();
+            }
+            catch (final RuntimeException exception)
+            {
+                // The other hosts get the reason.
+                control.failed(exception);
+                throw exception;
+            }
+        }
+    }
+
+    private static LoadTarget newTarget(final LoadSettings settings, final LoadControl control)
+    {
+        if (Workload.ECHO == settings.workload() || Workload.ECHO_THROUGHPUT == settings.workload())
+        {
+            return new RawEchoTarget(settings, control);
+        }
+        if (settings.isRocketMq())
+        {
+            return new RocketMqTarget(settings);
+        }
+        return switch (Objects.requireNonNullElse(settings.peer(), Peer.PLAIN))
+        {
+            case ARCHIVE -> new ArchiveTarget(settings);
+            case CLUSTER -> new ClusterTarget(settings);
+            case KAFKA ->
+                UseCase.STEPS == settings.useCase() ? new KafkaStepTarget(settings) : new KafkaTarget(settings);
+            case NATS -> new NatsTarget(settings);
+            default -> settings.isClassic() ? new ClassicTarget(settings) : targetOfUseCase(settings);
+        };
+    }
+
+    private static LoadTarget targetOfUseCase(final LoadSettings settings)
     {
         return switch (settings.useCase())
         {
             case PUB_SUB -> new PerigeeTarget(settings);
-            case STEPS -> Peer.KAFKA == settings.peer() ? new KafkaTarget(settings) : new StepTarget(settings);
+            case STEPS -> new StepTarget(settings);
             case LOG_ORDER -> new LogOrderTarget(settings);
             case SERVICE -> new ServiceTarget(settings);
-            default -> Peer.NATS == settings.peer() ? new NatsTarget(settings) : new WatchTarget(settings);
+            default -> new WatchTarget(settings);
         };
     }
 }

@@ -3,7 +3,7 @@ package io.perigee.perf.load;
 import org.agrona.DirectBuffer;
 
 /**
- * Sends messages. Used by the thread of the publisher.
+ * One producer. Used by the thread of its {@link PublisherLoop}.
  */
 interface LoadPublisher extends AutoCloseable
 {
@@ -24,10 +24,10 @@ interface LoadPublisher extends AutoCloseable
      */
     int poll();
 
-    /** The same while no message is due; it may sleep until one is. */
-    default int pollBefore(final long dueNs)
+    /** Whether it calls {@link AckListener#onStored}, because its acknowledgements can overtake each other. */
+    default boolean timesAcks()
     {
-        return poll();
+        return false;
     }
 
     @Override

@@ -1,18 +1,23 @@
 package io.perigee.perf.load;
 
 /**
- * Receives messages. Used by the thread of the subscriber.
+ * The consumers of one subscription. Used by the thread of the subscribers.
  */
 interface LoadSubscriber extends AutoCloseable
 {
     /**
      * Pass messages to the handler.
      *
-     * @param handler for each message.
-     * @param limit   of messages.
+     * @param limit of messages for each consumer.
      * @return number of messages.
      */
-    int poll(LoadHandler handler, int limit);
+    int poll(int limit);
+
+    /** It is polled until it is connected. */
+    default boolean isConnected()
+    {
+        return true;
+    }
 
     /** Number of messages that it has read directly from the log of the broker. */
     default long directMessages()

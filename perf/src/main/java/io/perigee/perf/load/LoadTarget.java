@@ -7,29 +7,37 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Takes messages and returns them: Perigee, its peer, or an echo of raw Aeron. These methods return when they are
- * connected.
+ * Takes messages and returns them: Perigee, its peer, or an echo of raw Aeron.
  */
 interface LoadTarget extends AutoCloseable
 {
-    /**
-     * Connect the sending side. Called once, by the thread of the publisher.
-     *
-     * @param ackListener for the outcome of messages.
-     */
+    /** Connect a producer. Called by the thread that then uses it. */
     LoadPublisher newPublisher(AckListener ackListener);
 
     /**
-     * Connect a subscriber, which gets everything that is published from now on. Called by the thread of the
-     * subscribers.
+     * Open a subscription, which gets all messages of the run. Called by the thread that then polls it.
+     *
+     * @param index of the subscription among those of all hosts.
      */
-    LoadSubscriber newSubscriber();
+    LoadSubscriber newSubscriber(int index, LoadHandler handler);
+
+    /** Whether the publishers sleep between messages, to leave the cores to the threads of the client. */
+    default boolean needsCores()
+    {
+        return false;
+    }
 
     /** Parts of the names of other threads of this process that carry messages. */
-    List<String> dataPathThreads();
+    default List<String> dataPathThreads()
+    {
+        return List.of();
+    }
 
-    /** Allocations of the threads of the broker; {@link AllocationSnapshot#NONE} if they are unknown. */
-    AllocationSnapshot brokerAllocation();
+    /** Allocations of the threads of the broker. */
+    default AllocationSnapshot brokerAllocation()
+    {
+        return AllocationSnapshot.NONE;
+    }
 
     /** The same for the first slave. */
     default AllocationSnapshot slaveAllocation()

@@ -24,24 +24,27 @@ final class LogOrderTarget extends PerigeeTarget
         isOrdered = Peer.PLAIN != settings.peer();
     }
 
-    static int topicIndex(final long sequence)
+    private static int topicIndex(final long sequence)
     {
         return (int)(sequence / TURN_MESSAGES & 1);
     }
 
     @Override
-    public LoadSubscriber newSubscriber()
+    public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
         final Subscription subscription = new Subscription().topic(topic()).topic(secondName);
-        return subscribe(isOrdered ? subscription.inLogOrder() : subscription);
+        // Without log order, each topic is a stream of its own.
+        return isOrdered ? subscribe(subscription.inLogOrder(), handler) :
+            subscribe(subscription, (stream, buffer, offset, length) -> handler.onMessage(
+                topicIndex(buffer.getLong(offset + Traffic.SEQUENCE_OFFSET)), buffer, offset, length));
     }
 
     @Override
     Attributes attributesOf(final Publisher publisher)
     {
-        final PublishedTopic[] topics = {publisher.topic(), addTopic(publisher, secondName)};
+        final PublishedTopic[] topics = addTopics(publisher, secondName);
         final OutgoingMessage message = new OutgoingMessage();
         return (buffer, offset, length) -> message.body(buffer, offset, length)
-            .topic(topics[topicIndex(buffer.getLong(offset + MessageCheck.SEQUENCE_OFFSET))]);
+            .topic(topics[topicIndex(buffer.getLong(offset + Traffic.SEQUENCE_OFFSET))]);
     }
 }

@@ -76,7 +76,7 @@ final class Market
         final int venue, final DirectBuffer buffer, final int offset, final int length, final LoadHandler handler)
     {
         final boolean isWanted = length >= LoadSettings.MIN_SIZE_BYTES &&
-            venue == venue(buffer.getLong(offset + MessageCheck.SEQUENCE_OFFSET));
-        handler.onMessage(buffer, offset, isWanted ? length : 0);
+            venue == venue(buffer.getLong(offset + Traffic.SEQUENCE_OFFSET));
+        handler.onMessage(venue, buffer, offset, isWanted ? length : 0);
     }
 }

@@ -1,73 +1,86 @@
 package io.perigee.perf.load;
 
-import io.perigee.perf.scenario.LatencyRecorder;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.perf.scenario.Peer;
+import io.perigee.perf.scenario.UseCase;
 import org.agrona.DirectBuffer;
 
-import java.util.BitSet;
-import java.util.function.LongToIntFunction;
+import java.util.Arrays;
+import java.util.function.LongConsumer;
 
 /**
- * Checks that the messages of one subscriber are complete and in the order of their queue, and records latencies.
+ * Checks that one subscription gets each message once, whole, from its topic, and in the order in which its producer
+ * sent it to its stream. The payload is compared for the timed messages. Missing messages are counted by the conductor.
  */
 final class MessageCheck implements LoadHandler
 {
-    /** A body starts with the intended send time, which the number of the message follows. */
-    static final int SEQUENCE_OFFSET = Long.BYTES;
+    private final Traffic traffic;
+    private final LongConsumer onTimed;
+    private final int streamsPerTopic;
+    /** Asynchronous sends of Apache's client overtake each other. */
+    private final boolean isOrdered;
+    private final SeenNumbers[] seenByProducer;
+    /** For each producer and stream, the lowest number that can come next. */
+    private final long[][] minNumbers;
 
-    private final LatencyRecorder recorder;
-    private final int sizeBytes;
-    private final boolean isMixed;
-    private final LongToIntFunction streamOfSequence;
-    private final long[] minSequenceByStream = new long[Math.max(MixedLoad.QUEUES, Market.VENUES)];
-    /** Null if order is checked. Asynchronous sends of Apache's client overtake each other. */
-    private final BitSet seen;
-    private Sampling sampling;
     private long received;
     private long duplicates;
     private long malformed;
 
-    MessageCheck(final LoadSettings settings, final LatencyRecorder recorder)
+    /** @param onTimed gets the intended send time of each timed message. */
+    MessageCheck(final LoadSettings settings, final Traffic traffic, final LongConsumer onTimed)
     {
-        this.recorder = recorder;
-        this.sampling = new Sampling(settings);
-        this.sizeBytes = settings.sizeBytes();
-        this.isMixed = settings.has(LoadFlag.MIXED);
-        this.streamOfSequence = streams(settings);
-        this.seen = settings.isRocketMq() ? new BitSet() : null;
+        this.traffic = traffic;
+        this.onTimed = onTimed;
+        streamsPerTopic = streamsPerTopic(settings);
+        isOrdered = !settings.isRocketMq();
+        seenByProducer = new SeenNumbers[settings.get(LoadCount.PRODUCERS) * settings.get(LoadCount.PUBLISHER_HOSTS)];
+        Arrays.setAll(seenByProducer, (i) -> new SeenNumbers());
+        minNumbers = new long[seenByProducer.length][traffic.topics() * streamsPerTopic];
+    }
+
+    /** A stream is a queue. Consumers with watch lists share the queues, so each has streams of its own. */
+    static int streamsPerTopic(final LoadSettings settings)
+    {
+        if (UseCase.PUB_SUB != settings.useCase())
+        {
+            return Market.VENUES;
+        }
+        return settings.get(LoadCount.QUEUES) *
+            (settings.get(LoadCount.WATCHED_KEYS) > 0 ? settings.get(LoadCount.CONSUMERS) : 1);
     }
 
     @Override
-    public void onMessage(final DirectBuffer buffer, final int offset, final int length)
+    public void onMessage(final int stream, final DirectBuffer buffer, final int offset, final int length)
     {
-        if (isMixed ? !isMixedBody(buffer, offset, length) : length != sizeBytes)
+        if (!traffic.isWhole(buffer, offset, length))
         {
             malformed++;
             return;
         }
-
-        final long sequence = buffer.getLong(offset + SEQUENCE_OFFSET);
-        final int stream = streamOfSequence.applyAsInt(sequence);
-        if (null == seen ? sequence < minSequenceByStream[stream] : !markSeen(Math.toIntExact(sequence)))
+        final long sequence = buffer.getLong(offset + Traffic.SEQUENCE_OFFSET);
+        final int producer = Traffic.producer(sequence);
+        final long number = traffic.wantedBefore(Traffic.number(sequence));
+        final int streamInTopic = stream - traffic.topic(sequence) * streamsPerTopic;
+        if (producer >= seenByProducer.length || seenByProducer[producer].isTooFar(number) ||
+            streamInTopic < 0 || streamInTopic >= streamsPerTopic)
+        {
+            malformed++;
+            return;
+        }
+        if (isOrdered && number < minNumbers[producer][stream] || !seenByProducer[producer].add(number))
         {
             duplicates++;
             return;
         }
-
-        // Missing messages are counted as lost.
-        minSequenceByStream[stream] = sequence + 1;
-        received++;
-        if (sampling.isTimed(sequence))
+        minNumbers[producer][stream] = number + 1;
+        final long intendedNs = buffer.getLong(offset);
+        if (0 != intendedNs)
         {
-            recorder.record(System.nanoTime() - buffer.getLong(offset));
+            onTimed.accept(intendedNs);
+            malformed += traffic.hasPayload(buffer, offset, length) ? 0 : 1;
         }
-    }
-
-    void sampling(final Sampling next)
-    {
-        sampling = next;
+        received++;
     }
 
     long received()
@@ -85,34 +98,5 @@ final class MessageCheck implements LoadHandler
     long malformed()
     {
         return malformed;
-    }
-
-    /** The messages of one stream must keep their order. */
-    private static LongToIntFunction streams(final LoadSettings settings)
-    {
-        return switch (settings.useCase())
-        {
-            case KEYS, TAGS, PREFIXES -> Market::venue;
-            case LOG_ORDER -> Peer.PLAIN == settings.peer() ? LogOrderTarget::topicIndex : (sequence) -> 0;
-            default -> settings.has(LoadFlag.MIXED) ? MixedLoad::queueId : (sequence) -> 0;
-        };
-    }
-
-    private boolean markSeen(final int sequence)
-    {
-        final boolean isNew = !seen.get(sequence);
-        seen.set(sequence);
-        return isNew;
-    }
-
-    private static boolean isMixedBody(final DirectBuffer buffer, final int offset, final int length)
-    {
-        if (length < MixedLoad.MIN_LENGTH)
-        {
-            return false;
-        }
-
-        final long sequence = buffer.getLong(offset + SEQUENCE_OFFSET);
-        return MixedLoad.length(sequence) == length && sequence == buffer.getLong(offset + length - Long.BYTES);
     }
 }

@@ -3,145 +3,152 @@ package io.perigee.perf.load;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.JetStreamApiException;
-import io.nats.client.JetStreamManagement;
 import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.nats.client.PushSubscribeOptions;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
-import io.perigee.perf.scenario.AllocationSnapshot;
+import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.UseCase;
 import io.perigee.testkit.process.RunException;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.UnsafeBuffer;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
- * NATS JetStream in place of watch lists: each venue of the {@link Market} has a stream for its prefix, and a push
- * consumer. That is faster than filtered consumers of one stream. The consumers are the cheapest kind: in memory,
- * without acknowledgements or flow control, on one connection.
+ * NATS JetStream through its Java client. A topic is a stream in files, with a subject for each consumer of a
+ * subscription. In place of watch lists, each venue of the {@link Market} has a stream for its prefix, which is faster
+ * than filtered consumers of one stream. The consumers are the cheapest kind: pushed, in memory, without
+ * acknowledgements, on one connection. Only those that start late have flow control.
  */
 final class NatsTarget implements LoadTarget
 {
     private static final String ACKS = "acks";
-    private static final long SUBSCRIBER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final Duration HEARTBEAT = Duration.ofSeconds(5);
 
-    private final int window;
-    private final Connection sender;
+    private final AtomicInteger producerCount = new AtomicInteger();
+    private final LoadSettings settings;
+    private final Traffic traffic;
+    private final boolean isMarket;
+    private final int streams;
+    private final int members;
+    private final String[] subjects;
     private final Connection receiver;
 
     NatsTarget(final LoadSettings settings)
     {
-        window = settings.window();
+        this.settings = settings;
+        traffic = new Traffic(settings);
+        isMarket = UseCase.PUB_SUB != settings.useCase();
+        streams = isMarket ? Market.VENUES : traffic.topics();
+        members = Math.min(settings.get(LoadCount.CONSUMERS), traffic.queues());
+        subjects = isMarket ? Market.keys(0, Market.KEYS) :
+            IntStream.range(0, streams * members).mapToObj((i) -> name(i / members) + "." + i % members)
+                .toArray(String[]::new);
+        receiver = connect();
         try
         {
-            sender = Nats.connect("nats://" + settings.nameserver());
-            receiver = Nats.connect("nats://" + settings.nameserver());
-            final JetStreamManagement management = receiver.jetStreamManagement();
-            for (int venue = 0; venue < Market.VENUES; venue++)
+            for (int i = 0; i < streams; i++)
             {
-                final String name = name(venue);
-                management.addStream(StreamConfiguration.builder()
-                    .name(name).subjects(Market.prefixOf(venue)).storageType(StorageType.File).build());
-                management.addOrUpdateConsumer(name, ConsumerConfiguration.builder()
-                    .durable(name).deliverSubject(name).ackPolicy(AckPolicy.None).memStorage(true).build());
+                receiver.jetStreamManagement().addStream(StreamConfiguration.builder().name(name(i))
+                    .subjects(isMarket ? Market.prefixOf(i) : name(i) + ".*").storageType(StorageType.File).build());
             }
         }
-        catch (final IOException | InterruptedException | JetStreamApiException ex)
+        catch (final IOException | JetStreamApiException ex)
         {
-            throw new RunException("NATS did not create the streams and their consumers: " + ex.getMessage(), ex);
+            throw new RunException("NATS did not create the streams: " + ex.getMessage(), ex);
         }
     }
 
-    /** All acknowledgements go to one subject, which is cheaper than the future of {@code publishAsync}. */
+    /** The acknowledgements go to one subscription, which is cheaper than the future of {@code publishAsync}. */
     @Override
     public LoadPublisher newPublisher(final AckListener ackListener)
     {
-        final String[] subjects = Market.keys(0, Market.KEYS);
-        final SleepingPublisher publisher = new SleepingPublisher(ackListener, window)
+        final Connection sender = connect();
+        final String prefix = ACKS + producerCount.incrementAndGet() + ".";
+        final String untimed = prefix + 0;
+        final ThreadedPublisher publisher = new ThreadedPublisher(ackListener)
         {
             @Override
-            void send(final long sequence, final byte[] body)
+            void send(final long sequence, final byte[] body, final long stampNs)
             {
-                sender.publish(subjects[Market.instrument(sequence)], ACKS, body);
+                final int subject = isMarket ?
+                    Market.instrument(sequence) : traffic.topic(sequence) * members + traffic.queue(sequence) % members;
+                sender.publish(subjects[subject], 0 == stampNs ? untimed : prefix + stampNs, body);
+            }
+
+            @Override
+            public void close()
+            {
+                CloseHelper.quietClose(sender);
             }
         };
         sender.createDispatcher((ack) ->
         {
             final String text = new String(ack.getData(), StandardCharsets.US_ASCII);
-            publisher.onAnswer(text.startsWith("{\"stream\"") ? null : new RunException(ack.toString()));
-        }).subscribe(ACKS);
+            publisher.onAnswer(Long.parseLong(ack.getSubject().substring(prefix.length())),
+                text.startsWith("{\"stream\"") ? null : new RunException(ack.toString()));
+        }).subscribe(prefix + "*");
         return publisher;
     }
 
     @Override
-    public LoadSubscriber newSubscriber()
+    public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
-        return new Venues();
+        final ThreadedSubscriber subscriber = new ThreadedSubscriber(!isMarket ? handler :
+            (venue, buffer, offset, length) -> Market.deliver(venue, buffer, offset, length, handler));
+        final boolean isLate = index >= settings.subscribers() - settings.get(LoadCount.LATE_SUBSCRIBERS);
+        final Dispatcher dispatcher = receiver.createDispatcher();
+        // The library drops the messages beyond its limits.
+        dispatcher.setPendingLimits(0, 0);
+        return subscriber.open(streams, members, (stream, member) ->
+        {
+            final ConsumerConfiguration.Builder config =
+                ConsumerConfiguration.builder().ackPolicy(AckPolicy.None).memStorage(true);
+            final int id = stream * traffic.queues() + member;
+            receiver.jetStream().subscribe(
+                isMarket ? Market.prefixOf(stream) : subjects[stream * members + member], dispatcher,
+                (message) -> subscriber.deliver(id, message.getData()), false,
+                PushSubscribeOptions.builder().stream(name(stream))
+                    .configuration((isLate ? config.flowControl(HEARTBEAT) : config).build()).build());
+            return null;
+        });
     }
 
     @Override
-    public List<String> dataPathThreads()
+    public boolean needsCores()
     {
-        return List.of();
-    }
-
-    @Override
-    public AllocationSnapshot brokerAllocation()
-    {
-        return AllocationSnapshot.NONE;
+        return true;
     }
 
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(sender, receiver);
+        CloseHelper.quietClose(receiver);
     }
 
-    private static String name(final int venue)
+    private Connection connect()
     {
-        return "venue-" + venue;
+        try
+        {
+            return Nats.connect(Options.builder().server("nats://" + settings.nameserver())
+                .maxMessagesInOutgoingQueue(0).build());
+        }
+        catch (final IOException | InterruptedException ex)
+        {
+            throw new RunException("NATS took no connection: " + ex.getMessage(), ex);
+        }
     }
 
-    /** One thread of the client calls the handler. */
-    private final class Venues implements LoadSubscriber
+    private static String name(final int stream)
     {
-        private final UnsafeBuffer body = new UnsafeBuffer();
-        private final AtomicInteger received = new AtomicInteger();
-        private Dispatcher dispatcher;
-
-        @Override
-        public int poll(final LoadHandler handler, final int limit)
-        {
-            if (null == dispatcher)
-            {
-                dispatcher = receiver.createDispatcher();
-                IntStream.range(0, Market.VENUES).forEach((venue) -> subscribe(venue, handler));
-            }
-            LockSupport.parkNanos(SUBSCRIBER_PAUSE_NS);
-            return received.getAndSet(0);
-        }
-
-        @Override
-        public void close()
-        {
-        }
-
-        private void subscribe(final int venue, final LoadHandler handler)
-        {
-            dispatcher.subscribe(name(venue), (message) ->
-            {
-                body.wrap(message.getData());
-                Market.deliver(venue, body, 0, body.capacity(), handler);
-                received.incrementAndGet();
-            });
-        }
+        return "perf-" + stream;
     }
 }

@@ -2,67 +2,103 @@ package io.perigee.perf.load;
 
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.client.Admin;
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
-import io.perigee.client.DirectReadState;
-import io.perigee.client.MessageClaim;
-import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
-import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
-import io.perigee.journal.record.RecordView;
+import io.perigee.client.TopicInfo;
 import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.Disturbance;
+import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.LoadText;
 import io.perigee.server.PerigeeServer;
 import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.RunException;
-import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronCounters;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableReference;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.IDLE_STRATEGY;
 
 /**
- * Perigee through its low-latency client, with one new topic. The client has its default settings, unless the run
- * names an idle strategy or needs a wider window. Subclasses have the use cases beyond publishing and subscribing.
+ * Perigee through its low-latency client, with new topics at one broker. The client has its default settings, unless
+ * the run names an idle strategy or needs a wider window. Subscribers have no group. Subclasses have the classic API,
+ * and the use cases beyond publishing and subscribing.
  */
 class PerigeeTarget implements LoadTarget
 {
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
     static final int QUEUE_ID = 0;
 
-    private static final String ALLOCATION_LABEL = "allocated bytes: ";
+    private static final Duration DELETE_TIMEOUT = Duration.ofSeconds(3);
     private static final int MORE_TOPICS = 10_000;
 
     private final LoadSettings settings;
+    private final Traffic traffic;
     private final PerigeeServer server;
     private final PerigeeClient client;
     private final String topic;
     private final String brokerDriverDirectory;
+    private final BrokerFigures figures;
 
     PerigeeTarget(final LoadSettings settings)
     {
         this.settings = settings;
+        traffic = new Traffic(settings);
+        topic = !settings.get(LoadText.TOPIC).isEmpty() ? settings.get(LoadText.TOPIC) :
+            "perf-" + ProcessHandle.current().pid() + "-" + Long.toString(System.currentTimeMillis(), 36);
         server = settings.isSingleJvm() ? EmbeddedServer.launch(settings) : null;
-        topic = "perf-" + ProcessHandle.current().pid() + "-" + Long.toString(System.currentTimeMillis(), 36);
-        final AeronClientContext aeronContext = new AeronClientContext()
-            .set(CHANNEL, Carrier.UDP == settings.carrier() ? ChannelPreference.UDP : ChannelPreference.IPC);
+        client = connect(settings);
+        try (Admin admin = firstBroker(client))
+        {
+            for (int i = 0; i < traffic.topics(); i++)
+            {
+                admin.createTopic(topic(i), traffic.queues());
+            }
+            for (int i = 0; Disturbance.TOPICS == settings.during() && i < MORE_TOPICS; i++)
+            {
+                admin.createTopic("perf-more-" + i, 1);
+            }
+            brokerDriverDirectory = first(admin).map((broker) -> broker.address().driverDirectory()).orElse("");
+        }
+        catch (final PerigeeException ex)
+        {
+            release();
+            throw ex;
+        }
+        figures = new BrokerFigures(
+            brokerDriverDirectory, settings.has(LoadFlag.DETAILED) ? () -> firstBroker(client) : null);
+    }
+
+    static PerigeeClient connect(final LoadSettings settings)
+    {
+        final AeronClientContext aeronContext = new AeronClientContext();
+        if (!settings.has(LoadFlag.ANY_CARRIER))
+        {
+            aeronContext.set(
+                CHANNEL, Carrier.UDP == settings.carrier() ? ChannelPreference.UDP : ChannelPreference.IPC);
+        }
         if (settings.isIdleChosen())
         {
             aeronContext.driver().set(IDLE_STRATEGY, settings.idle());
@@ -72,21 +108,45 @@ class PerigeeTarget implements LoadTarget
         {
             context.credentials(Path.of(settings.credentials()));
         }
-        client = PerigeeClient.connect(context
+        return PerigeeClient.connect(context
             .nameServers(settings.nameserver())
             .clientId("perf-" + ProcessHandle.current().pid())
             .maxInFlight(Math.max(settings.window(), context.get(ClientContext.MAX_IN_FLIGHT)))
             .aeronContext(aeronContext));
-        try (Admin admin = client.admin())
+    }
+
+    /** The broker with the lowest name, which is the same for all hosts. */
+    static Admin firstBroker(final PerigeeClient client)
+    {
+        try (Admin any = client.admin().timeout(CONNECT_TIMEOUT))
         {
-            admin.timeout(CONNECT_TIMEOUT).createTopic(topic, settings.has(LoadFlag.MIXED) ? MixedLoad.QUEUES : 1);
-            for (int i = 0; Disturbance.TOPICS == settings.during() && i < MORE_TOPICS; i++)
+            return client.admin(first(any).map(BrokerInfo::name).orElse("")).timeout(CONNECT_TIMEOUT);
+        }
+    }
+
+    /** Delete groups and topics. A group can keep a member for a moment after its close. */
+    static void deleteAll(final PerigeeClient client, final Predicate<String> isMeant)
+    {
+        final MutableReference<PerigeeException> failure = new MutableReference<>();
+        final boolean isDone = Deadline.after(DELETE_TIMEOUT).await(() ->
+        {
+            try (Admin any = client.admin().timeout(DELETE_TIMEOUT);
+                Admin admin = client.admin(first(any).map(BrokerInfo::name).orElse("")).timeout(DELETE_TIMEOUT))
             {
-                admin.createTopic("perf-more-" + i, 1);
+                admin.listTopics().stream().map(TopicInfo::name).filter(isMeant).forEach(admin::deleteTopic);
+                admin.listGroups().stream().map(Admin.Group::name).filter(isMeant).forEach(admin::deleteGroup);
+                return true;
             }
-            brokerDriverDirectory = admin.brokers().stream()
-                .map((broker) -> broker.address().driverDirectory())
-                .findFirst().orElse("");
+            catch (final PerigeeException ex)
+            {
+                failure.set(ex);
+                return false;
+            }
+        });
+        if (!isDone)
+        {
+            System.out.println(RunWatch.PROGRESS + "delete the topics and groups perf-* that are left, because " +
+                failure.get().getMessage());
         }
     }
 
@@ -98,35 +158,107 @@ class PerigeeTarget implements LoadTarget
             client.addIdempotentPublisher(topic, "", QUEUE_ID) : client.addPublisher(topic, QUEUE_ID);
         publisher.awaitConnected(CONNECT_TIMEOUT);
         // An idempotent publisher has a limit of its own.
-        if (!isIdempotent && publisher.maxInFlight() < settings.window())
+        if (!isIdempotent && publisher.maxInFlight() < settings.window() / settings.get(LoadCount.PRODUCERS))
         {
             throw new RunException("the broker grants a window of " + publisher.maxInFlight() + ", not of " +
-                settings.window());
+                settings.window() + ": lower the window");
         }
         return new PerigeePublisher(publisher, attributesOf(publisher), ackListener, survivesElections());
     }
 
     @Override
-    public LoadSubscriber newSubscriber()
+    public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
-        final Subscription subscription = new Subscription().topic(topic);
-        (settings.has(LoadFlag.MIXED) ? subscription.allQueues() : subscription.queue(QUEUE_ID)).fromEarliest();
-        final boolean isDirect = settings.has(LoadFlag.DIRECT);
-        final Subscriber subscriber = client.addSubscriber(isDirect ? subscription.directRead(true) : subscription);
-        subscriber.awaitConnected(CONNECT_TIMEOUT);
-        if (isDirect)
+        final PerigeeSubscriber subscriber = new PerigeeSubscriber(settings.has(LoadFlag.DIRECT));
+        final boolean isWatching = settings.get(LoadCount.WATCHED_KEYS) > 0;
+        final int members = Math.min(
+            settings.get(LoadCount.CONSUMERS), isWatching ? settings.get(LoadCount.WATCHED_KEYS) : traffic.queues());
+        final TrafficAttributes attributes =
+            TrafficAttributes.areNeeded(traffic) ? new TrafficAttributes(traffic) : null;
+        for (int i = 0; i < traffic.topics() * members; i++)
         {
-            awaitDirectRead(subscriber);
+            final int firstStream = i / members * MessageCheck.streamsPerTopic(settings) +
+                (isWatching ? i % members * traffic.queues() : 0);
+            subscriber.add(client.addSubscriber(subscription(i / members, i % members, members)), (message) ->
+                handler.onMessage(firstStream + message.queueId(), message.buffer(), message.bodyOffset(),
+                    null == attributes || attributes.matchBody(message) ? message.bodyLength() : 0));
         }
-        return new PerigeeSubscriber(subscriber, newAttributes(), isDirect);
+        return subscriber;
     }
 
-    String topic()
+    @Override
+    public List<String> dataPathThreads()
+    {
+        return Carrier.UDP == settings.carrier() ? RawAeron.DRIVER_THREADS : List.of();
+    }
+
+    @Override
+    public AllocationSnapshot brokerAllocation()
+    {
+        return BrokerFigures.allocation(brokerDriverDirectory);
+    }
+
+    @Override
+    public AllocationSnapshot slaveAllocation()
+    {
+        if (0 == settings.slaves() + settings.replicas())
+        {
+            return AllocationSnapshot.NONE;
+        }
+        try (Admin admin = client.admin())
+        {
+            return admin.replicas("").stream().filter((replica) -> !replica.isMaster()).findFirst()
+                .map((replica) -> BrokerFigures.allocation(replica.address().driverDirectory()))
+                .orElse(AllocationSnapshot.NONE);
+        }
+    }
+
+    @Override
+    public LongSupplier slaveLagNs()
+    {
+        return AeronCounters.watch(brokerDriverDirectory, BrokerCounters.TYPE_SLAVE_LAG_TIME);
+    }
+
+    @Override
+    public void beginMeasurement()
+    {
+        figures.begin();
+    }
+
+    @Override
+    public void endMeasurement(final LoadResult result, final long messages)
+    {
+        figures.end(result, messages);
+    }
+
+    @Override
+    public void close()
+    {
+        release();
+    }
+
+    final LoadSettings settings()
+    {
+        return settings;
+    }
+
+    final Traffic traffic()
+    {
+        return traffic;
+    }
+
+    /** The first topic. The names of all other topics and groups of the run contain its name. */
+    final String topic()
     {
         return topic;
     }
 
-    PerigeeClient client()
+    final String topic(final int index)
+    {
+        return 0 == index ? topic : topic + "-" + index;
+    }
+
+    final PerigeeClient client()
     {
         return client;
     }
@@ -134,39 +266,43 @@ class PerigeeTarget implements LoadTarget
     /** Whether the publisher reconnects and repeats its sends, so that an election is latency, and not a failure. */
     boolean survivesElections()
     {
-        return false;
+        return settings.has(LoadFlag.IDEMPOTENT);
     }
 
     /** Null if the publisher sends only bodies. */
     Attributes attributesOf(final Publisher publisher)
     {
-        return newAttributes();
+        return !TrafficAttributes.areNeeded(traffic) ? null : new TrafficAttributes(traffic,
+            addTopics(publisher, IntStream.range(1, traffic.topics()).mapToObj(this::topic).toArray(String[]::new)));
     }
 
     /** Create a further topic with one queue, and return its name. */
-    String createTopic(final String suffix)
+    final String createTopic(final String suffix)
     {
-        try (Admin admin = client.admin())
+        try (Admin admin = firstBroker(client))
         {
-            admin.timeout(CONNECT_TIMEOUT).createTopic(topic + suffix, 1);
+            admin.createTopic(topic + suffix, 1);
         }
         return topic + suffix;
     }
 
-    /** Connect a subscriber of bodies. */
-    LoadSubscriber subscribe(final Subscription subscription)
+    /** Open a subscriber of bodies, which all belong to one stream. */
+    final PerigeeSubscriber subscribe(final Subscription subscription, final LoadHandler handler)
     {
-        final Subscriber subscriber = client.addSubscriber(subscription);
-        subscriber.awaitConnected(CONNECT_TIMEOUT);
-        return new PerigeeSubscriber(subscriber, null, false);
+        return new PerigeeSubscriber(false).add(client.addSubscriber(subscription),
+            (message) -> handler.onMessage(0, message.buffer(), message.bodyOffset(), message.bodyLength()));
     }
 
-    /** Add a topic to a publisher, and wait until it takes messages. */
-    static PublishedTopic addTopic(final Publisher publisher, final String name)
+    /** Add topics to a publisher, and wait until they take messages. Returns its own topic, followed by these. */
+    static PublishedTopic[] addTopics(final Publisher publisher, final String... names)
     {
-        final PublishedTopic added = publisher.addTopic(name);
-        await(() -> publisher.poll() >= 0 && added.isResolved(), "the publisher did not find " + name);
-        return added;
+        final PublishedTopic[] topics = Stream.concat(
+            Stream.of(publisher.topic()), Stream.of(names).map(publisher::addTopic)).toArray(PublishedTopic[]::new);
+        for (final PublishedTopic added : topics)
+        {
+            await(() -> publisher.poll() >= 0 && added.isResolved(), "the publisher did not find all topics");
+        }
+        return topics;
     }
 
     static void await(final BooleanSupplier condition, final String failure)
@@ -182,190 +318,43 @@ class PerigeeTarget implements LoadTarget
     {
         if (result < 0 && Publisher.BACK_PRESSURED != result)
         {
-            throw new RunException("the publisher failed: result " + result + ", " + publisher.fault());
+            throw new RunException(Publisher.MESSAGE_TOO_LARGE == result ?
+                "a message is too long: the broker takes " + publisher.maxMessageLengthBytes() + " bytes" :
+                "the publisher has lost its session or topic: result " + result + ", " + publisher.fault() + ", " +
+                publisher.lastSessionEnd());
         }
         return result > 0;
     }
 
-    @Override
-    public List<String> dataPathThreads()
+    private static Optional<BrokerInfo> first(final Admin admin)
     {
-        return Carrier.UDP == settings.carrier() ? RawAeron.DRIVER_THREADS : List.of();
+        return admin.brokers().stream().min(Comparator.comparing(BrokerInfo::name));
     }
 
-    @Override
-    public AllocationSnapshot brokerAllocation()
+    private Subscription subscription(final int topicIndex, final int member, final int members)
     {
-        return allocation(brokerDriverDirectory);
-    }
-
-    @Override
-    public AllocationSnapshot slaveAllocation()
-    {
-        if (0 == settings.slaves() + settings.replicas())
+        final Subscription subscription = new Subscription().topic(topic(topicIndex)).fromEarliest();
+        final int watchedKeys = settings.get(LoadCount.WATCHED_KEYS);
+        final IntStream share =
+            IntStream.range(0, watchedKeys > 0 ? watchedKeys : traffic.queues()).filter((i) -> member == i % members);
+        if (watchedKeys > 0)
         {
-            return AllocationSnapshot.NONE;
+            subscription.keys(share.mapToObj(Traffic::keyText).toArray(String[]::new));
         }
-        try (Admin admin = client.admin())
+        else if (members > 1 || 1 == traffic.queues())
         {
-            return admin.replicas("").stream().filter((replica) -> !replica.isMaster()).findFirst()
-                .map((replica) -> allocation(replica.address().driverDirectory())).orElse(AllocationSnapshot.NONE);
+            share.forEach(subscription::queue);
         }
+        return settings.has(LoadFlag.DIRECT) ? subscription.directRead(true) : subscription;
     }
 
-    @Override
-    public LongSupplier slaveLagNs()
+    /** The data of a broker that the rig has started is deleted with its directory. */
+    private void release()
     {
-        return AeronCounters.watch(brokerDriverDirectory, BrokerCounters.TYPE_SLAVE_LAG_TIME);
-    }
-
-    /** The topic is still empty. */
-    private static void awaitDirectRead(final Subscriber subscriber)
-    {
-        Deadline.after(CONNECT_TIMEOUT).await(() ->
-            0 == subscriber.poll((message) -> {}, 1) && DirectReadState.CONNECTING != subscriber.directReadState());
-        if (!subscriber.directReadState().isAvailable())
+        if (null == server && settings.serverPids().isEmpty())
         {
-            throw new RunException("--direct is not possible: " + subscriber.directReadState().description());
+            deleteAll(client, (name) -> name.contains(topic));
         }
-    }
-
-    /** Null for a load without keys and tags. */
-    private MixedAttributes newAttributes()
-    {
-        return settings.has(LoadFlag.MIXED) ? new MixedAttributes() : null;
-    }
-
-    private static AllocationSnapshot allocation(final String driverDirectory)
-    {
-        final Map<String, Long> bytes = new LinkedHashMap<>();
-        try
-        {
-            AeronCounters.forEach(driverDirectory, (typeId, label, value) ->
-            {
-                if (label.startsWith(ALLOCATION_LABEL))
-                {
-                    bytes.put(label.substring(ALLOCATION_LABEL.length()), value);
-                }
-            });
-        }
-        catch (final TransportException ignored)
-        {
-            // The threads of a broker on another machine are unknown.
-            return AllocationSnapshot.NONE;
-        }
-        return new AllocationSnapshot(bytes);
-    }
-
-    @Override
-    public void close()
-    {
         CloseHelper.quietCloseAll(client, server);
-    }
-
-    private static final class PerigeePublisher implements LoadPublisher
-    {
-        private final Publisher publisher;
-        private final Attributes attributes;
-        private final MessageClaim claim = new MessageClaim();
-        private final boolean reconnects;
-
-        PerigeePublisher(
-            final Publisher publisher,
-            final Attributes attributes,
-            final AckListener ackListener,
-            final boolean reconnects)
-        {
-            this.reconnects = reconnects;
-            this.attributes = attributes;
-            this.publisher = publisher;
-            publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, recordLength) ->
-                ackListener.onSettled(count, 0 == status));
-        }
-
-        @Override
-        public boolean offer(final DirectBuffer buffer, final int offset, final int length)
-        {
-            final long result;
-            if (null != attributes)
-            {
-                result = publisher.offer(attributes.toMessage(buffer, offset, length));
-            }
-            else if (length <= publisher.maxClaimLengthBytes())
-            {
-                result = publisher.tryClaim(length, claim);
-                if (result > 0)
-                {
-                    claim.buffer().putBytes(claim.offset(), buffer, offset, length);
-                    claim.commit();
-                }
-            }
-            else
-            {
-                result = publisher.offer(buffer, offset, length);
-            }
-
-            if (reconnects && Publisher.NOT_CONNECTED == result)
-            {
-                publisher.awaitConnected(CONNECT_TIMEOUT);
-                return false;
-            }
-            return isSent(result, publisher);
-        }
-
-        @Override
-        public int poll()
-        {
-            return publisher.poll();
-        }
-
-        @Override
-        public void close()
-        {
-            publisher.close();
-        }
-    }
-
-    private static final class PerigeeSubscriber implements LoadSubscriber, MessageHandler
-    {
-        private final Subscriber subscriber;
-        private final MixedAttributes attributes;
-        private final boolean isDirect;
-        private LoadHandler handler;
-
-        PerigeeSubscriber(final Subscriber subscriber, final MixedAttributes attributes, final boolean isDirect)
-        {
-            this.isDirect = isDirect;
-            this.subscriber = subscriber;
-            this.attributes = attributes;
-        }
-
-        @Override
-        public void onMessage(final RecordView message)
-        {
-            // The handler counts an empty body as changed.
-            final boolean isIntact = null == attributes || attributes.matchBody(message);
-            handler.onMessage(message.buffer(), message.bodyOffset(), isIntact ? message.bodyLength() : 0);
-        }
-
-        @Override
-        public int poll(final LoadHandler loadHandler, final int limit)
-        {
-            handler = loadHandler;
-            return subscriber.poll(this, limit);
-        }
-
-        @Override
-        public long directMessages()
-        {
-            // The jars of an older version lack the method.
-            return isDirect ? subscriber.directMessages() : 0;
-        }
-
-        @Override
-        public void close()
-        {
-            subscriber.close();
-        }
     }
 }

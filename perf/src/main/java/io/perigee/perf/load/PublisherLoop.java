@@ -2,104 +2,121 @@ package io.perigee.perf.load;
 
 import io.perigee.client.HotThread;
 import io.perigee.perf.load.LoadControl.Phase;
+import io.perigee.perf.load.Progress.Count;
 import io.perigee.perf.scenario.IdleStrategies;
 import io.perigee.perf.scenario.LatencyRecorder;
+import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.Sizes;
 import io.perigee.perf.scenario.Workload;
-import org.agrona.BitUtil;
+import io.perigee.testkit.process.RunException;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
- * The thread of the publisher: sends on a schedule or as fast as the window allows, and counts acknowledgements.
+ * A thread of the publishers. It sends its share of the load through its producers in turn, on a schedule or as fast as
+ * their windows allow.
  */
-final class PublisherLoop implements Runnable, AckListener
+final class PublisherLoop implements Runnable
 {
     static final String THREAD_NAME = "perf-publisher";
+    /** Window of the warm-up, even if that of the run is smaller. */
+    static final int QUICK_WINDOW = 256;
 
     /** Messages between two polls for acknowledgements. */
     private static final int BURST = 64;
     /** HotSpot compiles a method after some 15,000 calls; the pipeline takes several messages in one call. */
     private static final int QUICK_MESSAGES = 200_000;
     private static final int QUICK_BYTES = 64 * 1024 * 1024;
-    /** Window of the warm-up, even if that of the run is smaller. */
-    static final int QUICK_WINDOW = 256;
     /** Bodies that subscribers may lag at full load, so that the run measures a rate that they can sustain. */
-    private static final int MAX_BACKLOG_BYTES = 8 * 1024 * 1024;
+    private static final int MAX_LAG_BYTES = 8 * 1024 * 1024;
     /** Of the warm-up before a burst, in messages a second. */
     private static final long LIGHT_RATE = 1_000;
     private static final long START_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** The message after a silence must not meet the rig's own work at the start of a measurement. */
     private static final long LAST_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long DRAIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+    /** A schedule that is this late at its end is given up, so that a rate beyond reach does not prolong the run. */
+    private static final long OVERTIME_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long DRAIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
+    /** For each message of a full window; far less than a client with threads takes to send it. */
+    private static final long WINDOW_PAUSE_NS = 250;
+    private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** Linux ends a sleep about this late. */
+    private static final long TIMER_SLACK_NS = TimeUnit.MICROSECONDS.toNanos(60);
 
+    private final Progress progress = new Progress();
     private final LoadSettings settings;
+    private final Traffic traffic;
     private final LoadTarget target;
     private final LoadControl control;
+    private final LatencyRecorder recorder;
     private final LatencyRecorder ackRecorder;
     private final IdleStrategy idleStrategy;
-    private final UnsafeBuffer message;
-    private final int sizeBytes;
-    private final long maxBacklog;
+    private final boolean isSleeping;
+    private final int index;
+    private final int loopCount;
+    private final long maxLag;
     private final long delayNs;
-    private final boolean isMixed;
-    private final boolean isTimed;
-    private final boolean isTimedByAcks;
-    private final long[] intendedNs;
-    private final int intendedMask;
+    private final Producer[] producers;
+
     private LoadSettings nextStep;
     private Sampling sampling;
-    private LoadPublisher publisher;
+    private Schedule schedule;
     private int window;
+    private int turn;
     private long sent;
     private long settled;
-    private long refused;
-    private long maxLatenessNs;
+    private long lagLimit;
     private long lastSentNs;
-    private long measuredBegin;
-    private Schedule schedule;
-    private long backlogLimit;
+    private long maxLatenessNs;
 
+    /**
+     * Create a loop, and add its progress to the control.
+     *
+     * @param index       among the loops of all hosts.
+     * @param recorder    of the run, which has the speed of the core.
+     * @param ackRecorder null if acknowledgements are not timed.
+     */
     PublisherLoop(
+        final int index,
         final LoadSettings settings,
+        final Traffic traffic,
         final LoadTarget target,
         final LoadControl control,
-        final LatencyRecorder recorder)
+        final LatencyRecorder recorder,
+        final LatencyRecorder ackRecorder)
     {
+        this.index = index;
         this.settings = settings;
+        this.traffic = traffic;
         this.target = target;
         this.control = control;
-        this.ackRecorder = recorder;
-        this.idleStrategy = IdleStrategies.byName(settings.idle());
-        this.isMixed = settings.has(LoadFlag.MIXED);
-        nextStep(settings);
-        this.sizeBytes = isMixed ? MixedLoad.MAX_LENGTH : settings.sizeBytes();
-        final boolean isHeldBack = Workload.E2E == settings.workload() || settings.subscribers() > 1;
-        this.maxBacklog = isHeldBack ? Math.max(settings.window(), MAX_BACKLOG_BYTES / sizeBytes) : Long.MAX_VALUE / 2;
-        this.delayNs = settings.delayNs();
-        this.isTimed = settings.workload().isTimed();
-        this.isTimedByAcks = settings.workload().isTimedByAcks();
-        this.message = new UnsafeBuffer(new byte[sizeBytes]);
-        this.message.setMemory(0, sizeBytes, (byte)'p');
-        this.intendedNs = new long[BitUtil.findNextPositivePowerOfTwo(Math.max(settings.window(), QUICK_WINDOW))];
-        this.intendedMask = intendedNs.length - 1;
+        this.recorder = recorder;
+        this.ackRecorder = ackRecorder;
+        nextStep = settings;
+        idleStrategy = IdleStrategies.byName(settings.idle());
+        isSleeping = target.needsCores();
+        delayNs = settings.delayNs();
+        final int threads = settings.get(LoadCount.THREADS);
+        loopCount = threads * settings.get(LoadCount.PUBLISHER_HOSTS);
+        producers = new Producer[(settings.get(LoadCount.PRODUCERS) + threads - 1 - index % threads) / threads];
+        maxLag = maxLag(settings);
+        control.addPublisher(progress);
     }
 
     @Override
     public void run()
     {
-        try (LoadPublisher connected = target.newPublisher(this))
+        try
         {
-            publisher = connected;
-            if (settings.has(LoadFlag.PLACED))
-            {
-                HotThread.place();
-            }
-            control.publisherConnected();
-            for (awaitPhase(Phase.WARMUP); isRunning(); awaitPhase(Phase.WARMUP))
+            connect();
+            for (awaitPhase(Phase.WARMUP); control.isRunning(); awaitPhase(Phase.WARMUP))
             {
                 runStep(nextStep);
             }
@@ -108,69 +125,77 @@ final class PublisherLoop implements Runnable, AckListener
         {
             control.failed(throwable);
         }
-    }
-
-    @Override
-    public void onSettled(final int count, final boolean isStored)
-    {
-        if (!isStored)
+        finally
         {
-            refused += count;
+            CloseHelper.closeAll(control::failed, producers);
         }
-        else if (isTimedByAcks)
-        {
-            recordAcks(count);
-        }
-        settled += count;
-        control.settled().setRelease(settled);
     }
 
     /** Called by the conductor between two steps. The next phase publishes it. */
     void nextStep(final LoadSettings step)
     {
         nextStep = step;
-        sampling = new Sampling(step);
     }
 
-    /** Number of the first measured message. */
-    long measuredBegin()
+    Progress progress()
     {
-        return measuredBegin;
+        return progress;
     }
 
-    /** Messages that were refused or have an unknown outcome. */
-    long refused()
+    private static long maxLag(final LoadSettings settings)
     {
-        return refused;
+        if (settings.get(LoadCount.MAX_LAG) > 0)
+        {
+            return settings.get(LoadCount.MAX_LAG);
+        }
+        return Workload.E2E == settings.workload() || settings.subscribers() > 1 ?
+            Math.max(settings.window(), MAX_LAG_BYTES / Sizes.of(settings).max()) : Long.MAX_VALUE / 4;
     }
 
-    /** Lateness of the latest message. */
-    long maxLatenessNs()
+    private void connect()
     {
-        return maxLatenessNs;
+        final int threads = settings.get(LoadCount.THREADS);
+        final int first = index / threads * settings.get(LoadCount.PRODUCERS) + index % threads;
+        final UnsafeBuffer bodies = traffic.newBodies();
+        for (int i = 0; i < producers.length && control.isRunning(); i++)
+        {
+            producers[i] = new Producer(
+                first + i * threads, traffic, bodies, Math.max(windowOf(settings), QUICK_WINDOW), ackRecorder, target);
+            Arrays.stream(producers, 0, i).forEach(Producer::poll);
+        }
+        if (settings.has(LoadFlag.PLACED))
+        {
+            HotThread.place();
+        }
+        progress.set(Count.CONNECTED, 1);
     }
 
-    /** The achieved rate of a schedule. */
-    double achievedRate()
+    /** The producers of a host divide the window. */
+    private int windowOf(final LoadSettings step)
     {
-        return schedule.achievedRate(sent - measuredBegin, lastSentNs);
+        return step.has(LoadFlag.SYNCHRONOUS) ? 1 : Math.max(1, step.window() / step.get(LoadCount.PRODUCERS));
+    }
+
+    private long shareOf(final long total)
+    {
+        return (total + loopCount - 1 - index) / loopCount;
     }
 
     private void runStep(final LoadSettings step)
     {
         final long rate = step.isOpenLoop() ? step.rate() : LoadSettings.MAX_RATE;
         final boolean isBurst = settings.has(LoadFlag.BURST);
-        if (isTimed && 0 == sent && step.warmupNs() > 0 && !settings.isRocketMq() && !isBurst)
+        sampling = new Sampling(step);
+        if (settings.workload().isTimed() && 0 == sent && step.warmupNs() > 0 && !settings.isRocketMq() && !isBurst)
         {
             warmUpQuickly();
         }
-        window = step.window();
+        window = windowOf(step);
         load(isBurst ? LIGHT_RATE : rate, step.warmupNs(), 0);
-        control.publisherDone(Phase.WARMUP);
+        load(LoadSettings.MAX_RATE, 0, step.get(LoadCount.BACKLOG));
+        progress.set(Count.LOADS_DONE, progress.get(Count.LOADS_DONE) + 1);
 
         awaitPhase(Phase.MEASURE);
-        measuredBegin = sent;
-        maxLatenessNs = 0;
         if (step.silenceNs() > 0)
         {
             sendOnSchedule(rate, LAST_SILENCE_NS, 1);
@@ -180,20 +205,7 @@ final class PublisherLoop implements Runnable, AckListener
         {
             load(rate, step.durationNs(), step.messages());
         }
-        control.publisherDone(Phase.MEASURE);
-    }
-
-    private void recordAcks(final int count)
-    {
-        long nowNs = 0;
-        for (long index = settled; index < settled + count; index++)
-        {
-            if (sampling.isTimed(index))
-            {
-                nowNs = 0 == nowNs ? System.nanoTime() : nowNs;
-                ackRecorder.record(nowNs - intendedNs[(int)index & intendedMask]);
-            }
-        }
+        progress.set(Count.LOADS_DONE, progress.get(Count.LOADS_DONE) + 1);
     }
 
     /**
@@ -202,8 +214,9 @@ final class PublisherLoop implements Runnable, AckListener
      */
     private void warmUpQuickly()
     {
-        window = Math.max(settings.window(), QUICK_WINDOW);
-        sendByWindow(settings.warmupNs() / 2, Math.max(1, Math.min(QUICK_MESSAGES, QUICK_BYTES / sizeBytes)));
+        window = Math.max(windowOf(settings), QUICK_WINDOW);
+        final int messages = Math.min(QUICK_MESSAGES, QUICK_BYTES / Sizes.of(settings).max());
+        sendByWindow(settings.warmupNs() / 2, Math.max(1, shareOf(messages)));
         awaitSettled();
     }
 
@@ -215,27 +228,38 @@ final class PublisherLoop implements Runnable, AckListener
         }
         else
         {
-            sendByWindow(0 == messages ? durationNs : 0, messages);
+            sendByWindow(0 == messages ? durationNs : 0, shareOf(messages));
         }
         awaitSettled();
     }
 
     private void sendOnSchedule(final long rate, final long startInNs, final long durationNs)
     {
-        schedule = new Schedule(System.nanoTime() + startInNs, rate);
+        // The loops take turns within the spacing of the whole load.
+        final long startNs = System.nanoTime() + startInNs + index * TimeUnit.SECONDS.toNanos(1) / rate;
+        schedule = new Schedule(startNs, Math.max(1, shareOf(rate)), settings.get(LoadCount.BURST_SIZE));
+        maxLatenessNs = 0;
         final long begin = sent;
         final long end = durationNs > 0 ? begin + schedule.count(durationNs) : begin;
-        while (sent < end && isRunning())
+        final long endNs = startNs + durationNs + OVERTIME_NS;
+        long nowNs = startNs;
+        while (sent < end && nowNs - endNs < 0 && control.isRunning())
         {
-            sendDue(begin, end);
+            nowNs = sendDue(begin, end);
         }
+        if (sent < end)
+        {
+            lastSentNs = nowNs;
+        }
+        progress.set(Count.MAX_LATENESS_NS, maxLatenessNs);
+        progress.set(Count.MILLI_RATE, Math.round(1_000 * schedule.achievedRate(sent - begin, lastSentNs)));
     }
 
     /** A cycle is a method of its own, so that its compiled code survives the end of the warm-up's loop. */
-    private void sendDue(final long begin, final long end)
+    private long sendDue(final long begin, final long end)
     {
         final long first = sent;
-        final long limit = burstLimit(end);
+        final long limit = Math.min(end, sent + BURST);
         final long nowNs = System.nanoTime();
         long dueNs = nowNs;
         while (sent < limit)
@@ -248,7 +272,16 @@ final class PublisherLoop implements Runnable, AckListener
             lastSentNs = nowNs;
             maxLatenessNs = Math.max(maxLatenessNs, nowNs - dueNs);
         }
-        idleStrategy.idle((int)(sent - first) + (nowNs - dueNs < 0 ? publisher.pollBefore(dueNs) : publisher.poll()));
+        final int workCount = (int)(sent - first) + poll();
+        if (isSleeping && nowNs - dueNs < 0)
+        {
+            LockSupport.parkNanos(dueNs - TIMER_SLACK_NS - System.nanoTime());
+        }
+        else
+        {
+            idle(workCount);
+        }
+        return nowNs;
     }
 
     /** Until so many messages were sent, or for so long; what is 0 does not count. Without either there is no load. */
@@ -260,7 +293,7 @@ final class PublisherLoop implements Runnable, AckListener
         }
         final long startNs = System.nanoTime();
         final long end = 0 == messages ? Long.MAX_VALUE : sent + messages;
-        while (sent < end && isRunning() && (0 == durationNs || System.nanoTime() - startNs < durationNs))
+        while (sent < end && control.isRunning() && (0 == durationNs || System.nanoTime() - startNs < durationNs))
         {
             sendBurst(end);
         }
@@ -268,56 +301,40 @@ final class PublisherLoop implements Runnable, AckListener
 
     private void sendBurst(final long end)
     {
-        if (sent + BURST > backlogLimit)
+        if (sent + BURST > lagLimit)
         {
-            backlogLimit = control.received().get() + maxBacklog;
+            lagLimit = sent + Math.floorDiv(maxLag - control.lag() + loopCount - 1, loopCount);
         }
-
-        final long limit = burstLimit(Math.min(end, backlogLimit));
+        final long limit = Math.min(Math.min(end, lagLimit), sent + BURST);
         int workCount = 0;
-        while (sent < limit && offer(timeToSendNs()))
+        while (sent < limit && offer(0))
         {
             workCount++;
         }
-        idleStrategy.idle(workCount + publisher.poll());
+        idle(workCount + poll());
     }
 
-    private long burstLimit(final long end)
-    {
-        return Math.min(end, Math.min(sent + BURST, settled + window));
-    }
-
-    /** Without a schedule a message is meant to be sent when there is room for it. */
-    private long timeToSendNs()
-    {
-        return sampling.isTimed(sent) ? System.nanoTime() : 0;
-    }
-
+    /** @param dueNs 0 without a schedule, when a message is meant to be sent as soon as there is room for it. */
     private boolean offer(final long dueNs)
     {
-        if (delayNs > 0)
-        {
-            spin((long)(delayNs / ackRecorder.coreSpeed()));
-        }
-        message.putLong(0, dueNs);
-        message.putLong(MessageCheck.SEQUENCE_OFFSET, sent);
-        int length = sizeBytes;
-        if (isMixed)
-        {
-            length = MixedLoad.length(sent);
-            message.putLong(length - Long.BYTES, sent);
-        }
-        if (!publisher.offer(message, 0, length))
+        final Producer producer = producers[turn];
+        turn = turn + 1 == producers.length ? 0 : turn + 1;
+        if (producer.sent() - producer.settled() >= window)
         {
             return false;
         }
-
-        if (isTimedByAcks)
+        long stampNs = 0;
+        if (sampling.isTimed(producer.sent()))
         {
-            intendedNs[(int)sent & intendedMask] = dueNs;
+            stampNs = 0 == dueNs ? System.nanoTime() : dueNs;
         }
-        sent++;
-        return true;
+        if (delayNs > 0)
+        {
+            spin((long)(delayNs / recorder.coreSpeed()));
+        }
+        final boolean isSent = producer.offer(stampNs);
+        sent += isSent ? 1 : 0;
+        return isSent;
     }
 
     private static void spin(final long durationNs)
@@ -332,14 +349,43 @@ final class PublisherLoop implements Runnable, AckListener
         }
     }
 
+    /** Poll the producers, and publish their counts. */
+    private int poll()
+    {
+        int workCount = 0;
+        long wanted = 0;
+        settled = 0;
+        for (final Producer producer : producers)
+        {
+            workCount += producer.poll();
+            wanted += traffic.wantedBefore(producer.sent());
+            settled += producer.settled();
+        }
+        progress.set(Count.SENT, sent);
+        progress.set(Count.WANTED, wanted);
+        progress.set(Count.SETTLED, settled);
+        return workCount;
+    }
+
+    private void idle(final int workCount)
+    {
+        if (!isSleeping)
+        {
+            idleStrategy.idle(workCount);
+        }
+        else if (0 == workCount)
+        {
+            LockSupport.parkNanos(Math.min(MAX_PAUSE_NS, Math.max(1, window) * WINDOW_PAUSE_NS));
+        }
+    }
+
     private void awaitSettled()
     {
-        control.sent().setRelease(sent);
         long lastSettled = settled;
         long deadlineNs = System.nanoTime() + DRAIN_TIMEOUT_NS;
-        while (settled < sent && isRunning())
+        while (settled < sent && control.isRunning())
         {
-            idleStrategy.idle(publisher.poll());
+            idle(poll());
             if (settled != lastSettled)
             {
                 lastSettled = settled;
@@ -347,21 +393,18 @@ final class PublisherLoop implements Runnable, AckListener
             }
             else if (System.nanoTime() - deadlineNs >= 0)
             {
-                break;
+                throw new RunException(sent - settled + " messages have had no acknowledgement for " +
+                    TimeUnit.NANOSECONDS.toSeconds(DRAIN_TIMEOUT_NS) + " s");
             }
         }
+        progress.set(Count.REFUSED, Arrays.stream(producers).mapToLong(Producer::refused).sum());
     }
 
     private void awaitPhase(final Phase phase)
     {
-        while (phase != control.phase() && isRunning())
+        while (phase != control.phase() && control.isRunning())
         {
-            idleStrategy.idle(publisher.poll());
+            idle(poll());
         }
-    }
-
-    private boolean isRunning()
-    {
-        return Phase.END != control.phase();
     }
 }

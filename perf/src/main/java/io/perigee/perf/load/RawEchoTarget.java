@@ -5,7 +5,6 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.logbuffer.BufferClaim;
-import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.testkit.process.RunException;
@@ -14,6 +13,7 @@ import org.agrona.DirectBuffer;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * The near end of the raw echo. A message that has come back counts as acknowledged.
@@ -56,28 +56,22 @@ final class RawEchoTarget implements LoadTarget
             throw new RunException("raw Aeron takes messages of up to " + publication.maxMessageLength() +
                 " bytes with the terms that Perigee uses; Perigee sends larger ones in parts");
         }
-        return new EchoPublisher(publication, control.received(), ackListener);
+        return new EchoPublisher(publication, () -> control.ofSubscribers(Progress.Count.RECEIVED), ackListener);
     }
 
     @Override
-    public LoadSubscriber newSubscriber()
+    public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
         final Subscription subscription = aeron.addSubscription(
             RawAeron.receivingChannel(settings.carrier(), settings.pongPort()), RawAeron.PONG_STREAM_ID);
         RawAeron.await(subscription::isConnected, "the echo did not connect back");
-        return new AeronSubscriber(subscription);
+        return new AeronSubscriber(subscription, null, handler);
     }
 
     @Override
     public List<String> dataPathThreads()
     {
         return null == driver ? List.of() : RawAeron.DRIVER_THREADS;
-    }
-
-    @Override
-    public AllocationSnapshot brokerAllocation()
-    {
-        return AllocationSnapshot.NONE;
     }
 
     @Override
@@ -89,13 +83,13 @@ final class RawEchoTarget implements LoadTarget
     private static final class EchoPublisher implements LoadPublisher
     {
         private final ExclusivePublication publication;
-        private final SharedPosition received;
+        private final LongSupplier received;
         private final AckListener ackListener;
         private final BufferClaim claim = new BufferClaim();
         private long settled;
 
         EchoPublisher(
-            final ExclusivePublication publication, final SharedPosition received, final AckListener ackListener)
+            final ExclusivePublication publication, final LongSupplier received, final AckListener ackListener)
         {
             this.publication = publication;
             this.received = received;
@@ -111,7 +105,7 @@ final class RawEchoTarget implements LoadTarget
         @Override
         public int poll()
         {
-            final long position = received.get();
+            final long position = received.getAsLong();
             final int count = (int)(position - settled);
             if (0 < count)
             {

@@ -1,56 +1,127 @@
 package io.perigee.perf.load;
 
-import io.perigee.perf.scenario.AllocationSnapshot;
+import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.protocol.ClusterName;
 import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.RunException;
-import org.agrona.concurrent.UnsafeBuffer;
+import org.apache.rocketmq.client.consumer.AllocateMessageQueueStrategy;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
-import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyContext;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.MessageQueueSelector;
 import org.apache.rocketmq.client.producer.SendCallback;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
-import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.remoting.exception.RemotingException;
+import org.apache.rocketmq.common.message.MessageQueue;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * Apache's client, against the gateway or RocketMQ: asynchronous sends, and a push consumer with a concurrent listener.
+ * Apache's client, against the gateway or RocketMQ: asynchronous sends, and push consumers with concurrent listeners.
+ * It mirrors {@link ClassicTarget}, whose types have the same names in other packages.
  */
 final class RocketMqTarget implements LoadTarget
 {
-    private static final String NAME = "perf";
-    private static final int QUEUE_COUNT = 4;
+    private static final MessageQueueSelector BY_INDEX = (queues, message, index) -> queues.get((Integer)index);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    /** The threads of the rig must leave the cores to those of the client. */
-    private static final long SUBSCRIBER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    private final DefaultMQProducer producer = new DefaultMQProducer(NAME);
-    private final String nameServer;
-    private final int window;
+    private final AtomicInteger producerCount = new AtomicInteger();
+    private final LoadSettings settings;
+    private final Traffic traffic;
+    private final String[] topics;
     private final boolean isTuned;
+    private final boolean isSynchronous;
 
     @SuppressWarnings("deprecation")
     RocketMqTarget(final LoadSettings settings)
     {
-        nameServer = settings.nameserver();
-        window = settings.window();
+        this.settings = settings;
+        traffic = new Traffic(settings);
+        topics = IntStream.range(0, traffic.topics()).mapToObj((i) -> "perf-" + i).toArray(String[]::new);
         isTuned = !settings.has(LoadFlag.CLIENT_DEFAULTS);
-        producer.setNamesrvAddr(nameServer);
+        isSynchronous = settings.has(LoadFlag.SYNCHRONOUS);
+        final DefaultMQProducer admin = startProducer(ClusterName.DEFAULT);
+        try
+        {
+            for (final String topic : topics)
+            {
+                admin.createTopic(ClusterName.DEFAULT, topic, traffic.queues(), Map.of());
+            }
+            awaitRoutes(admin, topics);
+        }
+        catch (final MQClientException ex)
+        {
+            throw new RunException("a topic was not created: " + ex.getMessage(), ex);
+        }
+        finally
+        {
+            admin.shutdown();
+        }
+    }
+
+    @Override
+    public LoadPublisher newPublisher(final AckListener ackListener)
+    {
+        return new ApachePublisher(startProducer(topics), ackListener);
+    }
+
+    /** A tuned consumer has one thread, which takes all messages of a pull. By default 20 take one each. */
+    @Override
+    public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
+    {
+        final ThreadedSubscriber subscriber = new ThreadedSubscriber(handler);
+        final int members = settings.get(LoadCount.CONSUMERS);
+        return subscriber.open(topics.length, members, (topic, member) ->
+        {
+            final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(topics[topic] + "-group-" + index);
+            consumer.setNamesrvAddr(settings.nameserver());
+            // Consumers with the same instance name share their connections.
+            consumer.setInstanceName("member-" + member);
+            consumer.setAllocateMessageQueueStrategy(new FixedShare(member, members));
+            consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+            if (isTuned)
+            {
+                consumer.setConsumeThreadMin(1);
+                consumer.setConsumeThreadMax(1);
+                consumer.setConsumeMessageBatchMaxSize(consumer.getPullBatchSize());
+            }
+            consumer.registerMessageListener((MessageListenerConcurrently)(messages, context) ->
+            {
+                messages.forEach((it) -> subscriber.deliver(topic * traffic.queues() + it.getQueueId(), it.getBody()));
+                return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+            });
+            consumer.subscribe(topics[topic], "*");
+            consumer.start();
+            return consumer::shutdown;
+        });
+    }
+
+    @Override
+    public boolean needsCores()
+    {
+        return true;
+    }
+
+    @Override
+    public void close()
+    {
+    }
+
+    private DefaultMQProducer startProducer(final String... awaitedTopics)
+    {
+        final DefaultMQProducer producer = new DefaultMQProducer("perf-" + producerCount.incrementAndGet());
+        producer.setNamesrvAddr(settings.nameserver());
         if (isTuned)
         {
             producer.setSendMsgTimeout((int)TIMEOUT.toMillis());
@@ -59,55 +130,27 @@ final class RocketMqTarget implements LoadTarget
         try
         {
             producer.start();
-            awaitRoute(ClusterName.DEFAULT);
-            producer.createTopic(ClusterName.DEFAULT, NAME, QUEUE_COUNT, Map.of());
-            awaitRoute(NAME);
         }
         catch (final MQClientException ex)
         {
             throw new RunException("the producer did not start: " + ex.getMessage(), ex);
         }
+        awaitRoutes(producer, awaitedTopics);
+        return producer;
     }
 
-    @Override
-    public LoadPublisher newPublisher(final AckListener ackListener)
+    private void awaitRoutes(final DefaultMQProducer producer, final String... names)
     {
-        return new AsyncPublisher(ackListener);
-    }
-
-    @Override
-    public LoadSubscriber newSubscriber()
-    {
-        return new PushSubscriber();
-    }
-
-    @Override
-    public List<String> dataPathThreads()
-    {
-        return List.of();
-    }
-
-    @Override
-    public AllocationSnapshot brokerAllocation()
-    {
-        return AllocationSnapshot.NONE;
-    }
-
-    @Override
-    public void close()
-    {
-        producer.shutdown();
-    }
-
-    private void awaitRoute(final String topic)
-    {
-        if (!Deadline.after(TIMEOUT).await(() -> hasRoute(topic)))
+        for (final String topic : names)
         {
-            throw new RunException(nameServer + " has no route for " + topic);
+            if (!Deadline.after(TIMEOUT).await(() -> hasRoute(producer, topic)))
+            {
+                throw new RunException(settings.nameserver() + " has no route for " + topic);
+            }
         }
     }
 
-    private boolean hasRoute(final String topic)
+    private static boolean hasRoute(final DefaultMQProducer producer, final String topic)
     {
         try
         {
@@ -119,99 +162,90 @@ final class RocketMqTarget implements LoadTarget
         }
     }
 
-    private final class AsyncPublisher extends SleepingPublisher implements SendCallback
+    private final class ApachePublisher extends ThreadedPublisher
     {
-        AsyncPublisher(final AckListener ackListener)
+        private final DefaultMQProducer producer;
+
+        ApachePublisher(final DefaultMQProducer producer, final AckListener ackListener)
         {
-            super(ackListener, window);
+            super(ackListener);
+            this.producer = producer;
         }
 
         @Override
-        void send(final long sequence, final byte[] body)
+        void send(final long sequence, final byte[] body, final long stampNs) throws Exception
         {
-            try
+            final Message message = new Message(topics[traffic.topic(sequence)], body);
+            if (traffic.tags() > 0)
             {
-                producer.send(new Message(NAME, body), this);
+                message.setTags(Traffic.tagText(traffic.tag(sequence)));
             }
-            catch (final MQClientException | RemotingException | InterruptedException ex)
+            final Answer answer = new Answer(this, stampNs);
+            if (traffic.hasKeys())
             {
-                onException(ex);
+                message.setKeys(Traffic.keyText(traffic.key(sequence)));
+                send(message, traffic.queue(sequence), answer);
             }
-        }
-
-        @Override
-        public void onSuccess(final SendResult result)
-        {
-            onAnswer(SendStatus.SEND_OK == result.getSendStatus() ?
-                null : new RunException(result.getSendStatus().name()));
-        }
-
-        @Override
-        public void onException(final Throwable ex)
-        {
-            onAnswer(ex);
-        }
-    }
-
-    /** A tuned consumer has one thread, which takes all messages of a pull. By default 20 take one each. */
-    private final class PushSubscriber implements LoadSubscriber, MessageListenerConcurrently
-    {
-        private final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(NAME);
-        private final UnsafeBuffer body = new UnsafeBuffer();
-        private final AtomicInteger received = new AtomicInteger();
-        private LoadHandler handler;
-
-        @Override
-        public int poll(final LoadHandler loadHandler, final int limit)
-        {
-            if (null == handler)
+            else if (isSynchronous)
             {
-                handler = loadHandler;
-                start();
+                answer.onSuccess(producer.send(message));
             }
-            LockSupport.parkNanos(SUBSCRIBER_PAUSE_NS);
-            return received.getAndSet(0);
-        }
-
-        @Override
-        public synchronized ConsumeConcurrentlyStatus consumeMessage(
-            final List<MessageExt> messages, final ConsumeConcurrentlyContext context)
-        {
-            for (final MessageExt message : messages)
+            else
             {
-                body.wrap(message.getBody());
-                handler.onMessage(body, 0, body.capacity());
+                producer.send(message, answer);
             }
-            received.addAndGet(messages.size());
-            return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         }
 
         @Override
         public void close()
         {
-            consumer.shutdown();
+            producer.shutdown();
         }
 
-        private void start()
+        private void send(final Message message, final int queue, final Answer answer) throws Exception
         {
-            consumer.setNamesrvAddr(nameServer);
-            consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
-            if (isTuned)
+            if (isSynchronous)
             {
-                consumer.setConsumeThreadMin(1);
-                consumer.setConsumeThreadMax(1);
-                consumer.setConsumeMessageBatchMaxSize(consumer.getPullBatchSize());
+                answer.onSuccess(producer.send(message, BY_INDEX, queue));
             }
-            consumer.registerMessageListener(this);
-            try
+            else
             {
-                consumer.subscribe(NAME, "*");
-                consumer.start();
+                producer.send(message, BY_INDEX, queue, answer);
             }
-            catch (final MQClientException ex)
-            {
-                throw new RunException("the consumer did not start: " + ex.getMessage(), ex);
-            }
+        }
+    }
+
+    private record Answer(ThreadedPublisher publisher, long stampNs) implements SendCallback
+    {
+        @Override
+        public void onSuccess(final SendResult result)
+        {
+            publisher.onAnswer(stampNs,
+                SendStatus.SEND_OK == result.getSendStatus() ? null : new RunException(result.getSendStatus().name()));
+        }
+
+        @Override
+        public void onException(final Throwable ex)
+        {
+            publisher.onAnswer(stampNs, ex);
+        }
+    }
+
+    // A member has the same queues whichever members have joined, so no queue changes its owner during the run.
+    private record FixedShare(int member, int members) implements AllocateMessageQueueStrategy
+    {
+        @Override
+        public List<MessageQueue> allocate(
+            final String group, final String client, final List<MessageQueue> queues, final List<String> clients)
+        {
+            return queues.stream().filter((queue) -> member == queue.getQueueId() % members)
+                .collect(Collectors.toList());
+        }
+
+        @Override
+        public String getName()
+        {
+            return "PERF";
         }
     }
 }

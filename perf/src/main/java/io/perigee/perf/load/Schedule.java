@@ -12,14 +12,21 @@ final class Schedule
 
     private final long startNs;
     private final long ratePerSecond;
+    private final int burstSize;
+
+    Schedule(final long startNs, final long ratePerSecond)
+    {
+        this(startNs, ratePerSecond, 1);
+    }
 
     /**
      * Create a schedule.
      *
      * @param startNs       intended send time of message 0.
      * @param ratePerSecond messages per second, at least 1.
+     * @param burstSize     messages that are due together, at the time of the first of them.
      */
-    Schedule(final long startNs, final long ratePerSecond)
+    Schedule(final long startNs, final long ratePerSecond, final int burstSize)
     {
         if (ratePerSecond < 1)
         {
@@ -27,18 +34,13 @@ final class Schedule
         }
         this.startNs = startNs;
         this.ratePerSecond = ratePerSecond;
+        this.burstSize = burstSize;
     }
 
-    /**
-     * Intended send time of a message.
-     *
-     * @param index of the message, from 0.
-     */
+    /** Intended send time of the message with an index, from 0. */
     long intendedNs(final long index)
     {
-        final long seconds = index / ratePerSecond;
-        final long rest = index % ratePerSecond;
-        return startNs + seconds * NANOS_PER_SECOND + rest * NANOS_PER_SECOND / ratePerSecond;
+        return evenNs(1 == burstSize ? index : index - index % burstSize);
     }
 
     /** Number of messages in a duration, at least 1. */
@@ -58,8 +60,15 @@ final class Schedule
      */
     double achievedRate(final long count, final long lastSentNs)
     {
-        final long latenessNs = Math.max(0, lastSentNs - intendedNs(count - 1));
+        final long latenessNs = Math.max(0, lastSentNs - evenNs(count - 1));
         final double intendedSeconds = (double)count / ratePerSecond;
         return count / (intendedSeconds + (double)latenessNs / NANOS_PER_SECOND);
+    }
+
+    private long evenNs(final long index)
+    {
+        final long seconds = index / ratePerSecond;
+        final long rest = index % ratePerSecond;
+        return startNs + seconds * NANOS_PER_SECOND + rest * NANOS_PER_SECOND / ratePerSecond;
     }
 }

@@ -31,17 +31,23 @@ final class ServiceTarget extends PerigeeTarget
     }
 
     @Override
-    public LoadSubscriber newSubscriber()
+    public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
         final ServiceInstance first = newInstance();
         final ServiceInstance second = newInstance();
-        final LoadSubscriber answers = subscribe(new Subscription().topic(answersName));
+        final LoadSubscriber answers = subscribe(new Subscription().topic(answersName), handler);
         return new LoadSubscriber()
         {
             @Override
-            public int poll(final LoadHandler handler, final int limit)
+            public boolean isConnected()
             {
-                return answers.poll(handler, limit) + first.poll() + second.poll();
+                return answers.isConnected();
+            }
+
+            @Override
+            public int poll(final int limit)
+            {
+                return answers.poll(limit) + first.poll() + second.poll();
             }
 
             @Override
@@ -55,7 +61,7 @@ final class ServiceTarget extends PerigeeTarget
     private ServiceInstance newInstance()
     {
         final ServiceInstance instance =
-            client().addService("perf", new Subscription().topic(topic()), new Echo(answersName));
+            client().addService(topic(), new Subscription().topic(topic()), new Echo(answersName));
         instance.awaitReady(CONNECT_TIMEOUT);
         return instance;
     }

@@ -1,6 +1,5 @@
 package io.perigee.perf.load;
 
-import io.perigee.broker.state.BrokerCounters;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Processor;
@@ -11,13 +10,9 @@ import io.perigee.client.StepHandler;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.record.RecordView;
-import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
-import io.perigee.transport.aeron.AeronCounters;
 import org.agrona.CloseHelper;
-
-import java.util.function.LongSupplier;
 
 /**
  * Copies each message to two topics: by steps, or for comparison by a subscriber that commits and a publisher. The
@@ -26,36 +21,19 @@ import java.util.function.LongSupplier;
 final class StepTarget extends PerigeeTarget
 {
     private final OutgoingMessage output = new OutgoingMessage();
-    private final Subscription inputs = new Subscription().group("perf").topic(topic());
+    private final Subscription inputs = new Subscription().group(topic()).topic(topic());
     private final String firstName = createTopic("-first");
     private final String secondName = createTopic("-second");
-    private final LoadSettings settings;
-    private final LongSupplier forces;
-    private long forcesBefore;
 
     StepTarget(final LoadSettings settings)
     {
         super(settings);
-        this.settings = settings;
-        forces = AeronCounters.watch(settings.aeronDirectory(), BrokerCounters.TYPE_FORCES);
     }
 
     @Override
-    public LoadSubscriber newSubscriber()
+    public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
-        return new OutputReader(Peer.PLAIN == settings.peer() ? new PlainStage() : new StepStage());
-    }
-
-    @Override
-    public void beginMeasurement()
-    {
-        forcesBefore = forces.getAsLong();
-    }
-
-    @Override
-    public void endMeasurement(final LoadResult result, final long messages)
-    {
-        result.forces(forces.getAsLong() - forcesBefore, messages);
+        return new OutputReader(Peer.PLAIN == settings().peer() ? new PlainStage() : new StepStage(), handler);
     }
 
     private interface Stage extends AutoCloseable
@@ -109,7 +87,7 @@ final class StepTarget extends PerigeeTarget
         {
             subscriber.awaitConnected(CONNECT_TIMEOUT);
             publisher.awaitConnected(CONNECT_TIMEOUT);
-            second = addTopic(publisher, secondName);
+            second = addTopics(publisher, secondName)[1];
         }
 
         @Override
@@ -149,13 +127,12 @@ final class StepTarget extends PerigeeTarget
     {
         private final Subscriber outputs =
             client().addSubscriber(new Subscription().topic(firstName).topic(secondName));
-        private final OutputPairs pairs = new OutputPairs(settings.sizeBytes());
+        private final OutputPairs pairs;
         private final Stage stage;
         private final int firstId;
-        private LoadHandler handler;
-
-        OutputReader(final Stage stage)
+        OutputReader(final Stage stage, final LoadHandler handler)
         {
+            pairs = new OutputPairs(traffic(), handler);
             this.stage = stage;
             outputs.awaitConnected(CONNECT_TIMEOUT);
             firstId = outputs.topicId(firstName);
@@ -164,14 +141,12 @@ final class StepTarget extends PerigeeTarget
         @Override
         public void onMessage(final RecordView copy)
         {
-            pairs.onOutput(
-                firstId == copy.topicId() ? 0 : 1, copy.buffer(), copy.bodyOffset(), copy.bodyLength(), handler);
+            pairs.onMessage(firstId == copy.topicId() ? 0 : 1, copy.buffer(), copy.bodyOffset(), copy.bodyLength());
         }
 
         @Override
-        public int poll(final LoadHandler loadHandler, final int limit)
+        public int poll(final int limit)
         {
-            handler = loadHandler;
             return stage.poll(limit) + outputs.poll(this, 2 * limit);
         }
 

@@ -1,18 +1,19 @@
 package io.perigee.perf.load;
 
 import io.perigee.client.HotThread;
-import io.perigee.perf.load.LoadControl.Phase;
+import io.perigee.perf.load.Progress.Count;
 import io.perigee.perf.scenario.IdleStrategies;
-import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.LongConsumer;
 
 /**
- * The thread that polls the subscribers in turn. A message counts as received when all of them have it.
+ * A thread that polls subscriptions in turn. A message counts as received when all of them have it.
  */
 final class SubscriberLoop implements Runnable
 {
@@ -20,28 +21,43 @@ final class SubscriberLoop implements Runnable
 
     private static final int POLL_LIMIT = 256;
 
+    private final Progress progress = new Progress();
+    private final int[] indexes;
     private final LoadTarget target;
     private final LoadControl control;
     private final IdleStrategy idleStrategy;
     private final LoadSubscriber[] subscribers;
     private final MessageCheck[] checks;
     private final boolean isPlaced;
+
+    private long backlog;
+    private long firstMessageNs;
+    private volatile long catchUpNs;
     private double directShare;
 
+    /**
+     * Create a loop.
+     *
+     * @param indexes of its subscriptions.
+     * @param onTimed gets the intended send time of each timed message.
+     */
     SubscriberLoop(
+        final int[] indexes,
         final LoadSettings settings,
+        final Traffic traffic,
         final LoadTarget target,
         final LoadControl control,
-        final LatencyRecorder recorder)
+        final LongConsumer onTimed)
     {
+        this.indexes = indexes;
         this.target = target;
         this.control = control;
-        this.idleStrategy = IdleStrategies.byName(settings.idle());
+        idleStrategy = IdleStrategies.byName(settings.idle());
         // A classic consumer has threads of its own, which follow the placed publisher.
-        this.isPlaced = settings.has(LoadFlag.PLACED) && !settings.isClassic();
-        this.subscribers = new LoadSubscriber[settings.subscribers()];
-        this.checks = new MessageCheck[subscribers.length];
-        Arrays.setAll(checks, (i) -> new MessageCheck(settings, recorder));
+        isPlaced = settings.has(LoadFlag.PLACED) && !settings.isClassic();
+        subscribers = new LoadSubscriber[indexes.length];
+        checks = new MessageCheck[indexes.length];
+        Arrays.setAll(checks, (i) -> new MessageCheck(settings, traffic, onTimed));
     }
 
     @Override
@@ -49,21 +65,26 @@ final class SubscriberLoop implements Runnable
     {
         try
         {
-            for (int i = 0; i < subscribers.length; i++)
+            for (int i = 0; i < subscribers.length && control.isRunning(); i++)
             {
-                subscribers[i] = target.newSubscriber();
-                pollFirst(i + 1);
+                subscribers[i] = target.newSubscriber(indexes[i], checks[i]);
+                do
+                {
+                    idleStrategy.idle(pollFirst(i + 1));
+                }
+                while (!subscribers[i].isConnected() && control.isRunning());
             }
             if (isPlaced)
             {
                 HotThread.place();
             }
-            control.subscriberConnected();
-            while (Phase.END != control.phase())
+            progress.set(Count.CONNECTED, 1);
+            while (control.isRunning())
             {
                 idleStrategy.idle(pollFirst(subscribers.length));
             }
-            directShare = (double)Arrays.stream(subscribers).mapToLong(LoadSubscriber::directMessages).sum() /
+            directShare = (double)Arrays.stream(subscribers).filter(Objects::nonNull)
+                .mapToLong(LoadSubscriber::directMessages).sum() /
                 Math.max(1, Arrays.stream(checks).mapToLong(MessageCheck::received).sum());
         }
         catch (final Throwable throwable)
@@ -76,22 +97,21 @@ final class SubscriberLoop implements Runnable
         }
     }
 
-    /** Called by the conductor between two steps. The next phase publishes it. */
-    void nextStep(final LoadSettings step)
+    Progress progress()
     {
-        Arrays.stream(checks).forEach((check) -> check.sampling(new Sampling(step)));
+        return progress;
     }
 
-    /** Messages that arrived twice or after a later one. */
-    long duplicates()
+    /** Set the messages that are already stored, before the thread starts. */
+    void backlog(final long messages)
     {
-        return Arrays.stream(checks).mapToLong(MessageCheck::duplicates).sum();
+        backlog = messages;
     }
 
-    /** Messages that were changed. */
-    long malformed()
+    /** The time from the first message until all subscriptions had as many as the backlog; 0 before. */
+    long catchUpNs()
     {
-        return Arrays.stream(checks).mapToLong(MessageCheck::malformed).sum();
+        return catchUpNs;
     }
 
     /** Share of the messages that were read directly; known when the thread has ended. */
@@ -102,17 +122,38 @@ final class SubscriberLoop implements Runnable
 
     private int pollFirst(final int count)
     {
+        final long beforeNs = backlog > 0 && 0 == firstMessageNs ? System.nanoTime() : 0;
         int workCount = 0;
-        long received = Long.MAX_VALUE;
         for (int i = 0; i < count; i++)
         {
-            workCount += subscribers[i].poll(checks[i], POLL_LIMIT);
-            received = Math.min(received, checks[i].received());
+            workCount += subscribers[i].poll(POLL_LIMIT);
         }
         if (0 < workCount)
         {
-            control.received().setRelease(received);
+            firstMessageNs = 0 == firstMessageNs ? beforeNs : firstMessageNs;
+            publish();
         }
         return workCount;
+    }
+
+    private void publish()
+    {
+        long received = Long.MAX_VALUE;
+        long duplicates = 0;
+        long malformed = 0;
+        for (final MessageCheck check : checks)
+        {
+            received = Math.min(received, check.received());
+            duplicates += check.duplicates();
+            malformed += check.malformed();
+        }
+        if (backlog > 0 && received >= backlog)
+        {
+            catchUpNs = System.nanoTime() - firstMessageNs;
+            backlog = 0;
+        }
+        progress.set(Count.DUPLICATES, duplicates);
+        progress.set(Count.MALFORMED, malformed);
+        progress.set(Count.RECEIVED, received);
     }
 }

@@ -9,7 +9,7 @@ import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.common.message.MessageConst;
-import io.perigee.journal.record.RecordView;
+import io.perigee.perf.process.BrokerMetrics;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
@@ -22,15 +22,11 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.Proxy;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -63,27 +59,27 @@ final class WatchTarget extends PerigeeTarget
     }
 
     @Override
-    public LoadSubscriber newSubscriber()
+    public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
-        final IntStream venues = IntStream.range(0, Market.VENUES);
         return switch (settings.useCase())
         {
-            case KEYS -> new Venues(connect(venues.mapToObj((venue) -> market().keys(Market.keysOf(venue)))));
-            case TAGS -> new Venues(connect(venues.mapToObj((venue) -> market().tags(Market.keysOf(venue)))));
-            case PREFIXES -> new Venues(connect(venues.mapToObj((venue) -> market().keys(Market.prefixOf(venue)))));
-            case MATCH_ALL -> subscribe(market().keys(Market.ALL));
-            case MATCH_NOTHING -> besideIdle(subscribe(market()));
-            default -> subscribe(market());
+            case KEYS -> venues((venue) -> market().keys(Market.keysOf(venue)), handler);
+            case TAGS -> venues((venue) -> market().tags(Market.keysOf(venue)), handler);
+            case PREFIXES -> venues((venue) -> market().keys(Market.prefixOf(venue)), handler);
+            case MATCH_ALL -> subscribe(market().keys(Market.ALL), handler);
+            case MATCH_NOTHING -> besideIdle(subscribe(market(), handler));
+            default -> subscribe(market(), handler);
         };
     }
 
     @Override
     public void endMeasurement(final LoadResult result, final long messages)
     {
-        final String metrics = readMetrics();
-        final long sent = ofTopic(metrics, "perigee_topic_sent_messages_total");
-        final long wanted = ofTopic(metrics, "perigee_topic_stored_messages_total");
-        if (sent < wanted)
+        super.endMeasurement(result, messages);
+        final BrokerMetrics metrics = BrokerMetrics.read(settings.nameserver());
+        final long sent = metrics.sum("perigee_topic_sent_messages_total", '"' + topic() + '"');
+        final long wanted = metrics.sum("perigee_topic_stored_messages_total", '"' + topic() + '"');
+        if (sent < wanted || 0 == wanted)
         {
             throw new RunException("the broker reports only " + sent + " of " + wanted + " messages as sent");
         }
@@ -119,12 +115,22 @@ final class WatchTarget extends PerigeeTarget
 
     private static int instrument(final DirectBuffer buffer, final int offset)
     {
-        return Market.instrument(buffer.getLong(offset + MessageCheck.SEQUENCE_OFFSET));
+        return Market.instrument(buffer.getLong(offset + Traffic.SEQUENCE_OFFSET));
     }
 
     private Subscription market()
     {
         return new Subscription().topic(topic());
+    }
+
+    /** A subscriber for each venue. */
+    private LoadSubscriber venues(final IntFunction<Subscription> subscriptions, final LoadHandler handler)
+    {
+        final Subscriber[] subscribers = connect(IntStream.range(0, Market.VENUES).mapToObj(subscriptions));
+        final PerigeeSubscriber venues = new PerigeeSubscriber(false);
+        IntStream.range(0, Market.VENUES).forEach((venue) -> venues.add(subscribers[venue], (message) ->
+            Market.deliver(venue, message.buffer(), message.bodyOffset(), message.bodyLength(), handler)));
+        return venues;
     }
 
     /** A key and a prefix in the shape of the market's, so that the broker must look both up for each message. */
@@ -137,7 +143,7 @@ final class WatchTarget extends PerigeeTarget
     {
         return new BesideIdle(connect(IntStream.range(0, IDLE_SUBSCRIBERS).mapToObj((index) ->
         {
-            reader.poll(null, 1); // The topic is still empty, and the session needs its keep-alives.
+            reader.poll(1); // The topic is still empty, and the session needs its keep-alives.
             return matchingNothing(index);
         })), reader);
     }
@@ -160,66 +166,6 @@ final class WatchTarget extends PerigeeTarget
         return subscribers.stream().filter((subscriber) -> !subscriber.isConnected()).count();
     }
 
-    /** The broker of {@code dev} has the port after that of its NameServer. */
-    private String readMetrics()
-    {
-        final URI nameServer = URI.create("http://" + settings.nameserver());
-        final URI metrics =
-            URI.create("http://" + nameServer.getHost() + ":" + (nameServer.getPort() + 1) + "/metrics");
-        try (InputStream in = metrics.toURL().openConnection(Proxy.NO_PROXY).getInputStream())
-        {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
-        catch (final IOException ex)
-        {
-            throw new RunException("cannot read " + metrics + ": " + ex.getMessage(), ex);
-        }
-    }
-
-    private long ofTopic(final String metrics, final String name)
-    {
-        return metrics.lines().filter((line) -> line.startsWith(name) && line.contains('"' + topic() + '"'))
-            .mapToLong((line) -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
-            .findFirst().orElseThrow(() -> new RunException("the broker does not report " + name));
-    }
-
-    /** A subscriber for each venue. */
-    private static final class Venues implements LoadSubscriber, MessageHandler
-    {
-        private final Subscriber[] subscribers;
-        private LoadHandler handler;
-        private int venue;
-
-        Venues(final Subscriber[] subscribers)
-        {
-            this.subscribers = subscribers;
-        }
-
-        @Override
-        public void onMessage(final RecordView message)
-        {
-            Market.deliver(venue, message.buffer(), message.bodyOffset(), message.bodyLength(), handler);
-        }
-
-        @Override
-        public int poll(final LoadHandler loadHandler, final int limit)
-        {
-            handler = loadHandler;
-            int count = 0;
-            for (venue = 0; venue < subscribers.length; venue++)
-            {
-                count += subscribers[venue].poll(this, limit);
-            }
-            return count;
-        }
-
-        @Override
-        public void close()
-        {
-            CloseHelper.closeAll(subscribers);
-        }
-    }
-
     /** The polls of the reader also poll the idle subscribers that are due, which keeps their sessions alive. */
     private static final class BesideIdle implements LoadSubscriber
     {
@@ -235,7 +181,7 @@ final class WatchTarget extends PerigeeTarget
         }
 
         @Override
-        public int poll(final LoadHandler handler, final int limit)
+        public int poll(final int limit)
         {
             for (final long nowNs = System.nanoTime(); nowNs - dueNs >= 0; dueNs += IDLE_ROUND_NS / idle.length)
             {
@@ -246,7 +192,7 @@ final class WatchTarget extends PerigeeTarget
                     throw new RunException("an idle subscriber has lost its session: " + idle[turn].lastSessionEnd());
                 }
             }
-            return reader.poll(handler, limit);
+            return reader.poll(limit);
         }
 
         @Override

@@ -25,6 +25,7 @@ public final class ShellSession
     private static final Duration END_TIMEOUT = Duration.ofSeconds(3);
     /** Fields of {@code /proc/PID/stat} after the name. */
     private static final int STATE = 0;
+    private static final int GROUP = 2;
     private static final int SESSION = 3;
     private static final int CHILDREN_USER_TICKS = 13;
     private static final int CHILDREN_SYSTEM_TICKS = 14;
@@ -49,13 +50,33 @@ public final class ShellSession
         final Path directory,
         final Duration timeout)
     {
-        final List<String> words = new ArrayList<>(launcher);
+        return run(name, launcher, command, directory, timeout, false);
+    }
+
+    /**
+     * The same with a choice of the session.
+     *
+     * @param sharesCores whether it runs beside other children of this process. It then gets only a process group,
+     *                    because Linux divides the cores between sessions first.
+     */
+    public static long run(
+        final String name,
+        final List<String> launcher,
+        final String command,
+        final Path directory,
+        final Duration timeout,
+        final boolean sharesCores)
+    {
+        // The program timeout makes itself the leader of a group, and 0 means no limit.
+        final List<String> words = new ArrayList<>(sharesCores ? List.of(Shell.path("timeout"), "0") : List.of());
+        words.addAll(launcher);
         words.addAll(List.of(
             "sh", "-c", "cd \"$1\" && exec sh -c \"$2\" < /dev/null", "sh", directory.toAbsolutePath().toString(),
             command));
         final long cpuBeforeUs = childrenCpuUs();
         try (TemporaryDirectory temporary = new TemporaryDirectory("command");
-            ChildProcess shell = new ChildProcess(name, Shell.inOwnSession(words), temporary.resolve("output")))
+            ChildProcess shell = new ChildProcess(
+                name, sharesCores ? words : Shell.inOwnSession(words), temporary.resolve("output")))
         {
             try
             {
@@ -92,7 +113,8 @@ public final class ShellSession
     {
         final String session = Long.toString(shell.pid());
         return ProcessHandle.allProcesses()
-            .filter((process) -> family.contains(process) || session.equals(status(process, SESSION)))
+            .filter((process) -> family.contains(process) || session.equals(status(process, SESSION)) ||
+                session.equals(status(process, GROUP)))
             .filter((process) -> !"Z".equals(status(process, STATE)))
             .toList();
     }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The latency files: {@code .hlog} with one histogram for each interval, and {@code .hgrm} with the percentiles as
@@ -76,29 +77,35 @@ public final class IntervalLog implements AutoCloseable
         writer.close();
     }
 
-    /**
-     * Read the sum of all intervals.
-     *
-     * @param file that this class has written.
-     * @return histogram of nanoseconds.
-     */
+    /** The intervals so far. */
+    public List<Histogram> intervals()
+    {
+        return intervals;
+    }
+
+    /** Read the sum of all intervals, in nanoseconds. */
     public static Histogram readTotal(final Path file)
     {
         final Histogram total = LatencyRecorder.newHistogram();
+        forEach(file, total::add);
+        return total;
+    }
+
+    /** Read the intervals of any log of HdrHistogram. */
+    public static void forEach(final Path file, final Consumer<Histogram> consumer)
+    {
         try (HistogramLogReader reader = new HistogramLogReader(file.toFile()))
         {
-            EncodableHistogram interval = reader.nextIntervalHistogram();
-            while (null != interval)
+            EncodableHistogram interval;
+            while (null != (interval = reader.nextIntervalHistogram()))
             {
-                total.add((Histogram)interval);
-                interval = reader.nextIntervalHistogram();
+                consumer.accept((Histogram)interval);
             }
         }
         catch (final FileNotFoundException exception)
         {
             throw new UncheckedIOException(exception);
         }
-        return total;
     }
 
     /**

@@ -1,12 +1,12 @@
 package io.perigee.perf.scenario;
 
 import org.HdrHistogram.Histogram;
-import org.HdrHistogram.SingleWriterRecorder;
+import org.HdrHistogram.Recorder;
 
 import java.util.concurrent.TimeUnit;
 
 /**
- * Latencies of one run in nanoseconds. One thread records without allocating or waiting; another one takes out
+ * Latencies of one run in nanoseconds. Threads record without allocating or waiting; the conductor takes out
  * intervals.
  */
 public final class LatencyRecorder
@@ -16,7 +16,7 @@ public final class LatencyRecorder
 
     private static final int SIGNIFICANT_DIGITS = 3;
 
-    private final SingleWriterRecorder recorder = new SingleWriterRecorder(1, HIGHEST_NS, SIGNIFICANT_DIGITS);
+    private final Recorder recorder = new Recorder(1, HIGHEST_NS, SIGNIFICANT_DIGITS);
     private final Histogram total = newHistogram();
     private Histogram interval;
     private volatile double coreSpeed = 1;
@@ -27,7 +27,7 @@ public final class LatencyRecorder
     }
 
     /**
-     * Record one latency. Called by the recording thread only.
+     * Record one latency.
      *
      * @param latencyNs from the intended send time.
      */

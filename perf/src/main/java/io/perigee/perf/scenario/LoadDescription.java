@@ -4,17 +4,31 @@ import io.perigee.broker.config.BrokerContext;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The settings of a run as a report shows them.
  */
-final class LoadDescription
+public final class LoadDescription
 {
+    /** The keys that describe the messages and clients. The others describe the set-up and the length of a run. */
+    public static final List<String> LOAD_KEYS = Stream.concat(
+        Stream.of("size", "sizes", "load", "subscribers", "useCase", "synchronous"),
+        Stream.of(LoadCount.values()).map(LoadDescription::key)).toList();
     private static final double NANOS_PER_SECOND = 1e9;
 
     private LoadDescription()
     {
+    }
+
+    /** Settings in the form {@code name=value}, with the values of tokens and passwords hidden. */
+    public static String withoutSecrets(final String setting)
+    {
+        return setting.replaceAll("(?im)^([^=\\n]*(token|password|secret)[^=\\n]*=).*", "$1(hidden)");
     }
 
     static ObjectNode toJson(final LoadSettings settings)
@@ -46,6 +60,7 @@ final class LoadDescription
             node.put("retentionBytes", settings.retentionBytes());
         }
         addApi(settings, node);
+        addShape(settings, node);
         node.put("transport", settings.transportLabel());
         node.put("size", settings.sizeBytes());
         node.put("load", settings.has(LoadFlag.MIXED) ? "mixed" : "uniform");
@@ -53,6 +68,10 @@ final class LoadDescription
         node.put("direct", settings.has(LoadFlag.DIRECT));
         node.put("placed", settings.has(LoadFlag.PLACED));
         node.put("window", settings.window());
+        if (settings.isOpenLoop())
+        {
+            node.put("rate", settings.rate());
+        }
         if (0 < settings.messages())
         {
             node.put("messages", settings.messages());
@@ -77,15 +96,55 @@ final class LoadDescription
                 node.put("during", settings.during().label());
             }
             node.put("threading", settings.threading());
-            node.put("brokerGc", Peer.ROCKETMQ == settings.peer() ? "g1" : settings.isEpsilon() ? "epsilon" : "serial");
+            node.put("brokerGc", collector(settings));
         }
         return node;
     }
 
     private static boolean hasBrokerSettings(final LoadSettings settings)
     {
-        return Workload.ECHO != settings.workload() && Workload.ECHO_THROUGHPUT != settings.workload() &&
-            settings.peerLib().isEmpty();
+        return Workload.ECHO != settings.workload() && Workload.ECHO_THROUGHPUT != settings.workload();
+    }
+
+    private static String collector(final LoadSettings settings)
+    {
+        if (Peer.ROCKETMQ == settings.peer() || Peer.KAFKA == settings.peer())
+        {
+            return "g1";
+        }
+        final String jvm = settings.isEpsilon() ? "epsilon" : "serial";
+        return Peer.NATS == settings.peer() ? "go" : jvm;
+    }
+
+    /** Defaults are left out, so that results of earlier versions can be compared. */
+    private static void addShape(final LoadSettings settings, final ObjectNode node)
+    {
+        Stream.of(LoadCount.values())
+            .filter((count) -> settings.get(count) != count.defaultValue(settings.has(LoadFlag.MIXED)))
+            .forEach((count) -> node.put(key(count), settings.get(count)));
+        final Sizes sizes = Sizes.of(settings);
+        if (sizes.min() != sizes.max() && !settings.has(LoadFlag.MIXED))
+        {
+            node.put("sizes", settings.get(LoadText.SIZES));
+        }
+        if (UseCase.PUB_SUB != settings.useCase())
+        {
+            node.put("useCase", settings.useCase().label());
+        }
+        if (settings.has(LoadFlag.SYNCHRONOUS))
+        {
+            node.put("synchronous", true);
+        }
+        if (!settings.get(LoadText.JVM_FLAGS).isEmpty())
+        {
+            node.put("flags", withoutSecrets(settings.get(LoadText.JVM_FLAGS)).replace('\n', ' '));
+        }
+    }
+
+    private static String key(final LoadCount count)
+    {
+        return Pattern.compile("_(.)").matcher(count.name().toLowerCase(Locale.ROOT))
+            .replaceAll((letter) -> letter.group(1).toUpperCase(Locale.ROOT));
     }
 
     private static void addApi(final LoadSettings settings, final ObjectNode node)

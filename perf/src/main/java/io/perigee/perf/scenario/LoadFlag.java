@@ -29,6 +29,16 @@ public enum LoadFlag
     SHARED_LINKS,
     /** The servers require TLS, and the load is a user under a policy. */
     SECURE,
+    /** The low-latency publishers repeat sends whose outcome is unknown. */
+    IDEMPOTENT,
+    /** Each producer waits for the acknowledgement of a message before it sends the next one. */
+    SYNCHRONOUS,
+    /** A run that only misses its rate has not failed. */
+    LATE_COUNTS,
+    /** The client chooses its transport. */
+    ANY_CARRIER,
+    /** The result also has what the page of a report shows: acknowledgements, stages, and figures over time. */
+    DETAILED,
     /** The run does not wait for the broker to publish its allocations, and reports none. */
     WITHOUT_ALLOCATION
 }

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 public final class LoadResult
 {
     /** A run fails if its rate differs by more than this. */
-    static final double RATE_TOLERANCE = 0.001;
+    public static final double RATE_TOLERANCE = 0.001;
 
     /** Fewer messages are not enough to measure allocations. */
     public static final long MIN_ALLOCATION_MESSAGES = 1_000_000;
@@ -127,9 +127,26 @@ public final class LoadResult
         return this;
     }
 
-    public LoadResult forces(final long forces, final long messages)
+    /** Set the forces of the broker's log, and its growth. */
+    public LoadResult log(final long forces, final long bytes, final long messages)
     {
-        json.put("forcesPerMessage", round((double)forces / messages, 100.0));
+        json.put("forcesPerMessage", round((double)forces / messages, 1e6));
+        json.put("logBytesPerMessage", round((double)bytes / messages, 100.0));
+        return this;
+    }
+
+    /** Set the processor time of the JIT compilers of load and servers, in cores. */
+    public LoadResult compilerCores(final double cores)
+    {
+        json.put("compilerCores", round(cores, 1000.0));
+        return this;
+    }
+
+    /** Set the rate at which each late subscription has read its backlog. */
+    public LoadResult catchUp(final long messages, final long elapsedNs)
+    {
+        json.put("backlog", messages);
+        json.put("catchUpRate", round(1e9 * messages / elapsedNs, 10.0));
         return this;
     }
 
@@ -264,7 +281,7 @@ public final class LoadResult
     public LoadResult judge(final String interruption)
     {
         final String failure = interruption.isEmpty() ? failureOfCounts() : interruption;
-        json.put("failed", !failure.isEmpty());
+        json.put("failed", !failure.isEmpty()).remove("failure");
         if (!failure.isEmpty())
         {
             json.put("failure", failure);
@@ -275,6 +292,15 @@ public final class LoadResult
     public boolean isFailed()
     {
         return json.path("failed").asBoolean(true);
+    }
+
+    /** Let a run count that has only missed its rate. */
+    public void excuseLateness()
+    {
+        if (isOnlyLate())
+        {
+            json.put("failed", false).remove("failure");
+        }
     }
 
     /** Whether it has failed only by missing its rate. */

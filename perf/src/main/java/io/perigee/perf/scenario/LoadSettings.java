@@ -84,7 +84,11 @@ public final class LoadSettings
     /** The transport of the load's clients, as reports name it. */
     public String transportLabel()
     {
-        return isRocketMq() || !peerLib().isEmpty() ? "tcp" : carrier().name().toLowerCase(Locale.ROOT);
+        if (isRocketMq() || Peer.KAFKA == peer() || Peer.NATS == peer())
+        {
+            return "tcp";
+        }
+        return has(LoadFlag.ANY_CARRIER) ? "auto" : carrier().name().toLowerCase(Locale.ROOT);
     }
 
     public long rate()
@@ -121,6 +125,38 @@ public final class LoadSettings
     public LoadSettings with(final LoadFlag flag, final boolean isSet)
     {
         return set(flag.name(), isSet);
+    }
+
+    public int get(final LoadCount count)
+    {
+        return text(count.name()).isEmpty() ? count.defaultValue(has(LoadFlag.MIXED)) : (int)number(count.name());
+    }
+
+    public LoadSettings with(final LoadCount count, final long value)
+    {
+        return set(count.name(), value);
+    }
+
+    public String get(final LoadText key)
+    {
+        return text(key.name());
+    }
+
+    public LoadSettings with(final LoadText key, final String value)
+    {
+        return set(key.name(), value);
+    }
+
+    /** Consumers of all topics and subscriptions. */
+    public long consumers()
+    {
+        return workload().isReceiving() ?
+            (long)get(LoadCount.TOPICS) * subscribers() * get(LoadCount.CONSUMERS) : 0;
+    }
+
+    public boolean hasSeveralHosts()
+    {
+        return get(LoadCount.PUBLISHER_HOSTS) + get(LoadCount.SUBSCRIBER_HOSTS) > 1;
     }
 
     /** Each of them receives every message. */

@@ -1,5 +1,7 @@
 package io.perigee.perf.scenario;
 
+import java.util.Locale;
+
 /**
  * The way of a message from the publisher to the handler that checks it.
  */
@@ -32,5 +34,17 @@ public enum UseCase
     /** A responder answers each message. */
     REQUESTS,
     /** Subscribers read snapshots, and a slow one conflates. */
-    LAST_VALUES
+    LAST_VALUES;
+
+    /** Name in workload files. */
+    public String label()
+    {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Whether it has loops and figures of its own, and a command that prints them. */
+    public boolean isMeasuredAlone()
+    {
+        return ordinal() >= LIST_CHANGES.ordinal();
+    }
 }

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import javax.xml.parsers.DocumentBuilderFactory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -29,7 +29,7 @@ class ComparisonTest
 {
     private static final Method METHOD = new Method(20_000_000_000L, 1_500_000_000L, "a");
 
-    private final List<Row> table = Rows.all(TimeUnit.SECONDS.toNanos(60));
+    private final List<Row> table = Rows.read("compare", UnaryOperator.identity());
     private final List<String> runs = new ArrayList<>();
     private String archiveFailure = "";
 
@@ -37,27 +37,26 @@ class ComparisonTest
     private Path directory;
 
     @Test
-    void shouldJudgeTheMedianOfThePairs()
+    void shouldReportTheMedianOfThePairs()
     {
         final String markdown = measure(METHOD, 5, "throughput").markdown();
 
         assertEquals(List.of("Perigee", "Archive", "Archive", "Perigee"), runs.subList(0, 4));
         assertHas(markdown, "| throughput | window 4,096 | million messages/s | 5.00 (1.00-9.00) | Archive | 2.00 | " +
-            "2.50 (0.500-4.50) | >= 1.5 (2) | yes |");
+            "2.50 (0.500-4.50) | no clear difference |");
         assertHas(markdown, "5 runs of each side, 1.5 s after 20 s of warm-up.");
-        assertHas(markdown, "| low-latency | async | messages/s | 5.00 M | 2.00 M |");
     }
 
     @Test
-    void shouldShareRunsAndGiveEachRowItsStep()
+    void shouldShareRunsAndShowThePercentilesAtWhichThePeerIsAhead()
     {
-        final String markdown = measure(METHOD, 1, "placed", "tail", "latency").markdown();
+        final String markdown = measure(METHOD, 5, "latency").markdown();
 
-        assertEquals(List.of("Perigee", "Archive", "baseline", "Perigee", "Archive"), runs);
-        assertHas(markdown, "| 10,000/s, placed | p50, us | 10.0 | Archive | 20.0 | 0.500 | <= 0.7 (0.5) | yes |");
-        assertHas(markdown, "| 100,000/s, placed | p50, us | 100 | Archive | 200 | 0.500 | <= 0.7 (0.5) | yes |");
-        assertHas(markdown, "| p99, us | 2,000 | baseline | 2,000 | 1.00 | <= 0.1 | **no** |");
-        assertHas(markdown, "| async | p50 / p99 at 10,000/s | 10.0 us / 2.00 ms | 20.0 us / **1.00 ms** |");
+        assertEquals(10, runs.size());
+        assertHas(markdown, "| 10,000/s | p50, us | 10.0 | Archive | 20.0 | 0.500 (0.500-0.500) | Perigee is ahead |");
+        assertHas(markdown, "| 100,000/s | p50, us | 100 | Archive | 200 |");
+        assertHas(markdown, "| p99, us | 2,000 | Archive | 1,000 | 2.00 (2.00-2.00) | Archive is ahead |");
+        assertHas(markdown, "| p99.9, us | 3,000 | Archive | 3,000 | 1.00 (1.00-1.00) | no clear difference |");
     }
 
     @Test
@@ -83,7 +82,7 @@ class ComparisonTest
 
         final String markdown = measure(METHOD, 1, "idle").markdown();
         assertHas(markdown, "3 runs of each side, 1.5 s after 20 s of warm-up: large.");
-        assertHas(markdown, "| idle | idle broker with a client | % of a core | 6.00 | | | | <= 5 (1) | **no** |");
+        assertHas(markdown, "a silence of 60 s | % of a core | 6.00 | | | | |");
         assertEquals(markdown, Files.readString(directory.resolve("table.md")));
 
         assertHas(measure(new Method(1, 1, "b"), 3, "large").markdown(), "The rows come from different builds.");
@@ -98,7 +97,7 @@ class ComparisonTest
 
         assertTrue(comparison.isFailed());
         assertEquals(2 + 6, runs.size());
-        assertHas(comparison.markdown(), "| >= 1 (1.5) | **failed**: Archive: 3 of 9 messages did not arrive |");
+        assertHas(comparison.markdown(), "| **failed**: Archive: 3 of 9 messages did not arrive |");
     }
 
     @Test
@@ -127,7 +126,7 @@ class ComparisonTest
         assertEquals(table.size(), table.stream().map(Row::id).distinct().count());
         for (final Row row : table)
         {
-            table.stream().filter((other) -> other.sides().stream().anyMatch(row.sides()::contains))
+            table.stream().filter((other) -> other.sides().equals(row.sides()) && !row.name().startsWith("gateway"))
                 .forEach((other) -> assertEquals(0 == row.step().rate(), 0 == other.step().rate(), row.id()));
         }
     }

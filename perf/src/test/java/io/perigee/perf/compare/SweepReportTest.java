@@ -31,7 +31,7 @@ class SweepReportTest
     {
         final SweepReport report = sweep(null, 40_000, 20_000);
 
-        assertTable("| 40.0 | Cluster | 20.0 | 2.00 (2.00-2.00) | >= 1.3 (2) | yes |");
+        assertTable("| 40.0 | Cluster | 20.0 | 2.00 (2.00-2.00) | Perigee is ahead |");
         assertEquals(List.of(), report.notes());
         assertEquals(2, report.json().at("/rows/0/ratio/low").asDouble());
         assertEquals(20_000, report.json().at("/rows/0/peer/highestRate/median").asDouble());
@@ -40,11 +40,11 @@ class SweepReportTest
     }
 
     @Test
-    void shouldMeetNoBoundIfNoRatePasses() throws Exception
+    void shouldHaveNoRatioIfNoRatePasses() throws Exception
     {
         final SweepReport report = sweep(null, 0, 0);
 
-        assertTable("| 0 | Cluster | 0 | - | >= 1.3 (2) | **no** |");
+        assertTable("| 0 | Cluster | 0 | - | too few runs |");
         assertTrue(report.json().at("/rows/0/ratio/median").isNull());
         assertPlot(report, "Cluster: no rate passed");
     }
@@ -67,7 +67,7 @@ class SweepReportTest
 
         sweep(1_500_000L, 10_000, 10_000);
         assertTable("p99 below 1.5 ms");
-        assertTable("| 10.0 | Cluster | 10.0 | 1.00 (1.00-1.00) | | |");
+        assertTable("| 10.0 | Cluster | 10.0 | 1.00 (1.00-1.00) | no clear difference |");
     }
 
     private SweepReport sweep(final Long limitNs, final long ownKnee, final long peerKnee)

@@ -11,32 +11,20 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 class UseCaseRowsTest
 {
     private static final Method METHOD = new Method(5, 1, "a");
 
     private final List<Row> rows =
-        Stream.concat(UseCaseRows.steps("lib", 60).stream(), UseCaseRows.watch("lib").stream()).toList();
+        Stream.of("steps", "watch", "compare").flatMap((it) -> Rows.read(it, (side) -> side).stream()).toList();
 
     @Test
     void shouldShareADirectoryWithTheOtherRows()
     {
-        final List<String> ids = Stream.concat(rows.stream(), Rows.all(1).stream()).map(Row::id).toList();
+        final List<String> ids = rows.stream().map(Row::id).toList();
 
         assertEquals(ids.stream().distinct().toList(), ids);
-    }
-
-    @Test
-    void shouldMeetNoBoundWithoutAFigure()
-    {
-        rows.stream().filter((row) -> null != row.bound()).forEach((row) ->
-        {
-            final RowResult result = new RowResult(row, METHOD);
-            result.add(row.sides().stream().map((side) -> new LoadResult("e2e").judge()).toList());
-            assertFalse(result.meets(row.bound().limit()), row.id());
-        });
     }
 
     @Test
@@ -51,6 +39,6 @@ class UseCaseRowsTest
 
         comparison.measure(rows.stream().filter((row) -> "kafka".equals(row.name())).toList(), METHOD, 1);
 
-        assertEquals(Map.of("Perigee", 5L, "Kafka", 60L), warmUps);
+        assertEquals(Map.of("Perigee", 5L, "Kafka", 120_000_000_000L), warmUps);
     }
 }

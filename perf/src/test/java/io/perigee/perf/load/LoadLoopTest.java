@@ -1,15 +1,16 @@
 package io.perigee.perf.load;
 
 import io.perigee.perf.load.LoadControl.Phase;
-import io.perigee.perf.scenario.AllocationSnapshot;
+import io.perigee.perf.load.Progress.Count;
 import io.perigee.perf.scenario.LatencyRecorder;
+import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Workload;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,30 +19,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class LoadLoopTest
 {
-    private static final int SIZE = 16;
-
     private final LoadControl control = new LoadControl();
     private final LatencyRecorder recorder = new LatencyRecorder();
     private final LoadSettings settings = new LoadSettings()
-        .workload(Workload.E2E).sizeBytes(SIZE).window(4).idle("yield");
-    private final MessageCheck subscriber = new MessageCheck(settings, recorder);
-    private final UnsafeBuffer message = new UnsafeBuffer(new byte[SIZE + 8]);
+        .workload(Workload.ACK).sizeBytes(16).window(4).idle("yield").durationNs(10_000_000);
+    private final List<Long> sequences = new ArrayList<>();
+    private final List<Long> stampsNs = new ArrayList<>();
 
-    @Test
-    void shouldDetectMissingDuplicateAndChangedMessages()
-    {
-        receive(0, SIZE);
-        receive(1, SIZE);
-        receive(1, SIZE);
-        receive(4, SIZE);
-        receive(3, SIZE);
-        receive(5, SIZE + 8);
-
-        recorder.takeInterval();
-        assertEquals(3, recorder.total().getTotalCount());
-        assertEquals(2, subscriber.duplicates());
-        assertEquals(1, subscriber.malformed());
-    }
+    private long sentInWarmUp = -1;
+    private boolean isStored = true;
+    private boolean isTaking = true;
 
     @Test
     void shouldScaleLatenciesByTheSpeedOfTheCore()
@@ -53,121 +40,110 @@ class LoadLoopTest
     }
 
     @Test
-    void shouldRecordFromTheIntendedTimeUntilTheAcknowledgement()
-    {
-        final PublisherLoop publisher = new PublisherLoop(
-            settings.copy().workload(Workload.ACK), new NoTarget(), control, recorder);
-        publisher.onSettled(3, true);
-        publisher.onSettled(1, false);
-
-        recorder.takeInterval();
-        assertEquals(3, recorder.total().getTotalCount());
-        assertEquals(1, publisher.refused());
-        assertEquals(4, control.settled().get());
-    }
-
-    @Test
-    void shouldRecordFromTheTimeOfSendingWithoutARate()
+    void shouldTimeEachAcknowledgementOfANarrowWindow()
     {
         final long beginNs = System.nanoTime();
-        final PublisherLoop publisher = new PublisherLoop(
-            settings.copy().workload(Workload.ACK).rate(LoadSettings.MAX_RATE).window(1).durationNs(10_000_000),
-            new PromptTarget(), control, recorder);
-        publisher.run();
-        final long elapsedNs = System.nanoTime() - beginNs;
+        run(settings.window(1));
 
-        recorder.takeInterval();
-        assertNull(control.failure());
-        assertTrue(control.sent().get() > publisher.measuredBegin(), "nothing was measured");
-        assertEquals(control.sent().get(), recorder.total().getTotalCount());
-        assertTrue(recorder.total().getMaxValue() <= elapsedNs, recorder.total().getMaxValue() + " > " + elapsedNs);
+        assertEquals(0, sentInWarmUp);
+        assertEquals(sequences.size(), recorder.total().getTotalCount());
+        assertTrue(recorder.total().getMaxValue() <= System.nanoTime() - beginNs);
     }
 
     @Test
-    void shouldSendNothingBeforeARunWithoutWarmUp()
+    void shouldCountRefusalsAndNotTimeThem()
     {
-        final PublisherLoop publisher = new PublisherLoop(
-            settings.copy().workload(Workload.ACK).rate(LoadSettings.MAX_RATE).warmupNs(0).durationNs(10_000_000),
-            new PromptTarget(), control, recorder);
-        publisher.run();
+        isStored = false;
+        run(settings.messages(10));
 
-        assertTrue(control.sent().get() > 0);
-        assertEquals(0, publisher.measuredBegin());
+        assertEquals(10, control.ofPublishers(Count.REFUSED));
+        assertEquals(0, recorder.total().getTotalCount());
     }
 
     @Test
     void shouldSendOnlyALightLoadBeforeABurst()
     {
-        final PublisherLoop publisher = new PublisherLoop(
-            settings.copy().workload(Workload.ACK).rate(LoadSettings.MAX_RATE).with(LoadFlag.BURST, true)
-                .warmupNs(20_000_000).messages(1_000),
-            new PromptTarget(), control, recorder);
+        run(settings.with(LoadFlag.BURST, true).warmupNs(20_000_000).messages(1_000));
 
-        publisher.run();
-
-        assertEquals(20, publisher.measuredBegin());
-        assertEquals(1_020, control.sent().get());
+        assertEquals(20, sentInWarmUp);
+        assertEquals(1_020, control.ofPublishers(Count.SENT));
     }
 
     @Test
-    void shouldRecordOneMessageIn64OfAWideWindow()
+    void shouldTimeOneMessageIn64OfAWideWindow()
     {
-        final WaitingTarget target = new WaitingTarget();
-        new PublisherLoop(
-            settings.copy().workload(Workload.ACK).rate(LoadSettings.MAX_RATE).window(4096).durationNs(10_000_000),
-            target, control, recorder).run();
+        run(settings.window(4096).messages(6_400));
 
-        recorder.takeInterval();
-        assertNull(control.failure());
-        assertEquals(control.sent().get() / 64.0, recorder.total().getTotalCount(), 1);
-        assertTrue(recorder.total().getMaxValue() >= target.longestNs,
-            recorder.total().getMaxValue() + " < " + target.longestNs);
+        assertEquals(100, recorder.total().getTotalCount());
     }
 
-    private void receive(final long sequence, final int length)
+    @Test
+    void shouldGiveABurstOneIntendedTimeAndKeepTheRate()
     {
-        message.putLong(0, System.nanoTime());
-        message.putLong(Long.BYTES, sequence);
-        final DirectBuffer buffer = message;
-        subscriber.onMessage(buffer, 0, length);
+        run(settings.rate(2_000).window(64).with(LoadCount.BURST_SIZE, 5));
+
+        assertEquals(20, stampsNs.size());
+        assertEquals(List.of(0L, 2_500_000L, 5_000_000L, 7_500_000L),
+            stampsNs.stream().map((stamp) -> stamp - stampsNs.get(0)).distinct().toList());
+    }
+
+    @Test
+    void shouldNumberTheMessagesOfEachProducerAndStoreTheBacklogFirst()
+    {
+        run(settings.window(64).messages(3).with(LoadCount.PRODUCERS, 3).with(LoadCount.BACKLOG, 3));
+
+        assertEquals(3, sentInWarmUp);
+        assertEquals(List.of("0/0", "1/0", "2/0", "0/1", "1/1", "2/1"),
+            sequences.stream().map((it) -> Traffic.producer(it) + "/" + Traffic.number(it)).toList());
+    }
+
+    @Test
+    void shouldGiveUpARateThatIsBeyondReach()
+    {
+        isTaking = false;
+        run(settings.rate(1_000));
+
+        assertEquals(0, control.ofPublishers(Count.MILLI_RATE));
+    }
+
+    private void run(final LoadSettings load)
+    {
+        new PublisherLoop(0, load, new Traffic(load), new PromptTarget(), control, recorder, recorder).run();
+        recorder.takeInterval();
+        assertNull(control.failure());
     }
 
     /** Acknowledges at once and advances the phases. */
-    private class PromptTarget extends NoTarget
+    private final class PromptTarget implements LoadTarget
     {
-        int offered;
-
-        boolean isAcknowledging()
-        {
-            return true;
-        }
-
-        void onOffer(final long sentNs)
-        {
-        }
-
         @Override
         public LoadPublisher newPublisher(final AckListener ackListener)
         {
             return new LoadPublisher()
             {
+                private int offered;
+
                 @Override
                 public boolean offer(final DirectBuffer buffer, final int offset, final int length)
                 {
-                    onOffer(buffer.getLong(offset));
-                    offered++;
-                    return true;
+                    if (isTaking)
+                    {
+                        stampsNs.add(buffer.getLong(offset));
+                        sequences.add(buffer.getLong(offset + Traffic.SEQUENCE_OFFSET));
+                        offered++;
+                    }
+                    return isTaking;
                 }
 
                 @Override
                 public int poll()
                 {
-                    final int count = isAcknowledging() ? offered : 0;
-                    offered -= count;
-                    ackListener.onSettled(count, true);
-                    control.phase(null == control.publisherDone() ? Phase.WARMUP :
-                        Phase.WARMUP == control.publisherDone() ? Phase.MEASURE : Phase.END);
-                    return count;
+                    ackListener.onSettled(offered, isStored);
+                    offered = 0;
+                    final int done = (int)control.ofPublishers(Count.LOADS_DONE);
+                    sentInWarmUp = 1 == done && sentInWarmUp < 0 ? sequences.size() : sentInWarmUp;
+                    control.phase(List.of(Phase.WARMUP, Phase.MEASURE, Phase.END).get(done));
+                    return 1;
                 }
 
                 @Override
@@ -176,58 +152,11 @@ class LoadLoopTest
                 }
             };
         }
-    }
-
-    /** Acknowledges nothing before the window is full or the publisher has nothing more to send. */
-    private final class WaitingTarget extends PromptTarget
-    {
-        private int lastOffered;
-        private long oldestNs;
-        private long longestNs;
 
         @Override
-        void onOffer(final long sentNs)
-        {
-            oldestNs = 0 == offered || 0 == oldestNs ? sentNs : oldestNs;
-        }
-
-        @Override
-        boolean isAcknowledging()
-        {
-            final boolean isWaiting = offered == lastOffered;
-            if (isWaiting && offered > 0 && 0 != oldestNs)
-            {
-                longestNs = Math.max(longestNs, System.nanoTime() - oldestNs);
-            }
-            lastOffered = isWaiting ? 0 : offered;
-            return isWaiting;
-        }
-    }
-
-    private static class NoTarget implements LoadTarget
-    {
-        @Override
-        public LoadPublisher newPublisher(final AckListener ackListener)
+        public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
         {
             throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public LoadSubscriber newSubscriber()
-        {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public List<String> dataPathThreads()
-        {
-            return List.of();
-        }
-
-        @Override
-        public AllocationSnapshot brokerAllocation()
-        {
-            return AllocationSnapshot.NONE;
         }
 
         @Override

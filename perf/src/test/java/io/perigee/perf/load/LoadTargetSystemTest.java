@@ -1,16 +1,21 @@
 package io.perigee.perf.load;
 
+import io.perigee.client.Admin;
+import io.perigee.client.PerigeeClient;
 import io.perigee.perf.process.Topology;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
+import io.perigee.perf.scenario.LoadText;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.RateSearch;
 import io.perigee.perf.scenario.UseCase;
 import io.perigee.perf.scenario.Workload;
+import io.perigee.perf.workload.WorkloadFile;
 import io.perigee.server.PerigeeServer;
+import io.perigee.testkit.process.RunException;
 import org.agrona.CloseHelper;
 import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -22,10 +27,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("system")
 class LoadTargetSystemTest
@@ -105,11 +114,8 @@ class LoadTargetSystemTest
         final LoadSettings settings = newSettings().sizeBytes(100).workload(Workload.E2E).carrier(Carrier.IPC)
             .flush("async").with(LoadFlag.WITHOUT_ALLOCATION, true).useCase(useCase);
 
-        final LoadResult result;
-        try (LoadTarget target = LoadProcess.targetOfUseCase(null == peer ? settings : settings.peer(peer)))
-        {
-            result = new LoadRun(settings, target, new LoadControl()).run();
-        }
+        final LoadResult result =
+            LoadProcess.runLoad(null == peer ? settings : settings.peer(peer), new LoadControl());
         assertEquals("", result.failure());
         assertEquals(500, result.json().path("received").asLong());
     }
@@ -117,7 +123,8 @@ class LoadTargetSystemTest
     @Test
     void shouldRepeatTheInputsOfAServiceInANewTerm()
     {
-        final LoadSettings settings = newSettings().isSingleJvm(false).carrier(Carrier.UDP).flush("async");
+        final LoadSettings settings = newSettings().isSingleJvm(false).carrier(Carrier.UDP).flush("async")
+            .serverPids(List.of(ProcessHandle.current().pid()));
         final UnsafeBuffer input = new UnsafeBuffer(new byte[100]);
         final MutableInteger stored = new MutableInteger();
         try (PerigeeServer first = EmbeddedServer.launch(settings);
@@ -152,6 +159,98 @@ class LoadTargetSystemTest
 
         assertEquals(List.of(10, 10), result.steps().stream().map((it) -> it.json().path("received").asInt()).toList());
         assertEquals(0, result.json().required("highestRate").asLong());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        topics=3,partitionsPerTopic=4,producersPerTopic=3,publisherThreads=2,consumerPerSubscription=2,tags=3
+        keys=50,watchedKeys=7,consumerPerSubscription=2,partitionsPerTopic=3,messageSize=16-99;2k:1
+        subscriptionsPerTopic=2,lateSubscriptions=1,backlog=2k,partitionsPerTopic=4,keys=unique,transport=udp
+        target=classic,topics=2,partitionsPerTopic=3,consumerPerSubscription=2,keys=9,backlog=500
+        target=classic,producersPerTopic=3,synchronous=true,randomBytesRatio=0.5
+        """)
+    void shouldCarryAWorkloadAndLeaveNothingAtARunningBroker(final String keys)
+    {
+        final LoadSettings broker = newSettings().flush("async");
+        try (PerigeeServer server = EmbeddedServer.launch(broker))
+        {
+            final LoadResult result = LoadProcess.runLoad(workload(broker, keys), new LoadControl());
+
+            assertEquals("", result.failure());
+            assertEquals(500, result.json().path("received").asLong());
+            assertEquals(keys.contains("backlog"), result.json().path("catchUpRate").asDouble(0) > 0);
+            assertEquals("async", result.json().path("brokerFlush").asString());
+            assertTrue(result.json().at("/ackLatencyUs/p50").asDouble() > 0);
+            assertNothingIsLeft(broker, server);
+        }
+    }
+
+    @Test
+    void shouldJoinSeveralHostsAndTimeRoundTrips()
+    {
+        final LoadSettings broker = newSettings().flush("async");
+        try (PerigeeServer server = EmbeddedServer.launch(broker))
+        {
+            final LoadSettings first = workload(broker, "publisherHosts=2,subscriberHosts=2,subscriptionsPerTopic=3," +
+                "messages=0,producerRate=200,duration=500ms");
+            final List<CompletableFuture<LoadResult>> others = Stream.of("subscriber", "publisher", "subscriber")
+                .map((role) -> join(first, role, new LoadControl())).toList();
+
+            final LoadResult result = LoadProcess.runLoad(first.copy(), new LoadControl());
+
+            assertFalse(result.isBroken(), result.failure());
+            assertEquals(100, result.json().path("received").asLong());
+            assertTrue(result.json().at("/latencyUs/p50").asDouble() > 0);
+            others.forEach((other) -> assertEquals("", other.join().failure()));
+            assertNothingIsLeft(broker, server);
+        }
+    }
+
+    @Test
+    void shouldEndTheRunOfAllHostsWithTheFailureOfOne()
+    {
+        final LoadSettings broker = newSettings().flush("async");
+        try (PerigeeServer server = EmbeddedServer.launch(broker))
+        {
+            final LoadSettings load = workload(broker, "subscriberHosts=1,messages=0,producerRate=100,duration=1h");
+            final LoadControl control = new LoadControl();
+            final CompletableFuture<LoadResult> first = join(load, "", new LoadControl());
+            final CompletableFuture<LoadResult> other = join(load, "subscriber", control);
+
+            PerigeeTarget.await(() -> LoadControl.Phase.MEASURE == control.phase(), "no measurement");
+            control.failed(new RunException("planned"));
+
+            assertTrue(first.join().failure().matches("process \\d+ on .* has failed: planned"),
+                first.join().failure());
+            assertEquals("planned", other.join().failure());
+            assertNothingIsLeft(broker, server);
+        }
+    }
+
+    private static CompletableFuture<LoadResult> join(
+        final LoadSettings load, final String role, final LoadControl control)
+    {
+        final LoadSettings own = load.copy().with(LoadText.ROLE, role);
+        return CompletableFuture.supplyAsync(
+            () -> LoadProcess.runLoad(own, control), (task) -> new Thread(task).start());
+    }
+
+    private LoadSettings workload(final LoadSettings broker, final String keys)
+    {
+        return WorkloadFile.shipped("sweep").get(0).with("window=64,messages=500,warmup=100ms,idle=backoff," + keys)
+            .loads(broker.nameserver()).get(0).resultDirectory(directory).with(LoadFlag.DETAILED, true)
+            .with(LoadText.MEETING_TOPIC, "perf-meeting");
+    }
+
+    private static void assertNothingIsLeft(final LoadSettings broker, final PerigeeServer server)
+    {
+        assertNull(server.fault());
+        try (PerigeeClient client = PerigeeTarget.connect(broker.copy().carrier(Carrier.IPC));
+            Admin admin = PerigeeTarget.firstBroker(client))
+        {
+            assertEquals(List.of(), admin.listTopics().stream().filter((it) -> it.name().contains("perf")).toList());
+            assertEquals(List.of(), admin.listGroups());
+        }
     }
 
     private LoadSettings newSettings()

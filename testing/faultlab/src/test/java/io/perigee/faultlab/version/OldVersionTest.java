@@ -10,9 +10,9 @@ import io.perigee.common.message.MessageExt;
 import io.perigee.faultlab.FaultlabCommand;
 import io.perigee.faultlab.process.BrokerCluster;
 import io.perigee.faultlab.process.BrokerSettings;
-import io.perigee.perf.compare.Rows;
 import io.perigee.perf.load.LoadProcess;
 import io.perigee.perf.scenario.Workload;
+import io.perigee.perf.workload.WorkloadFile;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.JavaCommand;
@@ -86,7 +86,8 @@ class OldVersionTest
         try (BrokerCluster cluster = new BrokerCluster(directory, 1, 1, (broker) -> broker.option("--idle", "backoff")))
         {
             final Path file = directory.resolve("load.properties");
-            Rows.async().workload(Workload.SOAK).messages(100).window(10).nameserver(cluster.nameServers())
+            WorkloadFile.shipped("compare").get(0).loads("").get(0)
+                .workload(Workload.SOAK).messages(100).window(10).nameserver(cluster.nameServers())
                 .resultDirectory(directory).write(file);
             Shell.run(JavaCommand.of(old.distribution().resolve("lib/*") + File.pathSeparator +
                 System.getProperty("java.class.path"), List.of(), LoadProcess.class.getName(), List.of(file + "")));

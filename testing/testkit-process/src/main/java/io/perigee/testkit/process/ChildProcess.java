@@ -102,7 +102,18 @@ public class ChildProcess implements AutoCloseable
      */
     public int awaitExit(final Duration timeout)
     {
-        await(this::hasEndedSoon, timeout);
+        return awaitExit(timeout, () -> {});
+    }
+
+    /** The same with something to do twice a second, and after the end. */
+    public int awaitExit(final Duration timeout, final Runnable meanwhile)
+    {
+        await(() ->
+        {
+            final boolean hasEnded = hasEndedSoon();
+            meanwhile.run();
+            return hasEnded;
+        }, timeout);
         return process.exitValue();
     }
 

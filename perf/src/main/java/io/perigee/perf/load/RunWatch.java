@@ -1,0 +1,87 @@
+package io.perigee.perf.load;
+
+import io.perigee.perf.load.LoadControl.Phase;
+import io.perigee.perf.load.Progress.Count;
+import io.perigee.perf.scenario.LoadCount;
+import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.testkit.process.RunException;
+
+import java.io.File;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Ends a run whose server has died or whose disk is nearly full, and prints the progress of a long run.
+ */
+public final class RunWatch
+{
+    /** The start of the lines that the command shows to the user. */
+    public static final String PROGRESS = "progress: ";
+
+    private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long PROGRESS_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long LONG_RUN_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long MIN_FREE_BYTES = 512L << 20;
+
+    private final LoadControl control;
+    private final List<ProcessHandle> servers;
+    private final File data;
+    private final long plannedNs;
+    private final boolean isLong;
+
+    private long nextCheckNs = System.nanoTime();
+    private long printedNs = nextCheckNs;
+    private long printedCount;
+    private long connectedNs = nextCheckNs;
+
+    RunWatch(final LoadSettings settings, final LoadControl control)
+    {
+        this.control = control;
+        servers = settings.serverPids().stream().flatMap((pid) -> ProcessHandle.of(pid).stream()).toList();
+        data = settings.dataDirectory().toFile();
+        plannedNs = settings.warmupNs() + settings.durationNs();
+        isLong = plannedNs > LONG_RUN_NS || settings.get(LoadCount.LATE_SUBSCRIBERS) > 0;
+    }
+
+    void check(final long nowNs)
+    {
+        if (Phase.CONNECT == control.phase())
+        {
+            connectedNs = nowNs;
+        }
+        if (nowNs - nextCheckNs < 0)
+        {
+            return;
+        }
+        nextCheckNs = nowNs + CHECK_NS;
+        for (final ProcessHandle server : servers)
+        {
+            if (!server.isAlive())
+            {
+                throw new RunException("a server has ended");
+            }
+        }
+        if (!servers.isEmpty() && data.getUsableSpace() < MIN_FREE_BYTES && data.exists())
+        {
+            throw new RunException("the disk of " + data.getParent() + " is nearly full after " +
+                control.ofPublishers(Count.SETTLED) + " messages: shorten the run, lower its rate, set a retention, " +
+                "or choose a larger disk with --data");
+        }
+        if (isLong && nowNs - printedNs >= PROGRESS_NS)
+        {
+            print(nowNs);
+        }
+    }
+
+    private void print(final long nowNs)
+    {
+        final long count = control.ofPublishers(Count.SETTLED);
+        System.out.printf(Locale.ROOT, "%s%-7s  %d of %d s  %,.0f stored/s  lag %,d%n", PROGRESS,
+            control.phase().name().toLowerCase(Locale.ROOT), TimeUnit.NANOSECONDS.toSeconds(nowNs - connectedNs),
+            TimeUnit.NANOSECONDS.toSeconds(plannedNs), 1e9 * (count - printedCount) / (nowNs - printedNs),
+            Math.max(0, control.lag()));
+        printedNs = nowNs;
+        printedCount = count;
+    }
+}

@@ -1,0 +1,93 @@
+package io.perigee.perf.load;
+
+import io.perigee.testkit.process.RunException;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A subscription whose consumers have threads of their own. The thread that polls it only counts, and sleeps to leave
+ * them the cores.
+ */
+final class ThreadedSubscriber implements LoadSubscriber
+{
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final List<AutoCloseable> consumers = new ArrayList<>();
+    private final UnsafeBuffer body = new UnsafeBuffer();
+    private final LoadHandler handler;
+
+    private int count;
+    private volatile Throwable failure;
+
+    ThreadedSubscriber(final LoadHandler handler)
+    {
+        this.handler = handler;
+    }
+
+    /** Opens a consumer of one topic. */
+    @FunctionalInterface
+    interface Opener
+    {
+        /** @param member of the subscription. It reads the queues whose ids leave this remainder. */
+        AutoCloseable open(int topic, int member) throws Exception;
+    }
+
+    /** Open the consumers of all topics. */
+    ThreadedSubscriber open(final int topics, final int members, final Opener opener)
+    {
+        try
+        {
+            for (int i = 0; i < topics * members; i++)
+            {
+                consumers.add(opener.open(i / members, i % members));
+            }
+            return this;
+        }
+        catch (final Exception ex)
+        {
+            close();
+            throw new RunException("a consumer did not start: " + ex.getMessage(), ex);
+        }
+    }
+
+    /** Any thread. */
+    synchronized void deliver(final int stream, final byte[] bytes)
+    {
+        body.wrap(bytes);
+        handler.onMessage(stream, body, 0, bytes.length);
+        count++;
+    }
+
+    /** Any thread. */
+    void failed(final Throwable cause)
+    {
+        failure = cause;
+    }
+
+    @Override
+    public int poll(final int limit)
+    {
+        if (null != failure)
+        {
+            throw new RunException("a consumer failed: " + failure.getMessage(), failure);
+        }
+        LockSupport.parkNanos(PAUSE_NS);
+        synchronized (this)
+        {
+            final int delivered = count;
+            count = 0;
+            return delivered;
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietCloseAll(consumers);
+    }
+}

@@ -1,0 +1,132 @@
+package io.perigee.perf.process;
+
+import io.perigee.testkit.process.JavaCommand;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+import static io.perigee.server.PerigeeServerContext.WARM_UP;
+
+/**
+ * Flags of the measured JVMs. Those of {@code scripts/perigee dev} come first. Perigee and its peers get the same,
+ * except for the class archive and the compiler commands of Perigee's servers.
+ */
+public final class JvmFlags
+{
+    private static final List<String> COMMON = List.of(
+        "-Xms256m", "-Xmx256m",
+        "-XX:+PerfDisableSharedMem",
+        "-XX:+ExitOnOutOfMemoryError",
+        "-XX:+AlwaysPreTouch",
+        "-XX:+UnlockDiagnosticVMOptions", "-XX:GuaranteedSafepointInterval=0");
+    private static final List<String> SERIAL = List.of("-XX:+UseSerialGC");
+    private static final List<String> EPSILON = List.of("-XX:+UnlockExperimentalVMOptions", "-XX:+UseEpsilonGC");
+
+    private final List<String> userFlags;
+    private final String classPath;
+    private final List<String> launcher;
+    private final boolean isOwnBuild;
+    /** For the servers of another build. */
+    private final List<String> otherStartFlags;
+
+    public JvmFlags(final String userFlags)
+    {
+        this(split(userFlags), System.getProperty("java.class.path"), List.of(), true, List.of());
+    }
+
+    /**
+     * Flags for another build.
+     *
+     * @param launcher words before {@code java}, such as {@code taskset -c 1}.
+     */
+    public JvmFlags(final String userFlags, final String classPath, final List<String> launcher)
+    {
+        this(split(userFlags), classPath, launcher, false, List.of());
+    }
+
+    private JvmFlags(
+        final List<String> userFlags,
+        final String classPath,
+        final List<String> launcher,
+        final boolean isOwnBuild,
+        final List<String> otherStartFlags)
+    {
+        this.otherStartFlags = otherStartFlags;
+        this.isOwnBuild = isOwnBuild;
+        this.classPath = classPath;
+        this.launcher = launcher;
+        this.userFlags = userFlags;
+    }
+
+    public boolean isOwnBuild()
+    {
+        return isOwnBuild;
+    }
+
+    /** The same with further words before {@code java}, and further flags; those of the user win. */
+    public JvmFlags within(final List<String> prefix, final List<String> flags)
+    {
+        return new JvmFlags(Stream.concat(flags.stream(), userFlags.stream()).toList(), classPath,
+            Stream.concat(prefix.stream(), launcher.stream()).toList(), isOwnBuild, otherStartFlags);
+    }
+
+    /** The same with jars that hide those of this build. */
+    public JvmFlags after(final String jars)
+    {
+        return new JvmFlags(userFlags, jars + File.pathSeparator + classPath, launcher, false, List.of());
+    }
+
+    /** The same with the compiler commands of a distribution for its servers, if it has any. */
+    public JvmFlags compilingAs(final Path home)
+    {
+        final Path commands = home.resolve("bin/compiler-commands").toAbsolutePath();
+        return new JvmFlags(userFlags, classPath, launcher, isOwnBuild,
+            Files.exists(commands) ? List.of("-XX:CompileCommandFile=" + commands) : List.of());
+    }
+
+    /** What the launcher adds for a server of this build: its archive of classes, and commands for the compiler. */
+    private List<String> startFlags(final boolean isMember)
+    {
+        return !isOwnBuild ? otherStartFlags : Stream.concat(System.getProperty("perf.server.flags", "").lines(),
+            isMember ? System.getProperty("perf.member.flags", "").lines() : Stream.empty()).toList();
+    }
+
+    /** Command line of a Perigee server. It warms up as this process is set to. */
+    public List<String> server(final boolean isEpsilon, final List<String> own, final List<String> arguments)
+    {
+        final List<String> warmUp = isOwnBuild && WARM_UP.isConfigured() ?
+            List.of("-D" + WARM_UP + "=" + System.getProperty(WARM_UP.name())) : List.of();
+        final List<String> start = startFlags(arguments.contains("--members"));
+        return command(isEpsilon, Stream.of(start, warmUp, own).flatMap(List::stream).toList(),
+            Topology.MAIN_CLASS, arguments);
+    }
+
+    /** Flags of all JVMs of a run. */
+    public List<String> common()
+    {
+        return Stream.of(COMMON, userFlags).flatMap(List::stream).toList();
+    }
+
+    /**
+     * Command line of one JVM.
+     *
+     * @param isEpsilon whether it runs without a garbage collector.
+     * @param own       flags of this JVM alone; those of the user win.
+     */
+    public List<String> command(
+        final boolean isEpsilon, final List<String> own, final String mainClass, final List<String> arguments)
+    {
+        final List<String> flags =
+            Stream.of(COMMON, isEpsilon ? EPSILON : SERIAL, own, userFlags).flatMap(List::stream).toList();
+        return Stream.of(launcher, JavaCommand.of(classPath, flags, mainClass, arguments))
+            .flatMap(List::stream).toList();
+    }
+
+    private static List<String> split(final String flags)
+    {
+        return flags.isBlank() ? List.of() : List.of(flags.trim().split("\\s+"));
+    }
+}

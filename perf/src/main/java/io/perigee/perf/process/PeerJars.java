@@ -1,0 +1,56 @@
+package io.perigee.perf.process;
+
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shell;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Lets Maven fetch the jars of a peer, which Perigee does not ship, into the user's cache.
+ */
+public final class PeerJars
+{
+    /** In the place of a directory of jars. */
+    public static final String FETCH = "maven";
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(20);
+
+    private PeerJars()
+    {
+    }
+
+    /**
+     * The directory of a peer's jars.
+     *
+     * @param peer  {@code kafka}, {@code nats} or {@code rocketmq}.
+     * @param given a directory, which is returned, or {@link #FETCH}.
+     */
+    public static String of(final String peer, final String given)
+    {
+        if (!FETCH.equals(given))
+        {
+            return given;
+        }
+        final String pom = TextFiles.resource("peers/" + peer + "/pom.xml");
+        final String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
+        final Path home = (cache.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(cache))
+            .resolve("perigee").resolve(peer + "-" + Integer.toHexString(pom.hashCode())).toAbsolutePath();
+        // An interrupted download has no mark.
+        if (!Files.exists(home.resolve("complete")))
+        {
+            if (!Shell.has("mvn"))
+            {
+                throw new RunException("Maven must fetch the jars of " + peer + ": install it, as with " +
+                    "'apt install maven'");
+            }
+            System.err.println("fetching the jars of " + peer + " with Maven into " + home);
+            TextFiles.replace(home.resolve("pom.xml"), pom);
+            ShellSession.run("Maven, which fetches " + peer + ",", List.of(), "mvn -q -B", home, TIMEOUT);
+            TextFiles.replace(home.resolve("complete"), "");
+        }
+        return home.resolve("target").resolve("lib").toString();
+    }
+}

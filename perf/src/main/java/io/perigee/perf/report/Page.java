@@ -1,0 +1,206 @@
+package io.perigee.perf.report;
+
+import io.perigee.perf.compare.ComparisonTable;
+import io.perigee.perf.compare.Figure;
+import io.perigee.perf.compare.PercentilePlot;
+import io.perigee.perf.compare.Plot;
+import io.perigee.perf.process.TextFiles;
+import io.perigee.perf.scenario.LoadResult;
+import io.perigee.perf.scenario.Spread;
+import tools.jackson.databind.JsonNode;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
+
+import static io.perigee.perf.compare.Plot.escape;
+
+/**
+ * A report as one HTML page, without scripts or other files. All text passes through {@link Plot#escape}.
+ */
+final class Page
+{
+    private final StringBuilder html = new StringBuilder();
+    private final Report report;
+
+    Page(final Report report)
+    {
+        this.report = report;
+    }
+
+    String html()
+    {
+        html.append("<!DOCTYPE html>\n<html lang='en'>\n<meta charset='utf-8'>\n")
+            .append("<meta name='viewport' content='width=device-width, initial-scale=1'>\n")
+            .append("<meta http-equiv='Content-Security-Policy' ")
+            .append("content=\"default-src 'none'; style-src 'unsafe-inline'\">\n");
+        element("title", report.title() + ": Perigee perf");
+        html.append("<style>\n").append(TextFiles.resource("report.css")).append("</style>\n");
+        element("h1", report.title());
+        element("p", report.sides().get(0).json().at("/workload/description").asString(""));
+        element("p", String.join(" ", report.notes()));
+        report.sections().forEach(this::addSection);
+        addFacts("Workload", (side) -> side.json().path("workload"));
+        addFacts("Settings", Results::settings);
+        addFacts("Environment", (side) -> side.json().path("environment"));
+        return html.append("</html>\n").toString();
+    }
+
+    private void addSection(final Section section)
+    {
+        element("h2", section.load());
+        report.warnings(section).forEach((text) -> html.append("<p class='warning'>" + escape(text) + "</p>\n"));
+        if (section.figures().isEmpty())
+        {
+            return;
+        }
+        addTable("figures", section.table());
+        element("p", section.caption());
+        html.append("<div class='plots'>\n");
+        if (section.figures().contains(Figure.P50))
+        {
+            html.append(PercentilePlot.svg("Latency by percentile", section.sides(), section.runs()));
+        }
+        addTimeline(section, "Latency over time", "p50", "/latencyUs/p50", "p99", "/latencyUs/p99");
+        addTimeline(section, "Messages per second over time", "received", "/receivedRate", "stored", "/storedRate");
+        if (section.figures().contains(Figure.CATCH_UP))
+        {
+            addTimeline(section, "Messages not yet received", "lag", "/lag");
+        }
+        html.append("</div>\n");
+        addStages(section);
+        addBars(section, "Processor time per message", "It includes polling without work.", List.of(
+            Map.entry("broker", "/serverCpuUs"), Map.entry("clients and load", "/loadCpuUs")));
+    }
+
+    /** @param curves a name and a pointer for each. */
+    private void addTimeline(final Section section, final String title, final String... curves)
+    {
+        final List<List<Plot.Dot>> dots = new ArrayList<>();
+        for (final List<LoadResult> runs : section.runs())
+        {
+            for (int i = 1; i < curves.length; i += 2)
+            {
+                final String pointer = curves[i];
+                dots.add(runs.stream().flatMap(Page::intervals).filter((interval) -> interval.at(pointer).isNumber())
+                    .map((interval) -> new Plot.Dot(
+                        Math.ceil(interval.path("second").asDouble(0) - 0.25), interval.at(pointer).asDouble()))
+                    .toList());
+            }
+        }
+        final List<Plot.Dot> all = dots.stream().flatMap(List::stream).toList();
+        if (all.isEmpty())
+        {
+            return;
+        }
+        final DoubleStream values = all.stream().mapToDouble(Plot.Dot::y);
+        final Plot plot = new Plot(title, Plot.Axis.linear("seconds", all.stream().mapToDouble(Plot.Dot::x)),
+            curves[1].startsWith("/latency") ?
+                Plot.Axis.latencies("time", values) : Plot.Axis.linear("messages", values));
+        final int count = curves.length / 2;
+        for (int i = 0; i < dots.size(); i++)
+        {
+            plot.drawSide(
+                i / count, 1 == i % count, section.sides().get(i / count) + ": " + curves[i % count * 2], dots.get(i));
+        }
+        html.append(plot.end("Dots: the intervals of all runs. Curves: their medians."));
+    }
+
+    /** The rest after the last whole interval is too short for a rate. */
+    private static Stream<JsonNode> intervals(final LoadResult run)
+    {
+        return run.json().path("timeline").valueStream().filter((it) -> it.path("lengthSeconds").asDouble(0) >= 0.5);
+    }
+
+    private void addStages(final Section section)
+    {
+        final List<Map.Entry<String, String>> bars = new ArrayList<>();
+        section.runs().stream().flatMap(List::stream)
+            .flatMap((run) -> run.json().path("stagesUs").propertyNames().stream()).distinct()
+            .filter((stage) -> stage.matches("\\w+") && !"broker".equals(stage))
+            .forEach((stage) -> bars.add(Map.entry(stage, "/stagesUs/" + stage + "/p50")));
+        bars.add(Map.entry("whole way to the acknowledgement", "/ackLatencyUs/p50"));
+        bars.add(Map.entry("whole way", "/latencyUs/p50"));
+        addBars(section, "Latency by stage",
+            "The bars show the p50. Only Perigee reports stages, for a sample of the messages; each starts where the " +
+            "one before ends. Percentiles of stages do not add up.", bars);
+    }
+
+    /** @param bars a name and the pointer of a time in microseconds for each. A p50 is shown with its p99. */
+    private void addBars(
+        final Section section, final String title, final String caption, final List<Map.Entry<String, String>> bars)
+    {
+        final List<List<LoadResult>> runs = section.runs();
+        final double max = bars.stream().flatMap((bar) -> runs.stream().map((side) -> median(side, bar.getValue())))
+            .filter(Double::isFinite).max(Double::compare).orElse(0.0);
+        if (max <= 0)
+        {
+            return;
+        }
+        element("h3", title);
+        html.append("<table class='bars'>\n");
+        for (final Map.Entry<String, String> bar : bars)
+        {
+            for (int i = 0; i < runs.size(); i++)
+            {
+                final double value = median(runs.get(i), bar.getValue());
+                final String tail = !bar.getValue().endsWith("/p50") ? "" : ", p99 " +
+                    ComparisonTable.number(median(runs.get(i), bar.getValue().replace("/p50", "/p99"))) + " us";
+                if (Double.isFinite(value))
+                {
+                    html.append(String.format(Locale.ROOT, "<tr><th>%s</th><td>%s</td><td><div class='side%d' " +
+                        "style='width:%.1f%%'></div></td><td>%s us%s</td></tr>%n", escape(bar.getKey()),
+                        1 == runs.size() ? "" : escape(section.sides().get(i)), i, 100 * value / max,
+                        ComparisonTable.number(value), tail));
+                }
+            }
+        }
+        html.append("</table>\n");
+        element("p", caption);
+    }
+
+    private static double median(final List<LoadResult> runs, final String pointer)
+    {
+        return Spread.of(runs.stream().mapToDouble((run) -> run.json().at(pointer).asDouble(Double.NaN))
+            .filter(Double::isFinite).toArray()).median();
+    }
+
+    private void addFacts(final String title, final Function<Results, JsonNode> part)
+    {
+        final List<List<String>> lines = new ArrayList<>();
+        lines.add(Stream.concat(Stream.of(""), report.sides().stream().map(Results::title)).toList());
+        report.sides().stream().flatMap((side) -> part.apply(side).propertyNames().stream()).distinct()
+            .forEach((key) -> lines.add(Stream.concat(Stream.of(key), report.sides().stream()
+                .map((side) -> part.apply(side).path(key))
+                .map((value) -> value.isContainer() ? value.toString() : value.asString(""))).toList()));
+        if (lines.size() > 1)
+        {
+            element("h2", title);
+            addTable("facts", lines);
+        }
+    }
+
+    private void addTable(final String kind, final List<List<String>> lines)
+    {
+        html.append("<div class='wide'><table class='").append(kind).append("'>\n");
+        for (final List<String> cells : lines)
+        {
+            html.append("<tr>");
+            for (int i = 0; i < cells.size(); i++)
+            {
+                element(0 == i || cells == lines.get(0) ? "th" : "td", cells.get(i));
+            }
+            html.append("</tr>\n");
+        }
+        html.append("</table></div>\n");
+    }
+
+    private void element(final String tag, final String text)
+    {
+        html.append('<').append(tag).append('>').append(escape(text)).append("</").append(tag).append(">\n");
+    }
+}

@@ -1,0 +1,98 @@
+package io.perigee.perf.report;
+
+import io.perigee.perf.compare.ComparisonTable;
+import io.perigee.perf.compare.Figure;
+import io.perigee.perf.scenario.LoadResult;
+import io.perigee.perf.scenario.MedianInterval;
+import io.perigee.perf.scenario.Spread;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The runs of one or two sides at one load.
+ *
+ * @param load     in words.
+ * @param sides    their titles.
+ * @param allRuns  of each side, the failed ones too.
+ * @param isPaired whether the sides ran in turn, so that runs with the same index are a pair.
+ */
+record Section(String load, List<String> sides, List<List<LoadResult>> allRuns, boolean isPaired)
+{
+    private static final List<Figure> FIGURES = List.of(Figure.RATE, Figure.FULL_RATE, Figure.CATCH_UP, Figure.P50,
+        Figure.P90, Figure.P99, Figure.P999, Figure.P9999, Figure.MAX, Figure.ACK_P50, Figure.ACK_P99,
+        Figure.SERVER_CPU, Figure.LOAD_CPU, Figure.LOG_BYTES, Figure.FORCES);
+
+    /** The runs that count, of each side. A pair counts only as a whole. */
+    List<List<LoadResult>> runs()
+    {
+        return allRuns.stream().map((side) -> IntStream.range(0, side.size())
+            .filter((i) -> (isPaired ? allRuns : List.of(side)).stream()
+                .allMatch((other) -> i < other.size() && !other.get(i).isBroken()))
+            .mapToObj(side::get).toList()).toList();
+    }
+
+    /** Those that a side has measured. */
+    List<Figure> figures()
+    {
+        return FIGURES.stream()
+            .filter((figure) -> IntStream.range(0, sides.size()).anyMatch((i) -> values(i, figure).length > 0))
+            .toList();
+    }
+
+    double[] values(final int side, final Figure figure)
+    {
+        return runs().get(side).stream().mapToDouble(figure::of).filter(Double::isFinite).toArray();
+    }
+
+    /** Of the second side to the first; null unless both have the figure. */
+    MedianInterval ratio(final Figure figure)
+    {
+        final double[] first = values(0, figure);
+        final double[] second = sides.size() > 1 ? values(1, figure) : new double[0];
+        if (0 == first.length || 0 == second.length)
+        {
+            return null;
+        }
+        return !isPaired || first.length != second.length ? MedianInterval.ofRatio(second, first) : MedianInterval.of(
+            IntStream.range(0, first.length).mapToDouble((i) -> MedianInterval.ratio(second[i], first[i])).toArray());
+    }
+
+    /** A line of headings, and one for each figure. */
+    List<List<String>> table()
+    {
+        final boolean isTwoSided = sides.size() > 1;
+        final List<List<String>> lines = new ArrayList<>();
+        lines.add(new ArrayList<>(List.of("")));
+        lines.get(0).addAll(sides);
+        lines.get(0).addAll(isTwoSided ? List.of("second / first", "") : List.of());
+        for (final Figure figure : figures())
+        {
+            final List<String> cells = new ArrayList<>(List.of(figure.title()));
+            IntStream.range(0, sides.size()).mapToObj((i) -> values(i, figure))
+                .forEach((values) -> cells.add(0 == values.length ? "-" : ComparisonTable.spread(Spread.of(values))));
+            final MedianInterval ratio = ratio(figure);
+            if (isTwoSided)
+            {
+                cells.addAll(null == ratio ? List.of("", "") :
+                    List.of(ComparisonTable.ratio(ratio), figure.verdict(ratio, sides.get(1), sides.get(0))));
+            }
+            lines.add(cells);
+        }
+        return lines;
+    }
+
+    String caption()
+    {
+        final String counts = runs().stream().map((side) -> String.valueOf(side.size())).distinct()
+            .collect(Collectors.joining(" and "));
+        if ("1".equals(counts))
+        {
+            return "One run shows no spread; --runs 5 does.";
+        }
+        return "Medians of " + counts + " runs, with the lowest and the highest." + (1 == sides.size() ? "" :
+            " A ratio has a 90 % interval from " + (isPaired ? "5 pairs" : "3 runs of each side") + " on.");
+    }
+}

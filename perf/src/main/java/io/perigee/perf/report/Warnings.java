@@ -1,0 +1,67 @@
+package io.perigee.perf.report;
+
+import io.perigee.perf.scenario.LoadResult;
+import io.perigee.perf.scenario.Spread;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * The reasons to doubt the figures of some runs, as sentences.
+ */
+final class Warnings
+{
+    private static final double MAX_WITHHELD_CORES = 0.05;
+    private static final double MAX_COMPILER_CORES = 0.1;
+    private static final double MAX_HOST_PAUSE_US = 5_000;
+
+    private final List<String> sentences = new ArrayList<>();
+    private final List<LoadResult> runs;
+
+    private Warnings(final List<LoadResult> runs)
+    {
+        this.runs = runs;
+    }
+
+    static List<String> of(final List<LoadResult> runs)
+    {
+        final Warnings warnings = new Warnings(runs);
+        runs.stream().filter(LoadResult::isBroken).map((run) -> "A run failed: " + run.failure()).distinct()
+            .forEach(warnings.sentences::add);
+        warnings.add((run) -> 100 * (1 - number(run, "/achievedRate") / number(run, "/targetRate")),
+            100 * LoadResult.RATE_TOLERANCE, "The rate was missed by up to %.1f %%%s. Latencies include the wait of " +
+            "the late messages; lower the rate, or use max to find the highest.");
+        warnings.add((run) -> number(run, "/stolenCores"), MAX_WITHHELD_CORES,
+            "The hypervisor withheld up to %.2f cores%s, which lengthens the tail; use a quieter machine.");
+        warnings.add((run) -> number(run, "/throttledCores"), 0,
+            "A CPU quota withheld up to %.2f cores%s; raise or remove it.");
+        warnings.add((run) -> number(run, "/compilerCores"), MAX_COMPILER_CORES,
+            "The JIT compilers were still busy, with up to %.2f cores%s; lengthen the warm-up.");
+        warnings.add((run) -> number(run, "/hostPauseUs/p999") / 1_000, MAX_HOST_PAUSE_US / 1_000,
+            "A thread that only sleeps woke up to %.0f ms late at its p99.9%s, so the machine sets the tail.");
+        if (runs.stream().anyMatch((run) -> run.json().has("throughput") && run.json().has("latencyUs") &&
+            number(run, "/settings/window") > 1 && !run.json().at("/settings/synchronous").asBoolean(false)))
+        {
+            warnings.sentences.add("At full load, latency is mostly the queue that window and maxLag allow. " +
+                "Compare latencies at a fixed rate.");
+        }
+        return warnings.sentences;
+    }
+
+    private void add(final ToDoubleFunction<LoadResult> figure, final double limit, final String format)
+    {
+        final double[] above = runs.stream().mapToDouble(figure).filter((value) -> value > limit).toArray();
+        if (above.length > 0)
+        {
+            sentences.add(String.format(Locale.ROOT, format, Spread.of(above).max(),
+                1 == runs.size() ? "" : " in " + above.length + " of " + runs.size() + " runs"));
+        }
+    }
+
+    private static double number(final LoadResult run, final String pointer)
+    {
+        return run.json().at(pointer).asDouble(Double.NaN);
+    }
+}

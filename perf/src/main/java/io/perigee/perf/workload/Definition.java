@@ -1,0 +1,216 @@
+package io.perigee.perf.workload;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.perf.scenario.Carrier;
+import io.perigee.perf.scenario.LoadCount;
+import io.perigee.perf.scenario.LoadDescription;
+import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.LoadText;
+import io.perigee.perf.scenario.Sizes;
+import io.perigee.perf.scenario.Workload;
+import io.perigee.settings.Setting;
+import io.perigee.settings.TypedText;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import static io.perigee.perf.workload.WorkloadKeys.require;
+
+/**
+ * One workload: the keys of a file, with the changes that options have made. Immutable. Its methods throw
+ * {@link IllegalArgumentException} with the place, the cause and the fix.
+ */
+public final class Definition
+{
+    private static final int DEFAULT_WINDOW = 16_384;
+    private static final int DEFAULT_SIZE_BYTES = 100;
+    private static final String DEFAULT_RATE = "10k";
+    private static final int DEFAULT_PAYLOADS = 1_000;
+
+    private final Path file;
+    private final Map<String, Value> values;
+    private final Definition reference;
+
+    private record Value(String text, String place)
+    {
+    }
+
+    Definition(final Path file)
+    {
+        this(file, Map.of(), null);
+    }
+
+    private Definition(final Path file, final Map<String, Value> values, final Definition reference)
+    {
+        this.file = file;
+        this.values = values;
+        this.reference = reference;
+    }
+
+    /** @param place of the key, for messages. */
+    public Definition with(final String key, final String text, final String place)
+    {
+        final String name = WorkloadKeys.find(key, place);
+        final Map<String, Value> changed = new LinkedHashMap<>(values);
+        changed.keySet().removeIf((other) -> WorkloadKeys.meaning(other).equals(WorkloadKeys.meaning(name)));
+        changed.put(name, new Value(text, place));
+        return new Definition(file, changed, reference);
+    }
+
+    /** Change keys as in {@code flush=sync,window=256}. */
+    public Definition with(final String assignments)
+    {
+        Definition changed = this;
+        for (final String assignment : assignments.split(", *(?=[\\w.]+ *=)"))
+        {
+            final String[] parts = assignment.split("=", 2);
+            require(2 == parts.length, "'" + assignment + "' is not a setting such as flush=sync");
+            changed = changed.with(parts[0].strip(), parts[1].strip(), "'" + assignment + "'");
+        }
+        return changed;
+    }
+
+    Definition against(final Definition other)
+    {
+        return new Definition(file, values, other);
+    }
+
+    /** The side that a comparison measures in turn with this one; null without one. */
+    public Definition reference()
+    {
+        return reference;
+    }
+
+    public boolean has(final String key)
+    {
+        return values.containsKey(key);
+    }
+
+    public String text(final String key, final String ifAbsent)
+    {
+        return has(key) ? values.get(key).text : ifAbsent;
+    }
+
+    public boolean isSet(final String key)
+    {
+        return WorkloadKeys.isTrue(text(key, "false"));
+    }
+
+    public String name()
+    {
+        return text("name", String.valueOf(file.getFileName()).replaceFirst("\\.ya?ml$", ""));
+    }
+
+    public String target()
+    {
+        return text("target", Target.PERIGEE.label()).toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * The settings of a run at each rate. Duration and warm-up are 0 unless a key has them.
+     *
+     * @param nameserver of a running broker; empty if the rig starts the target.
+     */
+    public List<LoadSettings> loads(final String nameserver)
+    {
+        final LoadSettings settings = new LoadSettings().workload(Workload.E2E).carrier(Carrier.IPC).flush("sync")
+            .sizeBytes(DEFAULT_SIZE_BYTES).window(DEFAULT_WINDOW).threading("shared").idle(null)
+            .nameserver(nameserver).with(LoadFlag.ANY_CARRIER, !nameserver.isEmpty());
+        for (final String key : WorkloadKeys.names())
+        {
+            try
+            {
+                if (has(key))
+                {
+                    WorkloadKeys.apply(key, text(key, ""), settings);
+                }
+            }
+            catch (final IllegalArgumentException ex)
+            {
+                throw new IllegalArgumentException(values.get(key).place + ": " + key + ": " + ex.getMessage(), ex);
+            }
+        }
+        complete(settings);
+        return WorkloadKeys.steps(text("producerRate", DEFAULT_RATE), settings.window()).stream().distinct()
+            .map((step) -> settings.copy().rate(step.rate()).window(step.window()))
+            .map((load) -> WorkloadRules.check(this, load)).toList();
+    }
+
+    /** The keys as they are written. */
+    public ObjectNode toJson()
+    {
+        final ObjectNode json = JsonNodeFactory.instance.objectNode().put("name", name());
+        values.forEach((key, value) -> json.put(
+            key, LoadDescription.withoutSecrets(key + "=" + value.text).substring(key.length() + 1)));
+        return json;
+    }
+
+    private List<String> perigeeSettings()
+    {
+        return values.keySet().stream().filter((key) -> key.startsWith(WorkloadKeys.SETTING_PREFIX)).toList();
+    }
+
+    /** The defaults that depend on other keys. */
+    private void complete(final LoadSettings settings)
+    {
+        if (settings.get(LoadCount.BACKLOG) > 0 && !has("lateSubscriptions"))
+        {
+            settings.with(LoadCount.LATE_SUBSCRIBERS, settings.subscribers());
+        }
+        if (settings.has(LoadFlag.SYNCHRONOUS) && (settings.isClassic() || settings.isRocketMq()))
+        {
+            settings.with(LoadCount.THREADS, settings.get(LoadCount.PRODUCERS));
+        }
+        if (has("useRandomizedPayloads") ? !isSet("useRandomizedPayloads") : !has("randomBytesRatio"))
+        {
+            settings.with(LoadCount.PAYLOADS, 1).with(LoadCount.RANDOM_PERCENT, 0);
+            addPayloadFile(settings);
+        }
+        else if (!has("randomizedPayloadPoolSize"))
+        {
+            settings.with(LoadCount.PAYLOADS,
+                Math.min(DEFAULT_PAYLOADS, WorkloadRules.MAX_PAYLOAD_BYTES / 4 / Sizes.of(settings).max()));
+        }
+        final List<String> flags = new ArrayList<>();
+        final int queues = settings.get(LoadCount.QUEUES);
+        for (final Setting<Integer> limit : List.of(BrokerContext.MAX_QUEUES_PER_TOPIC, BrokerContext.MAX_PULLS))
+        {
+            if (queues > limit.parse(limit.defaultText()))
+            {
+                flags.add("-D" + limit + "=" + queues);
+            }
+        }
+        perigeeSettings().forEach((key) -> flags.add("-D" + key + "=" + text(key, "").replace('\n', ' ')));
+        settings.with(LoadText.JVM_FLAGS, String.join("\n", flags));
+    }
+
+    /** The OpenMessaging Benchmark runs in the parent of its directory of workloads. */
+    private void addPayloadFile(final LoadSettings settings)
+    {
+        final String name = text("payloadFile", "").replace('\\', '/');
+        if (name.isEmpty())
+        {
+            return;
+        }
+        final String place = values.get("payloadFile").place + ": the payloadFile '" + name + "' ";
+        final Path directory = file.toAbsolutePath().getParent();
+        final File found = Stream.of(directory, directory.resolve(".."), Path.of(""))
+            .map((parent) -> parent.resolve(TypedText.expandHome(name)).toAbsolutePath().toFile())
+            .filter((candidate) -> candidate.isFile() && candidate.canRead()).findFirst().orElse(null);
+        require(null != found, place + "is not beside the workload, in its parent or in the current directory: " +
+            "correct the path, or remove the key");
+        final int length = Sizes.of(settings).max();
+        require(found.length() >= length, place + "has " + found.length() + " bytes, but a message has " + length +
+            ": lower messageSize, or name a longer file");
+        settings.with(LoadText.PAYLOAD_FILE, found.getPath());
+    }
+}

@@ -1,0 +1,299 @@
+package io.perigee.perf.workload;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.perf.scenario.Carrier;
+import io.perigee.perf.scenario.IdleStrategies;
+import io.perigee.perf.scenario.LoadCount;
+import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.LoadStep;
+import io.perigee.perf.scenario.Quantity;
+import io.perigee.perf.scenario.Sizes;
+import io.perigee.perf.scenario.UseCase;
+import io.perigee.perf.scenario.Workload;
+import io.perigee.protocol.AckLevel;
+import io.perigee.raft.Members;
+import io.perigee.server.terminal.SimilarNames;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import static io.perigee.perf.scenario.LoadCount.BACKLOG;
+import static io.perigee.perf.scenario.LoadCount.KEYS;
+
+/**
+ * The keys of a workload, each with its effect on the settings of a run. They apply in the order of this table, so a
+ * key can use the earlier ones. Those of the OpenMessaging Benchmark keep their names and meanings.
+ */
+public final class WorkloadKeys
+{
+    /** A key with this start is a setting of Perigee's broker or client. */
+    static final String SETTING_PREFIX = "perigee.";
+    static final int MAX_SIZE_BYTES = 4 << 20;
+    static final int MAX_WINDOW = 1 << 16;
+
+    private static final int MAX_CLIENTS = 1_000;
+    private static final int MAX_TOPICS = 10_000;
+    private static final int MAX_QUEUES = 32_768;
+    private static final int MAX_HOSTS = 32;
+    /** The key distributor of the OpenMessaging Benchmark has so many. */
+    private static final int ROUND_ROBIN_KEYS = 10_000;
+    /** Keys that say the same in two ways. */
+    private static final Map<String, String> TWINS = Map.of("testDurationMinutes", "duration",
+        "warmupDurationMinutes", "warmup", "keyDistributor", "keys", "consumerBacklogSizeGB", "backlog");
+    private static final Map<String, BiConsumer<LoadSettings, String>> TABLE = new LinkedHashMap<>();
+
+    static
+    {
+        addShape();
+        addTiming();
+        addSetUp();
+    }
+
+    private WorkloadKeys()
+    {
+    }
+
+    public static List<String> names()
+    {
+        return List.copyOf(TABLE.keySet());
+    }
+
+    /** The key in its own spelling. */
+    static String find(final String key, final String place)
+    {
+        if (key.matches("perigee(\\.\\w+)+"))
+        {
+            return key;
+        }
+        return TABLE.keySet().stream().filter(key::equalsIgnoreCase).findFirst().orElseThrow(() ->
+        {
+            final String similar = SimilarNames.closest(key, names());
+            final String fix = "driverClass".equals(key) ?
+                ": this is the file of a driver; name a workload, and choose the broker with --target" :
+                ": see the keys in docs/reference/workloads.md";
+            return new IllegalArgumentException(place + ": the key '" + key + "' is unknown" +
+                (null == similar ? fix : ".  Did you mean '" + similar + "'?"));
+        });
+    }
+
+    /** The same for keys that replace each other. */
+    static String meaning(final String key)
+    {
+        return TWINS.getOrDefault(key, key);
+    }
+
+    /** @throws IllegalArgumentException with a sentence that follows the name of the key. */
+    static void apply(final String key, final String text, final LoadSettings settings)
+    {
+        TABLE.get(key).accept(settings, text);
+    }
+
+    /** Entries such as {@code 10k}, {@code max} or {@code max/256}. */
+    static List<LoadStep> steps(final String text, final int window)
+    {
+        return Stream.of(text.split(";", -1)).map((entry) -> entry.replaceFirst(" */ *s$", "").split("/", 2))
+            .map((parts) -> new LoadStep(
+                "max".equalsIgnoreCase(parts[0].strip()) ? LoadSettings.MAX_RATE : count(parts[0], 0, 100_000_000),
+                1 == parts.length ? window : (int)count(parts[1], 1, MAX_WINDOW))).toList();
+    }
+
+    private static void addShape()
+    {
+        // The reports, the comparisons and the payload read these themselves.
+        Stream.of("name", "description", "figures", "payloadFile").forEach((key) -> add(key, (settings, text) -> {}));
+        add("baseline", (settings, text) -> isTrue(text));
+        addCount("topics", LoadCount.TOPICS, 1, MAX_TOPICS);
+        addCount("partitionsPerTopic", LoadCount.QUEUES, 1, MAX_QUEUES);
+        addCount("producersPerTopic", LoadCount.PRODUCERS, 1, MAX_CLIENTS);
+        add("subscriptionsPerTopic", (settings, text) -> settings.subscribers((int)count(text, 0, MAX_CLIENTS))
+            .workload(0 == count(text, 0, MAX_CLIENTS) ? Workload.ACK : Workload.E2E));
+        add("consumerPerSubscription", (settings, text) -> settings.with(LoadCount.CONSUMERS,
+            Math.max(1, count(text, settings.workload().isReceiving() ? 1 : 0, MAX_CLIENTS))));
+        add("messageSize", (settings, text) -> sizes(text).applyTo(settings));
+        add("randomBytesRatio", (settings, text) ->
+            settings.with(LoadCount.RANDOM_PERCENT, Math.round(100 * decimal(text, 1))));
+        add("randomizedPayloadPoolSize", (settings, text) ->
+            settings.with(LoadCount.PAYLOADS, Math.max(1, count(text, 0, 1_000_000))));
+        add("useRandomizedPayloads", (settings, text) -> isTrue(text));
+        add("keyDistributor", (settings, text) -> settings.with(KEYS, choice(text, Map.of(
+            "no_key", 0, "key_round_robin", ROUND_ROBIN_KEYS, "random_nano", LoadCount.UNIQUE))));
+        add("keys", (settings, text) ->
+            settings.with(KEYS, "unique".equalsIgnoreCase(text) ? LoadCount.UNIQUE : count(text, 0, 100_000_000)));
+        addCount("watchedKeys", LoadCount.WATCHED_KEYS, 0, 200_000);
+        addCount("tags", LoadCount.TAGS, 0, 1_000);
+        add("useCase", (settings, text) -> settings.useCase(choice(text, Stream.of(UseCase.values())
+            .collect(Collectors.toMap(UseCase::label, Function.identity())))));
+        addCount("publisherHosts", LoadCount.PUBLISHER_HOSTS, 1, MAX_HOSTS);
+        addCount("subscriberHosts", LoadCount.SUBSCRIBER_HOSTS, 0, MAX_HOSTS);
+    }
+
+    private static void addTiming()
+    {
+        add("window", (settings, text) -> settings.window((int)count(text, 1, MAX_WINDOW)));
+        add("producerRate", (settings, text) -> steps(text, 1));
+        addCount("burstSize", LoadCount.BURST_SIZE, 1, 1_000_000);
+        addFlag("synchronous", LoadFlag.SYNCHRONOUS);
+        addCount("publisherThreads", LoadCount.THREADS, 1, MAX_CLIENTS);
+        addCount("maxLag", LoadCount.MAX_LAG, 1, Integer.MAX_VALUE);
+        add("consumerBacklogSizeGB", (settings, text) -> settings.with(BACKLOG,
+            Math.min(Integer.MAX_VALUE, (long)(decimal(text, 1e6) * (1L << 30) / settings.sizeBytes()))));
+        addCount("backlog", BACKLOG, 0, Integer.MAX_VALUE);
+        // Every message is checked, so a run always reads the whole backlog.
+        add("backlogDrainRatio", (settings, text) -> decimal(text, 1));
+        addCount("lateSubscriptions", LoadCount.LATE_SUBSCRIBERS, 0, MAX_CLIENTS);
+        add("testDurationMinutes", (settings, text) -> duration(settings, minutesNs(text)));
+        add("duration", (settings, text) -> duration(settings, timeNs(text)));
+        add("warmupDurationMinutes", (settings, text) -> warmUp(settings, minutesNs(text)));
+        add("warmup", (settings, text) -> warmUp(settings, timeNs(text)));
+        addFlag("lightWarmup", LoadFlag.BURST);
+        add("messages", (settings, text) -> settings.messages(count(text, 0, 1L << 40)));
+        add("silence", (settings, text) -> settings.silenceNs(timeNs(text)));
+    }
+
+    private static void addSetUp()
+    {
+        add("flush", (settings, text) -> settings.flush(word(text, "sync", "async")));
+        add("transport", (settings, text) -> settings.with(LoadFlag.ANY_CARRIER, false)
+            .carrier(Carrier.valueOf(word(text, "ipc", "udp").toUpperCase(Locale.ROOT))));
+        add("threading", (settings, text) -> settings.threading(word(text, "shared", "dedicated")));
+        add("idle", (settings, text) -> settings.idle(word(text, IdleStrategies.NAMES.toArray(String[]::new))));
+        add("retention", (settings, text) -> settings.retentionBytes(Quantity.bytes(text)));
+        add("slaves", (settings, text) -> settings.slaves((int)count(text, 0, BrokerContext.MAX_SLAVES), 0));
+        add("replicas", (settings, text) -> settings.replicas((int)count(text, 0, Members.MAX_COUNT),
+            "sync".equals(settings.flush()) ? AckLevel.DURABLE : AckLevel.REPLICATED));
+        add("level", WorkloadKeys::level);
+        add("roundTrip", (settings, text) -> settings.network(timeNs(text), 0));
+        add("loss", (settings, text) -> settings.network(settings.roundTripNs(), decimal(text.replace("%", ""), 20)));
+        add("target", (settings, text) -> choice(text, Stream.of(Target.values())
+            .collect(Collectors.toMap(Target::label, Function.identity()))).applyTo(settings));
+        addFlag("idempotent", LoadFlag.IDEMPOTENT);
+        addFlag("direct", LoadFlag.DIRECT);
+        addFlag("placed", LoadFlag.PLACED);
+        addFlag("sharedLinks", LoadFlag.SHARED_LINKS);
+        addFlag("mirrored", LoadFlag.MIRRORED);
+        addFlag("live", LoadFlag.LIVE);
+        addFlag("merged", LoadFlag.MERGED);
+        addFlag("clientDefaults", LoadFlag.CLIENT_DEFAULTS);
+        add("allocation", (settings, text) -> settings.with(LoadFlag.WITHOUT_ALLOCATION, !isTrue(text)));
+    }
+
+    private static void add(final String key, final BiConsumer<LoadSettings, String> setter)
+    {
+        TABLE.put(key, setter);
+    }
+
+    private static void addCount(final String key, final LoadCount count, final long min, final long max)
+    {
+        add(key, (settings, text) -> settings.with(count, count(text, min, max)));
+    }
+
+    private static void addFlag(final String key, final LoadFlag flag)
+    {
+        add(key, (settings, text) -> settings.with(flag, isTrue(text)));
+    }
+
+    private static void duration(final LoadSettings settings, final long timeNs)
+    {
+        require(timeNs > 0, "it must be more than 0");
+        settings.durationNs(timeNs);
+    }
+
+    private static void warmUp(final LoadSettings settings, final long timeNs)
+    {
+        settings.warmupNs(timeNs).with(LoadFlag.COLD, 0 == timeNs);
+    }
+
+    private static void level(final LoadSettings settings, final String text)
+    {
+        require(settings.replicas() + settings.slaves() > 0, "it needs replicas or slaves");
+        if (settings.replicas() > 0)
+        {
+            final String level = word(text, "durable", "replicated", "leader");
+            settings.replicas(settings.replicas(), BrokerContext.LEVEL.parse(level))
+                .flush("durable".equals(level) ? "sync" : "async");
+        }
+        else
+        {
+            final boolean areRequired = "replicated".equals(word(text, "master", "replicated"));
+            settings.slaves(settings.slaves(), areRequired ? settings.slaves() : 0);
+        }
+    }
+
+    /** Entries such as {@code 100}, {@code 40-400} or {@code 4k:5}. */
+    private static Sizes sizes(final String text)
+    {
+        return new Sizes(Stream.of(text.split(";", -1)).map((entry) ->
+        {
+            final String[] weighted = entry.split(":", 2);
+            final String[] ends = weighted[0].split("(?<=\\w) *[-\\u2013] *", 2);
+            final long min = Quantity.bytes(ends[0]);
+            final long max = Quantity.bytes(ends[ends.length - 1]);
+            require(LoadSettings.MIN_SIZE_BYTES <= min && min <= max && max <= MAX_SIZE_BYTES, "'" + weighted[0] +
+                "' is not a size, or a range such as 40-400, from " + LoadSettings.MIN_SIZE_BYTES + " bytes to 4MiB");
+            return new Sizes.Range((int)min, (int)max,
+                1 == weighted.length ? 1 : (int)count(weighted[1].replace("%", ""), 1, 1_000_000));
+        }).toList());
+    }
+
+    static boolean isTrue(final String text)
+    {
+        return List.of("true", "yes", "on").contains(word(text, "true", "false", "yes", "no", "on", "off"));
+    }
+
+    private static long count(final String text, final long min, final long max)
+    {
+        final long value = Quantity.count(text);
+        require(min <= value && value <= max,
+            String.format(Locale.ROOT, "it must be %,d to %,d, not %s", min, max, text.strip()));
+        return value;
+    }
+
+    private static double decimal(final String text, final double max)
+    {
+        require(text.strip().matches("[0-9]{0,9}\\.?[0-9]{1,9}") && Double.parseDouble(text) <= max,
+            String.format(Locale.ROOT, "'%s' is not a number from 0 to %,.0f, such as 0.5", text, max));
+        return Double.parseDouble(text);
+    }
+
+    private static long minutesNs(final String text)
+    {
+        return (long)(decimal(text, TimeUnit.DAYS.toMinutes(1)) * TimeUnit.MINUTES.toNanos(1));
+    }
+
+    private static long timeNs(final String text)
+    {
+        final long timeNs = Quantity.durationNs(text);
+        require(timeNs <= TimeUnit.DAYS.toNanos(1), "it must be at most a day");
+        return timeNs;
+    }
+
+    private static String word(final String text, final String... words)
+    {
+        return choice(text, Stream.of(words).collect(Collectors.toMap(Function.identity(), Function.identity())));
+    }
+
+    private static <T> T choice(final String text, final Map<String, T> choices)
+    {
+        final T chosen = choices.get(text.toLowerCase(Locale.ROOT));
+        require(null != chosen,
+            "it must be one of " + String.join(", ", new TreeSet<>(choices.keySet())) + ", not '" + text + "'");
+        return chosen;
+    }
+
+    static void require(final boolean isValid, final String sentence)
+    {
+        if (!isValid)
+        {
+            throw new IllegalArgumentException(sentence);
+        }
+    }
+}

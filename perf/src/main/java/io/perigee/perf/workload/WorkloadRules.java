@@ -1,0 +1,170 @@
+package io.perigee.perf.workload;
+
+import io.perigee.perf.scenario.Carrier;
+import io.perigee.perf.scenario.LoadCount;
+import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.Sizes;
+import io.perigee.perf.scenario.UseCase;
+import io.perigee.protocol.AckLevel;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import static io.perigee.perf.scenario.LoadCount.BACKLOG;
+import static io.perigee.perf.scenario.LoadCount.CONSUMERS;
+import static io.perigee.perf.scenario.LoadCount.KEYS;
+import static io.perigee.perf.scenario.LoadCount.LATE_SUBSCRIBERS;
+import static io.perigee.perf.scenario.LoadCount.PRODUCERS;
+import static io.perigee.perf.scenario.LoadCount.PUBLISHER_HOSTS;
+import static io.perigee.perf.scenario.LoadCount.QUEUES;
+import static io.perigee.perf.scenario.LoadCount.SUBSCRIBER_HOSTS;
+import static io.perigee.perf.scenario.LoadCount.THREADS;
+import static io.perigee.perf.scenario.LoadCount.TOPICS;
+import static io.perigee.perf.scenario.LoadCount.WATCHED_KEYS;
+
+/**
+ * The rules between the keys of a workload, and the limits of the rig.
+ */
+final class WorkloadRules
+{
+    static final int MAX_PAYLOAD_BYTES = 128 << 20;
+
+    /** A broker's default limits of sessions and queues. */
+    private static final int MAX_CLIENTS = 1_900;
+    private static final int MAX_QUEUES = 32_768;
+    /** The check keeps 8 bytes for each producer, queue and subscription. */
+    private static final long MAX_STREAMS = 16_000_000;
+    private static final long MAX_ROUND_TRIP_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final Definition definition;
+    private final LoadSettings load;
+    private final Target target;
+
+    private WorkloadRules(final Definition definition, final LoadSettings load)
+    {
+        this.definition = definition;
+        this.load = load;
+        target = Target.of(definition.target());
+    }
+
+    static LoadSettings check(final Definition definition, final LoadSettings load)
+    {
+        final WorkloadRules rules = new WorkloadRules(definition, load);
+        rules.checkLimits();
+        rules.checkShape();
+        rules.checkUseCase();
+        rules.checkTarget();
+        rules.checkServers();
+        rules.checkHosts();
+        return load;
+    }
+
+    private void checkLimits()
+    {
+        final long queues = (long)load.get(TOPICS) * load.get(QUEUES);
+        final long producers = (long)load.get(PRODUCERS) * load.get(PUBLISHER_HOSTS);
+        require(queues <= MAX_QUEUES, "has %,d queues, and the limit is %,d: lower topics or partitionsPerTopic",
+            queues, MAX_QUEUES);
+        final long clients = load.consumers() + producers;
+        require(clients <= MAX_CLIENTS, "has %,d consumers and producers, and the limit is %,d: " +
+            "lower topics, subscriptionsPerTopic or consumerPerSubscription", clients, MAX_CLIENTS);
+        final int watchers = load.get(WATCHED_KEYS) > 0 ? load.get(CONSUMERS) : 1;
+        require(queues * producers * load.subscribers() * watchers <= MAX_STREAMS,
+            "has more than %,d pairs of a producer and a subscribed queue: lower one of them", MAX_STREAMS);
+        // Each thread has a copy, and so have the check and the target.
+        final long payloadBytes = (load.get(THREADS) + 2L) * load.get(LoadCount.PAYLOADS) * Sizes.of(load).max();
+        require(payloadBytes <= 4L * MAX_PAYLOAD_BYTES,
+            "needs more than 512 MiB for its payloads: lower randomizedPayloadPoolSize");
+    }
+
+    private void checkShape()
+    {
+        require(load.get(THREADS) <= load.get(PRODUCERS), "has more publisherThreads than producersPerTopic");
+        require(load.get(PRODUCERS) <= load.window(), "has a window that is smaller than producersPerTopic");
+        require(!load.isOpenLoop() || load.rate() >= (long)load.get(THREADS) * load.get(PUBLISHER_HOSTS),
+            "has a producerRate below the number of its publisher threads");
+        require(load.isOpenLoop() ? 0 == load.messages() : 0 == load.silenceNs(),
+            "cannot have messages at a rate, or a silence at full load: remove that key");
+        require(0 == load.get(WATCHED_KEYS) || load.get(WATCHED_KEYS) <= load.get(KEYS) &&
+            LoadCount.UNIQUE != load.get(KEYS), "needs a number of keys that is at least watchedKeys");
+        final int subscriptions = load.workload().isReceiving() ? load.subscribers() : 0;
+        final int late = load.get(LATE_SUBSCRIBERS);
+        require(late <= subscriptions && (0 == load.get(BACKLOG) || late > 0),
+            "needs 1 to subscriptionsPerTopic lateSubscriptions for its backlog");
+    }
+
+    private void checkUseCase()
+    {
+        final UseCase useCase = load.useCase();
+        if (UseCase.PUB_SUB != useCase)
+        {
+            require(load.workload().isReceiving() && 1 == load.consumers() * load.get(QUEUES) * load.get(PRODUCERS) &&
+                0 == load.get(KEYS) + load.get(LoadCount.TAGS) + load.get(LATE_SUBSCRIBERS) && !load.hasSeveralHosts(),
+                "has the useCase %s, which takes one topic, queue, producer, subscription and host, and no keys",
+                useCase.label());
+            require(Target.PERIGEE == target || Target.PLAIN == target ||
+                Target.KAFKA == target && UseCase.STEPS == useCase ||
+                Target.NATS == target && UseCase.PREFIXES == useCase,
+                "has the useCase %s, which the target %s lacks: use perigee", useCase.label(), target.label());
+        }
+    }
+
+    private void checkTarget()
+    {
+        onlyFor(load.get(WATCHED_KEYS) > 0, "watchedKeys", Target.PERIGEE);
+        onlyFor(load.has(LoadFlag.DIRECT), "direct", Target.PERIGEE);
+        onlyFor(load.has(LoadFlag.MIRRORED), "mirrored", Target.PERIGEE);
+        onlyFor(load.has(LoadFlag.LIVE), "live", Target.ARCHIVE);
+        onlyFor(load.has(LoadFlag.MERGED), "merged", Target.CLUSTER);
+        onlyFor(load.has(LoadFlag.PLACED), "placed",
+            Target.PERIGEE, Target.CLASSIC, Target.CLASSIC_POLLING, Target.ARCHIVE);
+        onlyFor(load.replicas() > 0, "replicas",
+            Target.PERIGEE, Target.CLASSIC, Target.CLASSIC_POLLING, Target.CLUSTER);
+        onlyFor(load.slaves() > 0 || load.isImpaired() || !load.nameserver().isEmpty(),
+            "slaves, a delay, a loss or --nameserver", Target.PERIGEE, Target.CLASSIC, Target.CLASSIC_POLLING);
+        require(Target.CLUSTER != target || !load.workload().isReceiving() && load.replicas() > 0 &&
+            AckLevel.LEADER != load.level(), "needs subscriptionsPerTopic=0,replicas=3 for Aeron Cluster, which only " +
+            "acknowledges; its level is durable or replicated");
+        require(!load.has(LoadFlag.LIVE) || 0 == load.get(LATE_SUBSCRIBERS), "cannot read a live stream late");
+    }
+
+    private void checkServers()
+    {
+        require(0 == load.slaves() || 0 == load.replicas(), "has slaves and replicas: keep one of them");
+        require(0 == load.retentionBytes() || 0 == load.replicas() && null == load.peer(),
+            "has a retention, which only a single broker of Perigee takes");
+        require(!load.has(LoadFlag.PLACED) || 0 == load.replicas() + load.slaves(), "can place only a single broker");
+        require(!load.isImpaired() || load.roundTripNs() <= MAX_ROUND_TRIP_NS &&
+            (Carrier.UDP == load.carrier() || load.has(LoadFlag.MIRRORED)),
+            "needs transport udp and a roundTrip of at most 500ms for its network");
+        require(load.nameserver().isEmpty() || 0 == load.replicas() + load.slaves() + load.retentionBytes() &&
+            !load.isImpaired(), "has replicas, slaves, a retention or a network, which a running broker does not take");
+    }
+
+    private void checkHosts()
+    {
+        if (load.hasSeveralHosts())
+        {
+            require(!load.nameserver().isEmpty(), "has several hosts: start a broker, and name it with --nameserver");
+            require(0 == load.get(LATE_SUBSCRIBERS), "cannot have late subscriptions on several hosts");
+            require(load.get(SUBSCRIBER_HOSTS) <= (load.workload().isReceiving() ? load.subscribers() : 0),
+                "has more subscriberHosts than subscriptionsPerTopic");
+        }
+    }
+
+    private void onlyFor(final boolean isUsed, final String keys, final Target... targets)
+    {
+        require(!isUsed || List.of(targets).contains(target), "has %s, which the target %s lacks: use %s", keys,
+            target.label(), Stream.of(targets).map(Target::label).collect(Collectors.joining(" or ")));
+    }
+
+    private void require(final boolean isValid, final String format, final Object... values)
+    {
+        WorkloadKeys.require(
+            isValid, "the workload '" + definition.name() + "' " + String.format(Locale.ROOT, format, values));
+    }
+}

@@ -1,0 +1,145 @@
+package io.perigee.perf.report;
+
+import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadResult;
+import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.MedianInterval;
+import io.perigee.perf.workload.WorkloadFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class ReportTest
+{
+    private static final String MARKUP = "<script>alert('x')</script>\"&";
+
+    private final LoadSettings settings = WorkloadFile.shipped("orders").get(0).loads("").get(0);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void shouldNameTheSideThatIsAheadOnlyIfTheIntervalShowsIt()
+    {
+        final Results slow = results("slow", settings, 20, 21, 22, 23, 24);
+
+        assertRow(new Report(List.of(slow, results("fast", settings, 10, 10.5, 11, 11.5, 12)), true),
+            "22.0 (20.0-24.0) 11.0 (10.0-12.0) 0.500 (0.500-0.500) fast is ahead");
+        assertRow(new Report(List.of(slow, results("b", settings, 10, 10, 10, 10, 30)), true), "no clear difference");
+        assertRow(Report.ofSaved(slow, results("b", settings, 30, 31, 32)), "slow is ahead");
+        assertRow(Report.ofSaved(slow, results("b", settings, 30)), "too few runs");
+    }
+
+    @Test
+    void shouldCoverTheTrueRatioOfUnpairedRunsNineTimesInTen()
+    {
+        final Random random = new Random(1);
+        for (final int count : new int[]{3, 5, 12})
+        {
+            final Supplier<double[]> runs = () -> random.doubles(count, 1, 2).toArray();
+            final double share = IntStream.range(0, 4_000)
+                .mapToObj((i) -> MedianInterval.ofRatio(runs.get(), runs.get()))
+                .filter((ratio) -> ratio.low() <= 1 && 1 <= ratio.high()).count() / 4_000.0;
+            assertEquals(0.905, share, 0.02, count + " runs");
+        }
+    }
+
+    @Test
+    void shouldRefuseOtherWorkloadsAndNameOtherSettings()
+    {
+        final Results first = results("a", settings, 1);
+
+        assertHas(assertThrows(IllegalArgumentException.class,
+            () -> Report.ofSaved(first, results("b", settings.copy().sizeBytes(99).rate(7), 1))).getMessage(),
+            "different workloads (size 200 against 99; 5,000 messages/s against 7 messages/s)");
+
+        final Results second = results("b", settings.copy().flush("async"), 1);
+        ((ObjectNode)second.json()).putObject("environment").put("version", "0.4.0");
+        assertHas(Report.ofSaved(first, second).text(), "flush sync against async; version default against 0.4.0");
+    }
+
+    @Test
+    void shouldWarnOfEachReasonToDoubt()
+    {
+        final Results results = results("a", settings, 1, 1);
+        ((ObjectNode)results.json().at("/runs/0")).put("stolenCores", 0.3).put("compilerCores", 0.5)
+            .put("achievedRate", 4_000);
+        new LoadResult(results.json().at("/runs/1")).judge("3 of 9 messages did not arrive");
+        final Report report = new Report(List.of(results), false);
+
+        assertEquals(List.of("3 of 9 messages did not arrive"), report.failures());
+        for (final String text : List.of(report.text(), report.html()))
+        {
+            Stream.of("withheld up to 0.30 cores in 1 of 2 runs", "missed by up to 20.0 %", "compilers were still busy",
+                "A run failed: 3 of 9").forEach((part) -> assertHas(text, part));
+        }
+    }
+
+    @Test
+    void shouldKeepTextAsTextAndNeedNoOtherFile()
+    {
+        final Results results = results(MARKUP, settings, 1, 2);
+        ((ObjectNode)results.json()).putObject("workload").put("name", MARKUP + "\u001b[2J").put("description", MARKUP);
+        ((ObjectNode)results.json()).putObject("environment").put(MARKUP, MARKUP);
+        ((ObjectNode)results.json().at("/runs/0")).withObject("/stagesUs").putObject(MARKUP).put("p50", 1);
+        final Report report = new Report(List.of(results, results), true);
+
+        assertFalse(report.html().matches("(?s).*(<script|src=|href=|url\\(|NaN|Infinity).*"), report.html());
+        assertHas(report.html(), "&lt;script&gt;alert(&#39;x&#39;)");
+        assertEquals(3, report.html().split("<svg").length - 1);
+        assertFalse(report.text().contains("\u001b"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "{", "[]", "{\"runs\": []}", "{\"runs\": [1]}", "name: orders"})
+    void shouldNameAFileThatIsNoResult(final String text) throws IOException
+    {
+        Files.writeString(directory.resolve(Results.FILE), text);
+
+        assertHas(
+            assertThrows(IllegalArgumentException.class, () -> Results.read(directory)).getMessage(), "has no runs");
+    }
+
+    private static Results results(final String title, final LoadSettings load, final double... p50sUs)
+    {
+        final ObjectNode json = JsonNodeFactory.instance.objectNode();
+        for (final double p50Us : p50sUs)
+        {
+            final LoadResult run = new LoadResult("e2e").settings(load.toJson()).rates(load.rate(), load.rate())
+                .latency(new LatencySummary(Map.of("p50", p50Us, "p99", 100.0))).judge();
+            run.json().putArray("timeline").addObject().put("second", 1).put("lengthSeconds", 1).put("storedRate", 9)
+                .set("latencyUs", run.json().get("latencyUs"));
+            json.withArray("/runs").add(run.json());
+        }
+        return new Results(title, json);
+    }
+
+    private static void assertRow(final Report report, final String end)
+    {
+        assertHas(report.text().lines().filter((line) -> line.contains("p50")).findFirst().orElseThrow()
+            .replaceAll(" +", " "), end);
+    }
+
+    private static void assertHas(final String text, final String part)
+    {
+        assertTrue(text.contains(part), text);
+    }
+}

@@ -1,0 +1,163 @@
+package io.perigee.perf.workload;
+
+import io.perigee.perf.scenario.LoadCount;
+import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.LoadText;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class WorkloadFileTest
+{
+    private static final String CLEAN = """
+        # In the form of the OpenMessaging Benchmark.
+        name: Bestellungen f\u00fcr Z\u00fcrich
+        topics: 2
+        partitionsPerTopic: 16
+        keyDistributor: "KEY_ROUND_ROBIN"
+        messageSize: 1024
+        payloadFile: "payload/kilobyte.data"
+        subscriptionsPerTopic: 3
+        consumerPerSubscription: 4
+        producersPerTopic: 5
+        producerRate: 50000
+        consumerBacklogSizeGB: 1
+        testDurationMinutes: 15
+        """;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void writePayload() throws IOException
+    {
+        Files.write(Files.createDirectory(directory.resolve("payload")).resolve("kilobyte.data"), new byte[1024]);
+        Files.createDirectory(directory.resolve("workloads"));
+    }
+
+    @Test
+    void shouldReadTheKeysOfTheOpenMessagingBenchmark() throws IOException
+    {
+        final LoadSettings load = read(CLEAN, StandardCharsets.UTF_8);
+
+        assertEquals(List.of(2, 16, 10_000, 4, 5, 1 << 20, 3), Stream.of(LoadCount.TOPICS, LoadCount.QUEUES,
+            LoadCount.KEYS, LoadCount.CONSUMERS, LoadCount.PRODUCERS, LoadCount.BACKLOG, LoadCount.LATE_SUBSCRIBERS)
+            .map(load::get).toList());
+        assertEquals(List.of(50_000L, TimeUnit.MINUTES.toNanos(15)), List.of(load.rate(), load.durationNs()));
+        assertEquals("sync", load.flush());
+        assertTrue(load.get(LoadText.PAYLOAD_FILE).endsWith("kilobyte.data"));
+    }
+
+    @Test
+    void shouldReadFilesAsPeopleSaveThem() throws IOException
+    {
+        final JsonNode expected = read(CLEAN, StandardCharsets.UTF_8).toJson();
+
+        for (final Charset charset : List.of(StandardCharsets.UTF_16, StandardCharsets.ISO_8859_1))
+        {
+            assertEquals(expected, read(CLEAN, charset).toJson(), charset.name());
+        }
+        for (final String text : List.of("\ufeff" + CLEAN, CLEAN.replace("\n", "\r\n"), CLEAN.replace("\n", "\r"),
+            CLEAN.replace(": ", ":\t"), CLEAN.replace(": ", ":\u00a0"), CLEAN.replace("\n", " \t\n"), CLEAN.strip(),
+            CLEAN.replaceAll("(?m)^", "\t"), CLEAN.replace("50000", "50k"), CLEAN.replace("50000", "50,000/s"),
+            CLEAN.replace("1024", "1KiB"), CLEAN.replace("topics", "Topics"), CLEAN.replace("d/k", "d\\\\k"),
+            CLEAN.replaceAll("\"(.*)\"", "\u201c$1\u201d"), "---\n" + CLEAN + "---\n"))
+        {
+            assertEquals(expected, read(text, StandardCharsets.UTF_8).toJson(), text);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        producerRat: 5                            | line 1: the key 'producerRat' is unknown.  Did you mean
+        driverClass: a.B                          | this is the file of a driver
+        topics: 1\\ntopics: 2                      | line 2: topics sets topics again
+        duration: 5s\\ntestDurationMinutes: 1      | sets duration again
+        topics:2                                  | with a space after the colon
+        topics: [1                                | is not valid YAML
+        `# nothing`                               | has no keys
+        topics:                                   | line 1: topics: '' is not a count
+        topics: [[1]]                             | is nested too deeply
+        topics: 1000000                           | it must be 1 to 10,000
+        topics: 5000                              | has 5,001 consumers and producers, and the limit is 1,900
+        topics: 100\\npartitionsPerTopic: 1000     | has 100,000 queues
+        messageSize: 8                            | from 16 bytes to 4MiB
+        payloadFile: none.data                    | the payloadFile 'none.data' is not beside the workload
+        payloadFile: payload/kilobyte.data\\nmessageSize: 2k | has 1024 bytes, but a message has 2048
+        target: pulsar                            | it must be one of archive, classic,
+        target: kafka\\nkeys: 9\\nwatchedKeys: 1    | has watchedKeys, which the target kafka lacks
+        target: cluster                           | needs subscriptionsPerTopic=0,replicas=3
+        useCase: steps\\ntopics: 2                 | takes one topic
+        subscriberHosts: 1                        | name it with --nameserver
+        """)
+    void shouldNameTheCause(final String text, final String sentence)
+    {
+        final String message = assertThrows(IllegalArgumentException.class,
+            () -> read(text.replace("\\n", "\n"), StandardCharsets.UTF_8)).getMessage();
+
+        assertTrue(message.contains(sentence), message);
+    }
+
+    @Test
+    void shouldReadOrRefuseAnyText()
+    {
+        final List<String> values = List.of("0", "1", "3", "-1", "2k", "1e9", "99999999999999999999", "0.5", "max",
+            "true", "", "[1, max/2]", "{16: 1, 1k: 2}", "40-", "1h", "kafka", "steps", "udp", "*a", "&a [*a]", "'");
+        final List<String> keys = WorkloadKeys.names();
+        int readCount = 0;
+        for (int seed = 0; seed < 5_000; seed++)
+        {
+            final Random random = new Random(seed);
+            final String text = random.ints(1 + random.nextInt(3), 0, keys.size())
+                .mapToObj((key) -> keys.get(key) + ": " + values.get(random.nextInt(values.size())))
+                .collect(Collectors.joining("\n"));
+            try
+            {
+                readCount += WorkloadFile.parse(directory.resolve("w.yaml"), text).get(0).loads("").size();
+            }
+            catch (final IllegalArgumentException ex)
+            {
+                assertTrue(ex.getMessage().matches("(?s).*(w\\.yaml|the workload ').*"), "seed " + seed + ": " + ex);
+            }
+        }
+        assertTrue(readCount > 200, readCount + " texts were valid");
+    }
+
+    @Test
+    void shouldShipOnlyValidWorkloadsAndDocumentEveryKey() throws IOException
+    {
+        WorkloadFile.SHIPPED.stream().flatMap((name) -> WorkloadFile.read(Path.of(name)).stream())
+            .flatMap((workload) -> Stream.of(workload, workload.reference())).filter(Objects::nonNull)
+            .forEach((workload) -> assertFalse(workload.loads("").isEmpty()));
+
+        final String page = Files.readString(Path.of("..", "docs", "reference", "workloads.md"));
+        assertEquals(
+            List.of(), WorkloadKeys.names().stream().filter((key) -> !page.contains("`" + key + "`")).toList());
+    }
+
+    private LoadSettings read(final String text, final Charset charset) throws IOException
+    {
+        return WorkloadFile.read(Files.write(directory.resolve("workloads/w.yaml"), text.getBytes(charset))).get(0)
+            .loads("").get(0);
+    }
+}
