@@ -1,4 +1,5 @@
-# Copy this file to .github/workflows/perf-gate.yml. docs/perf-gate.md explains the gate.
+# The gate of Perigee's own repository: copy it to .github/workflows/perf-gate.yml. An inconclusive result fails too.
+# For another repository, use "perigee perf gate init".
 name: performance gate
 
 on: pull_request
@@ -36,11 +37,6 @@ jobs:
           if [[ -s "target/gate/$SCENARIO.md" ]]
           then
             cat "target/gate/$SCENARIO.md" >> "$GITHUB_STEP_SUMMARY"
-          fi
-          if [[ "$status" == 2 ]]
-          then
-            echo "::warning::$SCENARIO is inconclusive. Run the job again; after the second time a person decides."
-            status=0
           fi
           exit "$status"
       - uses: actions/upload-artifact@v4

@@ -2,6 +2,8 @@ package io.perigee.perf;
 
 import io.perigee.perf.gate.Build;
 import io.perigee.perf.gate.Calibration;
+import io.perigee.perf.gate.Load;
+import io.perigee.perf.gate.Metric;
 import io.perigee.perf.gate.Recording;
 import io.perigee.perf.gate.Scenario;
 import picocli.CommandLine.Command;
@@ -22,7 +24,7 @@ import java.util.concurrent.Callable;
     mixinStandardHelpOptions = true,
     exitCodeOnInvalidInput = GateOptions.USAGE,
     exitCodeOnExecutionException = GateOptions.FAILED,
-    description = "Record runs with and without a planted delay, and count how often the gate finds it.",
+    description = "Count how often the gate finds a planted delay here.",
     footer = {"", "Exit codes: 0 fit, 1 not fit, 64 usage, 70 a build or a run failed, 130 interrupted."})
 final class CalibrateCommand implements Callable<Integer>
 {
@@ -74,8 +76,16 @@ final class CalibrateCommand implements Callable<Integer>
         final Scenario scenario = options.scenario(scenarioFile);
         final Build build = options.candidate();
         final Recording recording =
-            options.checked(() -> Recording.open(recordingFile, scenario, options.budget(), GateOptions.environment()));
+            options.checked(() -> Recording.open(
+            recordingFile, scenario, options.budgets(scenario.budgets()).of(Metric.P50), GateOptions.environment()));
         build.make(scenario, spec.commandLine().getErr());
-        recording.record(scenario, build, runs, spec.commandLine().getErr());
+        try (Load load = scenario.load())
+        {
+            if (load.needsFirstRun())
+            {
+                load.run(build.directory(), 0);
+            }
+            recording.record(scenario, build, runs, spec.commandLine().getErr());
+        }
     }
 }

@@ -48,20 +48,6 @@ public final class Converters
         }
     }
 
-    /** Percentages from 1 % to 90 %, as shares. */
-    static final class Budget implements ITypeConverter<Double>
-    {
-        @Override
-        public Double convert(final String text)
-        {
-            if (!text.matches("(90|([1-9]|[1-8][0-9])(\\.[0-9]+)?) ?%"))
-            {
-                throw new TypeConversionException("'" + text + "' is not a percentage from 1% to 90%");
-            }
-            return Double.parseDouble(text.replace("%", "")) / 100;
-        }
-    }
-
     /** A number of percent, with or without the sign. */
     static final class Percent implements ITypeConverter<Double>
     {

@@ -1,14 +1,15 @@
 package io.perigee.perf;
 
+import io.perigee.perf.gate.Budgets;
 import io.perigee.perf.gate.Build;
 import io.perigee.perf.gate.Scenario;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -28,19 +29,26 @@ final class GateOptions
         description = "the build to measure (default: the current directory)")
     private Path candidateDirectory;
 
-    @Option(names = "--budget", paramLabel = "PERCENT", defaultValue = "10%", converter = Converters.Budget.class,
-        description = "the smallest loss that must not pass, 1%% to 90%% (default: 10%%)")
-    private double budget;
+    @Option(names = "--budget", paramLabel = "[METRIC=]PERCENT", split = ",",
+        description = "the smallest loss that must not pass, such as 10%% or p99=50%% (default: as in the scenario, " +
+            "or 10%%)")
+    private List<String> budgets = new ArrayList<>();
 
     /** Without the flags of the JVMs, which belong to the scenario. */
     static ObjectNode environment()
     {
-        return Environment.describe(List.of(), Path.of(System.getProperty("java.io.tmpdir"))).without("jvmFlags");
+        return Environment.describe(List.of(), null).without("jvmFlags");
     }
 
-    double budget()
+    /** Some budgets with the changes of the option. */
+    Budgets budgets(final Budgets given)
     {
-        return budget;
+        return checked(() -> budgets.stream().reduce(given, Budgets::with, (first, second) -> second));
+    }
+
+    Path candidatePath()
+    {
+        return candidateDirectory;
     }
 
     Build candidate()
@@ -53,16 +61,8 @@ final class GateOptions
         return checked(() -> Scenario.read(file, RigLoad::new));
     }
 
-    /** Read an input, and report an {@link IllegalArgumentException} as a mistake of the user. */
     <T> T checked(final Supplier<T> reader)
     {
-        try
-        {
-            return reader.get();
-        }
-        catch (final IllegalArgumentException exception)
-        {
-            throw new ParameterException(spec.commandLine(), exception.getMessage(), exception);
-        }
+        return PerfCommand.checked(spec, reader);
     }
 }

@@ -1,5 +1,6 @@
 package io.perigee.perf;
 
+import io.perigee.perf.compare.Figure;
 import io.perigee.perf.gate.Load;
 import io.perigee.perf.gate.Metric;
 import io.perigee.perf.gate.Sample;
@@ -97,8 +98,12 @@ final class RigLoad implements Load
             return new Sample()
                 .with(Metric.P50, json.at("/latencyUs/p50").asDouble(0))
                 .with(Metric.P99, json.at("/latencyUs/p99").asDouble(0))
+                .with(Metric.P999, json.at("/latencyUs/p999").asDouble(0))
                 .with(Metric.THROUGHPUT, json.path(settings.isOpenLoop() ? "achievedRate" : "throughput").asDouble(0))
-                .with(Metric.CPU, json.path("serverCpuUs").asDouble(0));
+                .with(Metric.CPU, json.path("serverCpuUs").asDouble(0))
+                .with(Metric.ALLOCATED, Figure.ALLOCATED.of(result))
+                .with(Metric.BYTES, Figure.LOG_BYTES.of(result))
+                .with(Metric.FORCES, Figure.FORCES.of(result));
         }
     }
 

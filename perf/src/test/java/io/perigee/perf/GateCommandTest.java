@@ -1,6 +1,9 @@
 package io.perigee.perf;
 
+import io.perigee.perf.gate.Build;
+import io.perigee.perf.gate.Load;
 import io.perigee.perf.gate.Metric;
+import io.perigee.perf.gate.Sample;
 import io.perigee.perf.gate.Scenario;
 import io.perigee.perf.scenario.IntervalLog;
 import io.perigee.perf.scenario.LatencyRecorder;
@@ -26,7 +29,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.DoubleFunction;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -105,7 +110,11 @@ class GateCommandTest
         rig = "e2e --rate fast"       | .          | 10%  | is not a count such as
         rig = "e2e --runs 3"          | .          | 10%  | --runs is not an option of a gate
         rig = soak                    | .          | 10%  | must be e2e, ack or throughput
-        rig = e2e, metrics = [p99]    | .          | 10%  | metrics must be
+        rig = e2e, metrics = [p98]    | .          | 10%  | metrics must be
+        rig = e2e, broker = sync      | .          | 10%  | broker is only for a command
+        rig = e2e, budget.p98 = 5%    | .          | 10%  | Did you mean 'budget.p9
+        rig = e2e, budget.cpu = 0.1   | .          | 10%  | is not a percentage
+        command = x, steady = maybe   | .          | 10%  | steady must be true or false
         rig = e2e, cpus = all         | .          | 10%  | cpus must be
         command = x, timeout = soon   | .          | 10%  | timeout must be
         rig = {                       | .          | 10%  | the scenario is not valid
@@ -175,10 +184,61 @@ class GateCommandTest
         assertEquals(name, Scenario.read(Path.of("gate", name + ".conf"), RigLoad::new).name());
     }
 
-    private int gate(final String scenario, final String baseline, final String... options) throws IOException
+    @Test
+    void shouldJudgeTheForksOfTwoResultFilesOfJmh() throws IOException
+    {
+        final String before = jmh("before", 10, 100, 0);
+
+        assertEquals(0, perf("gate", "--baseline", before, "--candidate", jmh("same", 10, 99, 0.001)), out.toString());
+        assertEquals(1, perf("gate", "--baseline", before, "--candidate", jmh("slow", 10, 80, 0)), out.toString());
+        assertEquals(1, perf("gate", "--baseline", before, "--candidate", jmh("wasteful", 10, 100, 24)));
+        assertEquals(2, perf("gate", "--baseline", before, "--candidate", jmh("few", 3, 100, 0)));
+        assertEquals(GateOptions.USAGE, perf("gate", "--baseline", "pom.xml", "--candidate", before));
+        assertTrue(out.toString().contains("worse in a.B.parse size=1 thrpt allocated"), out.toString());
+        assertTrue(out.toString().contains("has only 3 pairs"), out.toString());
+    }
+
+    @Test
+    @Tag("system")
+    void shouldWriteABenchmarkThatMeasuresEveryMetricAndKeepOwnFiles() throws IOException
+    {
+        final Path workflow = Files.createDirectories(directory.resolve(".github/workflows")).resolve("perf-gate.yml");
+        Files.writeString(workflow, "own");
+
+        assertEquals(0, perf("gate", "init", directory.toString()), err.toString());
+
+        assertEquals("own", Files.readString(workflow));
+        final Scenario scenario = Scenario.read(directory.resolve(GateInitCommand.SCENARIO), RigLoad::new);
+        final Path source = directory.resolve("perf/GateBenchmark.java");
+        Files.writeString(source, Files.readString(source).replaceAll("_ORDERS = \\d_000", "_ORDERS = 10"));
+        Build.of("candidate", directory).make(scenario, new PrintWriter(err));
+        try (Load load = scenario.load())
+        {
+            final Sample sample = load.run(directory, 0);
+            Stream.of(Metric.P50, Metric.P999, Metric.CPU, Metric.ALLOCATED, Metric.FORCES)
+                .forEach((metric) -> assertTrue(sample.value(metric) > 0));
+            assertEquals(170, sample.value(Metric.BYTES), 40);
+        }
+    }
+
+    private String jmh(final String name, final int forks, final double score, final double bytes) throws IOException
+    {
+        final DoubleFunction<String> metric = (value) -> "{'score': " + value + ", 'scoreUnit': 'ops/s', 'rawData': " +
+            Collections.nCopies(forks, List.of(value, value)) + "}";
+        return Files.writeString(directory.resolve(name + ".json"), ("[{'benchmark': 'a.B.parse', 'mode': 'thrpt', " +
+            "'params': {'size': '1'}, 'primaryMetric': " + metric.apply(score) + ", 'secondaryMetrics': " +
+            "{'gc.alloc.rate.norm': " + metric.apply(bytes) + "}}]").replace('\'', '"')).toString();
+    }
+
+    private int perf(final String... arguments)
     {
         return PerfCommand.newCommandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err))
-            .execute(arguments(scenario, baseline, options).toArray(String[]::new));
+            .execute(arguments);
+    }
+
+    private int gate(final String scenario, final String baseline, final String... options) throws IOException
+    {
+        return perf(arguments(scenario, baseline, options).toArray(String[]::new));
     }
 
     private List<String> arguments(final String scenario, final String baseline, final String... options)

@@ -43,10 +43,11 @@ public record Build(String role, String label, Path directory)
     /**
      * The baseline of this candidate.
      *
-     * @param text a directory, or {@code git:REV} of the candidate's repository, which is copied to the workspace.
+     * @param text     a directory, or {@code git:REV} of the candidate's repository, which is copied to the workspace.
+     * @param scenario file. If the revision is older than it, the copy gets the files beside it that it lacks.
      * @throws IllegalArgumentException if there is no such directory or revision.
      */
-    public Build baseline(final String text, final Workspace workspace)
+    public Build baseline(final String text, final Path scenario, final Workspace workspace)
     {
         if (!text.startsWith(GIT_PREFIX))
         {
@@ -71,6 +72,12 @@ public record Build(String role, String label, Path directory)
         {
             throw new IllegalArgumentException(text + " does not have the directory " + root.relativize(copy));
         }
+        final Path file = directory.normalize().relativize(scenario.toAbsolutePath().normalize());
+        if (file.getNameCount() > 1 && !file.startsWith("..") && !Files.exists(copy.resolve(file)))
+        {
+            Shell.run(List.of("sh", "-c", "tar -C \"$1\" -c \"./$3\" | tar -C \"$2\" -x --skip-old-files", "sh",
+                directory.toString(), copy.toString(), file.getParent().toString()));
+        }
         return new Build("baseline", text + " (" + commit + ")", copy);
     }
 
@@ -85,7 +92,8 @@ public record Build(String role, String label, Path directory)
         {
             progress.println("building the " + role + " " + label);
             ShellSession.run(
-                "the build of the " + role + " " + label, List.of(), scenario.build(), directory, BUILD_TIMEOUT);
+                "the build of the " + role + " " + label, CommandLoad.environment(), scenario.build(), directory,
+                BUILD_TIMEOUT);
         }
     }
 

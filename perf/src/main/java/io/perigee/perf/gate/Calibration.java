@@ -7,13 +7,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The error rates of the gate on one machine: its decisions on pairs that are drawn from a recording.
+ * The error rates of the gate on one machine: its decisions about p50, on pairs that are drawn from a recording.
  */
 public final class Calibration
 {
@@ -21,15 +20,12 @@ public final class Calibration
 
     private static final double MIN_FOUND = 0.9;
     private static final double MAX_ACCUSED = 0.01;
-    /** The standard deviation of a normal distribution, in medians of the absolute deviations. */
-    private static final double DEVIATIONS = 1.4826;
     private static final String ROW = "%-22s  %8s  %10s  %12s";
 
     private final Map<Case, int[]> verdictCounts = new LinkedHashMap<>();
     /** A fixed seed: the same recording gives the same rates. */
     private final SplittableRandom random = new SplittableRandom(0);
     private final Recording recording;
-    private final List<Sample> controls;
 
     /**
      * Resample the decisions.
@@ -39,7 +35,7 @@ public final class Calibration
     public Calibration(final Recording recording)
     {
         this.recording = recording;
-        controls = recording.samples(Kind.CONTROL);
+
         resample(new Case(Kind.IDENTICAL, false));
         resample(new Case(Kind.DELAYED, false));
         resample(new Case(Kind.IDENTICAL, true));
@@ -57,12 +53,13 @@ public final class Calibration
     {
         return String.join("\n",
             String.format(Locale.ROOT, "%d identical, %d delayed and %d control runs; budget and delay %.1f %% of p50",
-            recording.samples(Kind.IDENTICAL).size(), recording.samples(Kind.DELAYED).size(), controls.size(),
-            100 * recording.budget()),
+            recording.samples(Kind.IDENTICAL).size(), recording.samples(Kind.DELAYED).size(),
+                recording.samples(Kind.CONTROL).size(), 100 * recording.budget()),
             String.format(Locale.ROOT, "p50 %s; the delay changed it by %+.1f %%; noise of a pair %.1f %%",
             Metric.P50.format(Estimate.median(
             recording.samples(Kind.IDENTICAL).stream().mapToDouble((sample) -> sample.value(Metric.P50)))),
-            100 * (delayedRatio() - 1), 100 * noise()),
+            100 * (delayedRatio() - 1), 100 * Estimate.noise(delayedLogRatios())),
+            usableBudgets(),
             String.format(ROW, "CANDIDATE", Verdict.PASS, Verdict.REGRESSION, Verdict.INCONCLUSIVE),
             verdictCounts.keySet().stream().map(this::row).collect(Collectors.joining("\n")),
             String.format(Locale.ROOT, "%s: of %,d decisions each, at least 90 %% must find the delay, and at most " +
@@ -85,11 +82,15 @@ public final class Calibration
         return Math.exp(Estimate.centre(delayedLogRatios()));
     }
 
-    /** Standard deviation of the pairs' log ratios, without the weight of outliers. */
-    private double noise()
+    /** The delay moves only p50 by a known amount, so the other metrics are described by their noise. */
+    private String usableBudgets()
     {
-        final double centre = Math.log(delayedRatio());
-        return DEVIATIONS * Estimate.median(Arrays.stream(delayedLogRatios()).map((log) -> Math.abs(log - centre)));
+        final List<Pair> pairs = recording.pairs(Kind.IDENTICAL, Kind.IDENTICAL, true);
+        return "an unchanged build usually passes " + Runs.USUAL_PAIRS + " pairs with these budgets: " +
+            Metric.STANDARD.stream().filter((metric) -> recording.metrics().contains(metric.kind()))
+                .map((metric) -> metric.label() + " " +
+                    Math.max(1, Advice.percent(metric, Estimate.losses(pairs, metric), Runs.USUAL_PAIRS)) + " %")
+                .collect(Collectors.joining(", "));
     }
 
     private double[] delayedLogRatios()
@@ -116,7 +117,7 @@ public final class Calibration
             throw new IllegalArgumentException("the recording has too few runs: continue it with --scenario");
         }
 
-        final Gate gate = new Gate(recording.metrics(), recording.budget());
+        final Gate gate = new Gate(List.of(Metric.P50.kind()), new Budgets(recording.budget(), Map.of()));
         final int[] counts = new int[Verdict.values().length];
         for (int i = 0; i < DECISIONS; i++)
         {
@@ -137,14 +138,13 @@ public final class Calibration
     {
     }
 
-    /** Pairs are drawn with replacement and keep their order. Controls are consecutive, so that they keep a drift. */
+    /** Pairs are drawn with replacement and keep their order. */
     private final class DrawnRuns implements Runs
     {
         private final List<Pair> baselineFirst;
         private final List<Pair> candidateFirst;
         private final boolean isSequence;
         private int pairIndex;
-        private int controlIndex = random.nextInt(Math.max(1, controls.size()));
 
         DrawnRuns(final List<Pair> baselineFirst, final List<Pair> candidateFirst, final boolean isSequence)
         {
@@ -159,13 +159,6 @@ public final class Calibration
         {
             final List<Pair> pairs = isBaselineFirst ? baselineFirst : candidateFirst;
             return pairs.get(isSequence ? pairIndex++ / 2 % pairs.size() : random.nextInt(pairs.size()));
-        }
-
-        @Override
-        public OptionalDouble nextControlUs()
-        {
-            return controls.isEmpty() ? OptionalDouble.empty() :
-                OptionalDouble.of(controls.get(controlIndex++ % controls.size()).value(Metric.P50));
         }
     }
 }

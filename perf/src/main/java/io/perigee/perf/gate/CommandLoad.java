@@ -1,71 +1,204 @@
 package io.perigee.perf.gate;
 
+import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.ShellSession;
 import io.perigee.perf.scenario.IntervalLog;
+import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.server.input.TextFile;
+import io.perigee.server.terminal.CommandException;
 import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shutdown;
 import io.perigee.testkit.process.TemporaryDirectory;
 import org.HdrHistogram.Histogram;
+import org.agrona.CloseHelper;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToDoubleBiFunction;
+import java.util.stream.Stream;
 
 /**
- * A shell command that writes its latencies in nanoseconds to an interval log of HdrHistogram.
- *
- * @param command  for {@code sh -c}.
- * @param launcher words before the shell.
- * @param timeout  of one run.
+ * A user's shell command. It writes its latencies in nanoseconds to an interval log of HdrHistogram, figures of its own
+ * to a JSON file, or a result file of JMH.
+ * <p>
+ * A steady load has the means against noise: one core for command and broker, only the first JIT compiler, and times
+ * that are scaled by the speed of that core.
  */
-record CommandLoad(String command, List<String> launcher, Duration timeout) implements Load
+final class CommandLoad implements Load
 {
     private static final String LOG_VARIABLE = "PERIGEE_GATE_HLOG";
+    private static final String FIGURES_VARIABLE = "PERIGEE_GATE_FIGURES";
+    private static final String JMH_VARIABLE = "PERIGEE_GATE_JMH";
     private static final String DELAY_VARIABLE = "PERIGEE_GATE_DELAY_NS";
+    /** On one core the JVM chooses the serial collector by itself. */
+    private static final String STEADY_FLAGS = "-XX:TieredStopAtLevel=1";
     private static final double MILLIS_PER_SECOND = 1_000.0;
+
+    private final String command;
+    private final List<String> launcher;
+    private final Duration timeout;
+    private final String steadyCore;
+    private final GateBroker broker;
+
+    /**
+     * Describe a load.
+     *
+     * @param launcher   words before the shell and the broker.
+     * @param timeout    of one run.
+     * @param steadyCore that the launcher names; null unless the load is steady.
+     * @param broker     as in {@link GateBroker}; empty for none.
+     */
+    CommandLoad(
+        final String command,
+        final List<String> launcher,
+        final Duration timeout,
+        final String steadyCore,
+        final String broker)
+    {
+        this.command = command;
+        this.launcher = launcher;
+        this.timeout = timeout;
+        this.steadyCore = steadyCore;
+        this.broker = broker.isEmpty() ? null :
+            new GateBroker(broker, new JvmFlags(null == steadyCore ? "" : STEADY_FLAGS).within(launcher, List.of()));
+    }
+
+    /** Words before a user's command that give it the jars of this Perigee, which include HdrHistogram and JMH. */
+    static List<String> environment()
+    {
+        return List.of("env", "PERIGEE_CLASSPATH=" + System.getProperty("java.class.path"));
+    }
 
     @Override
     public Sample run(final Path directory, final long delayNs)
     {
         try (TemporaryDirectory temporary = new TemporaryDirectory("gate"))
         {
-            final Path log = temporary.resolve("latency.hlog").toAbsolutePath();
+            final Path files = temporary.path().toAbsolutePath();
             final List<String> prefix = new ArrayList<>(launcher);
-            prefix.addAll(List.of("env", LOG_VARIABLE + "=" + log, DELAY_VARIABLE + "=" + delayNs));
-            final long cpuUs = ShellSession.run("the scenario's command", prefix, command, directory, timeout);
-
-            final Histogram total = read(log);
-            final LatencySummary latency = LatencySummary.of(total);
-            final double count = total.getTotalCount();
-            final long spanMs = total.getEndTimeStamp() - total.getStartTimeStamp();
-            return new Sample()
-                .with(Metric.P50, latency.micros("p50"))
-                .with(Metric.P99, latency.micros("p99"))
-                .with(Metric.THROUGHPUT, count * MILLIS_PER_SECOND / spanMs)
-                .with(Metric.CPU, cpuUs / count);
+            prefix.addAll(environment());
+            prefix.add(DELAY_VARIABLE + "=" + delayNs);
+            Stream.of(LOG_VARIABLE, FIGURES_VARIABLE, JMH_VARIABLE)
+                .forEach((variable) -> prefix.add(variable + "=" + files.resolve(variable)));
+            if (null != steadyCore)
+            {
+                prefix.add("JAVA_TOOL_OPTIONS=" + STEADY_FLAGS + " " +
+                    System.getenv().getOrDefault("JAVA_TOOL_OPTIONS", ""));
+            }
+            if (null != broker)
+            {
+                prefix.add("NAMESRV_ADDR=" + broker.prepare(directory));
+            }
+            try (SpeedLog speeds = null == steadyCore ? null : new SpeedLog(steadyCore))
+            {
+                final long cpuUs = runCommand(prefix, directory);
+                final Sample sample = read(files, cpuUs, (from, to) -> null == speeds ? 1 : speeds.mean(from, to));
+                if (null != broker)
+                {
+                    broker.addTo(sample);
+                }
+                return sample;
+            }
         }
     }
 
-    private static Histogram read(final Path log)
+    @Override
+    public boolean needsFirstRun()
     {
-        if (!Files.isRegularFile(log))
+        return null != broker || null != steadyCore;
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.close(broker);
+    }
+
+    private long runCommand(final List<String> prefix, final Path directory)
+    {
+        try
         {
-            throw new RunException("the scenario's command did not write the file $" + LOG_VARIABLE);
+            return ShellSession.run("the scenario's command", prefix, command, directory, timeout, needsFirstRun());
         }
-        Histogram total = null;
+        finally
+        {
+            if (null != broker && !Shutdown.isRequested())
+            {
+                broker.checkAlive();
+            }
+        }
+    }
+
+    /** @param speeds the mean speed of the core between two wall-clock times. */
+    private static Sample read(final Path files, final long cpuUs, final ToDoubleBiFunction<Long, Long> speeds)
+    {
+        if (Stream.of(LOG_VARIABLE, FIGURES_VARIABLE, JMH_VARIABLE).map(files::resolve).noneMatch(Files::exists))
+        {
+            throw new RunException("the scenario's command did not write the file $" + LOG_VARIABLE + ", $" +
+                FIGURES_VARIABLE + " or $" + JMH_VARIABLE);
+        }
+        final Sample sample = new Sample();
+        double speed = speeds.applyAsDouble(0L, Long.MAX_VALUE);
+        if (Files.exists(files.resolve(LOG_VARIABLE)))
+        {
+            final Histogram total = readLog(files.resolve(LOG_VARIABLE), speeds);
+            final LatencySummary latency = LatencySummary.of(total);
+            final double count = total.getTotalCount();
+            speed = speeds.applyAsDouble(total.getStartTimeStamp(), total.getEndTimeStamp());
+            sample.with(Metric.P50, latency.micros("p50")).with(Metric.P99, latency.micros("p99"))
+                .with(Metric.P999, latency.micros("p999")).with(Metric.CPU, cpuUs / count)
+                .with(Metric.THROUGHPUT,
+                    count * MILLIS_PER_SECOND / (total.getEndTimeStamp() - total.getStartTimeStamp()));
+        }
+        final boolean areLatenciesScaled = sample.has(Metric.P50);
+        try
+        {
+            if (Files.exists(files.resolve(FIGURES_VARIABLE)))
+            {
+                sample.with(JsonMapper.shared().readTree(TextFile.read(files.resolve(FIGURES_VARIABLE)).text()));
+            }
+            if (Files.exists(files.resolve(JMH_VARIABLE)))
+            {
+                new JmhFile(files.resolve(JMH_VARIABLE)).addTo(sample, -1);
+            }
+        }
+        catch (final JacksonException | CommandException | IllegalArgumentException ex)
+        {
+            throw new RunException("$" + FIGURES_VARIABLE + " must be JSON such as {\"cpuUs\": 1.5}, and $" +
+                JMH_VARIABLE + " the result of JMH's '-rf json'", ex);
+        }
+        return sample.scaled(speed, (metric) -> List.of("throughput", "cpu", Metric.JMH).contains(metric.kind()) ||
+            !areLatenciesScaled && metric.kind().startsWith("p"));
+    }
+
+    /** Each interval is scaled by the speed at its own time. */
+    private static Histogram readLog(final Path log, final ToDoubleBiFunction<Long, Long> speeds)
+    {
+        final Histogram total = LatencyRecorder.newHistogram();
         Throwable cause = null;
         try
         {
-            total = IntervalLog.readTotal(log);
+            IntervalLog.forEach(log, (interval) ->
+            {
+                final double speed = speeds.applyAsDouble(interval.getStartTimeStamp(), interval.getEndTimeStamp());
+                interval.recordedValues().forEach((value) -> total.recordValueWithCount(
+                    Math.round(speed * value.getValueIteratedTo()), value.getCountAtValueIteratedTo()));
+                total.setStartTimeStamp(Math.min(total.getStartTimeStamp(), interval.getStartTimeStamp()));
+                total.setEndTimeStamp(Math.max(total.getEndTimeStamp(), interval.getEndTimeStamp()));
+            });
         }
         catch (final RuntimeException | OutOfMemoryError failure)
         {
             // The reader allocates as much as a damaged header demands.
             cause = failure;
         }
-        if (null == total || 0 == total.getTotalCount())
+        if (null != cause || 0 == total.getTotalCount())
         {
             throw new RunException("$" + LOG_VARIABLE + " is not an interval log of HdrHistogram with whole " +
                 "nanoseconds of up to 10 minutes, or is empty", cause);

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The runs of the raw Aeron echo, which contains no code of either side and so shows changes of the machine.
  *
- * @param p50sUs in the order of time; an even number, or none.
+ * @param p50sUs in the order of time.
  */
 record Control(List<Double> p50sUs)
 {

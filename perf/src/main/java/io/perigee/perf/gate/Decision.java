@@ -5,20 +5,21 @@ import java.util.List;
 /**
  * The result of a look, with all runs up to it.
  *
- * @param budget   such as 0.1 for 10 %.
- * @param findings one for each metric.
- * @param pairs    in the order of time.
- * @param control  without runs if the scenario has none.
+ * @param budgets   of the metrics.
+ * @param findings  one for each metric.
+ * @param unmatched metrics that only one side has.
+ * @param pairs     in the order of time.
+ * @param control   without runs if the scenario has none. It only explains noise, because pairs cancel a drift.
  */
-record Decision(double budget, List<Finding> findings, List<Pair> pairs, Control control)
+record Decision(Budgets budgets, List<Finding> findings, List<Metric> unmatched, List<Pair> pairs, Control control)
 {
     /**
      * The result for one metric.
      *
      * @param metric  that was tested.
-     * @param pWorse  p-value against "the candidate is no worse"; for p99 against "no grossly worse".
+     * @param pWorse  p-value against "the candidate is no worse".
      * @param pWithin p-value against "the candidate is worse by the whole budget".
-     * @param verdict regardless of the control.
+     * @param verdict of this metric.
      */
     record Finding(Metric metric, double pWorse, double pWithin, Verdict verdict)
     {
@@ -26,10 +27,6 @@ record Decision(double budget, List<Finding> findings, List<Pair> pairs, Control
 
     Verdict verdict()
     {
-        if (control.hasMoved(budget))
-        {
-            return Verdict.INCONCLUSIVE;
-        }
         if (!metricsWith(Verdict.REGRESSION).isEmpty())
         {
             return Verdict.REGRESSION;
@@ -37,9 +34,13 @@ record Decision(double budget, List<Finding> findings, List<Pair> pairs, Control
         return metricsWith(Verdict.INCONCLUSIVE).isEmpty() ? Verdict.PASS : Verdict.INCONCLUSIVE;
     }
 
-    List<String> metricsWith(final Verdict verdict)
+    List<Metric> metricsWith(final Verdict verdict)
     {
-        return findings.stream().filter((finding) -> verdict == finding.verdict())
-            .map((finding) -> finding.metric().label()).toList();
+        return findings.stream().filter((finding) -> verdict == finding.verdict()).map(Finding::metric).toList();
+    }
+
+    double limit(final Metric metric)
+    {
+        return metric.limit(budgets.of(metric));
     }
 }

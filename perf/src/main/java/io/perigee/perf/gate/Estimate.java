@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 import java.util.stream.DoubleStream;
 
 /**
- * The ratio of candidate to baseline with its 99 % bootstrap interval. It is for reports: with 8 pairs a bootstrap
+ * The ratio of candidate to baseline with its 99 % bootstrap interval. It is for reports: with 10 pairs a bootstrap
  * interval is too narrow to base a verdict on.
  *
  * @param ratio the centre of the pairs.
@@ -19,6 +19,8 @@ record Estimate(double ratio, double low, double high)
 {
     private static final int RESAMPLES = 4_000;
     private static final int TAIL = RESAMPLES / 200;
+    /** The standard deviation of a normal distribution, in medians of the absolute deviations. */
+    private static final double DEVIATIONS = 1.4826;
 
     static Estimate of(final List<Pair> pairs, final Metric metric)
     {
@@ -34,6 +36,19 @@ record Estimate(double ratio, double low, double high)
     static double[] logRatios(final List<Pair> pairs, final Metric metric)
     {
         return pairs.stream().mapToDouble((pair) -> Math.log(pair.ratio(metric))).toArray();
+    }
+
+    /** Logarithms that are positive where the candidate is worse. */
+    static double[] losses(final List<Pair> pairs, final Metric metric)
+    {
+        return pairs.stream().mapToDouble((pair) -> metric.loss(pair.ratio(metric))).toArray();
+    }
+
+    /** The standard deviation of some values, without the weight of outliers. */
+    static double noise(final double[] values)
+    {
+        final double centre = centre(values);
+        return DEVIATIONS * median(Arrays.stream(values).map((value) -> Math.abs(value - centre)));
     }
 
     /** The median of the means of any two values (Hodges and Lehmann), which belongs to {@link SignFlipTest}. */

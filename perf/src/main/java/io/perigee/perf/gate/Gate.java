@@ -1,35 +1,42 @@
 package io.perigee.perf.gate;
 
 import io.perigee.perf.gate.Decision.Finding;
+import io.perigee.testkit.process.RunException;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
- * The decision rule. A metric passes when a test rejects "worse by the whole budget". Otherwise it is a regression when
- * a test rejects "no worse", and the estimate is nearer to the budget than to no loss. To demand proof that the budget
- * is exceeded would never find a loss of exactly the budget.
+ * The decision rule, which is the same for every metric. A metric passes when a test rejects "worse by its whole
+ * budget". Otherwise it is a regression when a test rejects "no worse", and the estimate is nearer to the budget than
+ * to no loss. To demand proof that the budget is exceeded would never find a loss of exactly the budget.
  */
 final class Gate
 {
-    /** The levels add up to less than 1 %. The first is the least that 8 pairs can reach, 1 in 256. */
-    private static final List<Look> LOOKS = List.of(new Look(8, 0.004), new Look(14, 0.001), new Look(20, 0.004));
-    /** A control runs at the start, and after pair 2, 5, 8 and so on: also just before each look. */
+    static final int MIN_PAIRS = 10;
+    static final int MAX_PAIRS = 60;
+
+    /** The levels of all looks together. */
+    private static final double TOTAL_LEVEL = 0.009;
+    /** The numbers of pairs at the early looks. The last look has the rest of the level. */
+    private static final List<Integer> LOOKS = List.of(MIN_PAIRS, 14, 20, 30, 44);
+    /** Just more than the least that the first look can reach, 1 in 1,024. */
+    private static final double EARLY_LEVEL = 0.001;
+    /** A control runs at the start, and after pair 2, 5, 8 and so on. */
     private static final int CONTROL_PERIOD = 3;
 
-    private final List<Metric> metrics;
-    private final double budget;
+    private final List<String> kinds;
+    private final Budgets budgets;
 
-    /**
-     * Create a gate.
-     *
-     * @param budget such as 0.1 for 10 %.
-     */
-    Gate(final List<Metric> metrics, final double budget)
+    /** @param kinds of the metrics that decide. */
+    Gate(final List<String> kinds, final Budgets budgets)
     {
-        this.metrics = metrics;
-        this.budget = budget;
+        this.kinds = kinds;
+        this.budgets = budgets;
     }
 
     /** Take pairs in alternating order until a look is conclusive, or the last. */
@@ -38,53 +45,64 @@ final class Gate
         final List<Pair> pairs = new ArrayList<>();
         final List<Double> controlsUs = new ArrayList<>();
         runs.nextControlUs().ifPresent(controlsUs::add);
-        Decision decision = null;
-        for (final Look look : LOOKS)
+        final Map<Metric, Finding> findings = new LinkedHashMap<>();
+        double restLevel = TOTAL_LEVEL;
+        while (true)
         {
-            while (pairs.size() < look.pairCount())
+            pairs.add(runs.nextPair(0 == pairs.size() % 2));
+            if (0 == (pairs.size() + 1) % CONTROL_PERIOD)
             {
-                pairs.add(runs.nextPair(0 == pairs.size() % 2));
-                if (0 == (pairs.size() + 1) % CONTROL_PERIOD)
+                runs.nextControlUs().ifPresent(controlsUs::add);
+            }
+            final boolean isLast = MAX_PAIRS == pairs.size() || !runs.hasMore(pairs.size());
+            if (isLast || LOOKS.contains(pairs.size()))
+            {
+                final List<Metric> metrics = metrics(pairs.get(0), true);
+                for (final Metric metric : metrics)
                 {
-                    runs.nextControlUs().ifPresent(controlsUs::add);
+                    // A pass stands, because the levels of all looks together keep the promise.
+                    if (!findings.containsKey(metric) || Verdict.PASS != findings.get(metric).verdict())
+                    {
+                        findings.put(metric, test(metric, pairs, isLast ? restLevel : EARLY_LEVEL, metrics.size()));
+                    }
+                }
+                restLevel -= EARLY_LEVEL;
+                final Decision decision = new Decision(budgets, List.copyOf(findings.values()),
+                    metrics(pairs.get(0), false), pairs, new Control(controlsUs));
+                if (isLast || Verdict.INCONCLUSIVE != decision.verdict())
+                {
+                    return decision;
                 }
             }
-            final List<Finding> findings = metrics.stream().map((metric) -> test(metric, pairs, look.level())).toList();
-            decision = new Decision(budget, findings, pairs, new Control(controlsUs));
-            if (Verdict.INCONCLUSIVE != decision.verdict())
-            {
-                break;
-            }
         }
-        return decision;
     }
 
-    private Finding test(final Metric metric, final List<Pair> pairs, final double level)
+    /** The metrics that both sides have, or those that only one has, such as a new benchmark. */
+    private List<Metric> metrics(final Pair pair, final boolean isOfBoth)
     {
-        final double[] losses = pairs.stream().mapToDouble((pair) -> metric.loss(pair.ratio(metric))).toArray();
-        final double allowed = metric.loss(metric.limit(budget));
+        final List<Metric> metrics = Stream.of(pair.baseline(), pair.candidate())
+            .flatMap((sample) -> sample.metrics(kinds).stream()).distinct()
+            .filter((metric) -> isOfBoth == (pair.baseline().has(metric) && pair.candidate().has(metric))).toList();
+        if (isOfBoth && metrics.isEmpty())
+        {
+            throw new RunException("baseline and candidate have no benchmark in common: keep their names and modes");
+        }
+        return metrics;
+    }
+
+    /** Any metric can cause a false alarm, so they share that level. A pass needs all of them. */
+    private Finding test(final Metric metric, final List<Pair> pairs, final double level, final int metricCount)
+    {
+        final double[] losses = Estimate.losses(pairs, metric);
+        final double allowed = metric.loss(metric.limit(budgets.of(metric)));
         final double pWithin =
             SignFlipTest.pValue(allowed, Arrays.stream(losses).map((loss) -> allowed - loss).toArray());
-        if (Metric.P99 == metric)
-        {
-            // A tail is too noisy to prove that it is within any limit, so it has the benefit of the doubt.
-            final double pGross =
-                SignFlipTest.pValue(allowed, Arrays.stream(losses).map((loss) -> loss - allowed).toArray());
-            final boolean needsPairs =
-                pairs.size() < LOOKS.get(LOOKS.size() - 1).pairCount() && Estimate.centre(losses) > allowed;
-            return new Finding(metric, pGross, pWithin,
-                pGross <= level ? Verdict.REGRESSION : needsPairs ? Verdict.INCONCLUSIVE : Verdict.PASS);
-        }
-
-        // Any metric can cause a false alarm, so they share that level. A pass needs all of them.
-        final long shares = metrics.stream().filter((other) -> Metric.P99 != other).count();
         final double pWorse = SignFlipTest.pValue(allowed, losses);
-        final boolean isWorse = pWorse <= level / shares && Estimate.centre(losses) > allowed / 2;
-        return new Finding(metric, pWorse, pWithin,
-            pWithin <= level ? Verdict.PASS : isWorse ? Verdict.REGRESSION : Verdict.INCONCLUSIVE);
-    }
-
-    private record Look(int pairCount, double level)
-    {
+        if (pWithin <= level)
+        {
+            return new Finding(metric, pWorse, pWithin, Verdict.PASS);
+        }
+        final boolean isWorse = pWorse <= level / metricCount && Estimate.centre(losses) > allowed / 2;
+        return new Finding(metric, pWorse, pWithin, isWorse ? Verdict.REGRESSION : Verdict.INCONCLUSIVE);
     }
 }

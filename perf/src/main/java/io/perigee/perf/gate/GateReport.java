@@ -8,11 +8,12 @@ import tools.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * A decision as a table, as Markdown, as JSON, and as a line of the history.
@@ -21,10 +22,10 @@ public final class GateReport
 {
     private static final List<String> COLUMNS =
         List.of("metric", "baseline", "candidate", "ratio", "99 % interval", "limit", "p worse", "p within", "verdict");
-    private static final String ROW = "%-10s  %13s  %13s  %5s  %-14s  %5s  %7s  %8s  %s";
+    private static final String FIGURES = "s  %13s  %13s  %5s  %-14s  %5s  %7s  %8s  %s";
 
     private final Instant time = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-    private final Map<Metric, Estimate> estimates = new EnumMap<>(Metric.class);
+    private final Map<Metric, Estimate> estimates = new LinkedHashMap<>();
     private final String scenario;
     private final String baseline;
     private final String candidate;
@@ -47,12 +48,22 @@ public final class GateReport
 
     public String table()
     {
+        final String row =
+            "%-" + estimates.keySet().stream().mapToInt((it) -> it.label().length()).reduce(10, Math::max) + FIGURES;
         final List<String> lines = new ArrayList<>(List.of(
-            scenario + ": " + candidate + " against " + baseline, runs(),
-            String.format(ROW, COLUMNS.toArray()).toUpperCase(Locale.ROOT)));
-        decision.findings().forEach((finding) -> lines.add(String.format(ROW, cells(finding).toArray())));
+            scenario + ": " + candidate + " against " + baseline,
+            runs(),
+            String.format(row, COLUMNS.toArray()).toUpperCase(Locale.ROOT)));
+        decision.findings().forEach((finding) -> lines.add(String.format(row, cells(finding).toArray())));
         lines.add(decision.verdict() + ": " + reason());
         return String.join("\n", lines);
+    }
+
+    /** The line that GitHub Actions shows beside a pull request; empty after a pass. */
+    public String annotation()
+    {
+        return Verdict.PASS == decision.verdict() ? "" : "::error title=Performance gate " + decision.verdict() + "::" +
+            (scenario + ": " + reason()).replace("%", "%25").replaceAll("\\R", " ") + "\n";
     }
 
     public String markdown()
@@ -62,11 +73,13 @@ public final class GateReport
             "Candidate `" + candidate + "` against baseline `" + baseline + "`: " + reason() + ".", "",
             runs() + ".", "",
             "| " + String.join(" | ", COLUMNS) + " |", "|---" + "|---:".repeat(COLUMNS.size() - 2) + "|---|"));
-        decision.findings().forEach((finding) -> lines.add("| " + String.join(" | ", cells(finding)) + " |"));
+        decision.findings().forEach((finding) -> lines.add(
+            cells(finding).stream().map((cell) -> cell.replaceAll("[|<\\[*`\\\\]", "\\\\$0"))
+                .collect(Collectors.joining(" | ", "| ", " |"))));
         estimates.forEach((metric, estimate) ->
         {
             lines.addAll(List.of("", "```text"));
-            lines.addAll(PairPlot.lines(decision.pairs(), metric, estimate, metric.limit(decision.budget())));
+            lines.addAll(PairPlot.lines(decision.pairs(), metric, estimate, decision.limit(metric)));
             lines.add("```");
         });
         return String.join("\n", lines) + "\n";
@@ -77,14 +90,14 @@ public final class GateReport
     {
         final ObjectNode json = JsonNodeFactory.instance.objectNode()
             .put("time", time.toString()).put("scenario", scenario)
-            .put("baseline", baseline).put("candidate", candidate).put("budget", decision.budget())
+            .put("baseline", baseline).put("candidate", candidate).put("budget", decision.budgets().general())
             .put("verdict", decision.verdict().name()).put("reason", reason())
             .put("pairCount", decision.pairs().size());
         final Control control = decision.control();
         if (!control.p50sUs().isEmpty())
         {
             json.putObject("control").put("p50Us", control.medianUs()).put("ratio", control.ratio())
-                .put("moved", control.hasMoved(decision.budget()));
+                .put("moved", control.hasMoved(decision.budgets().general()));
         }
         final ObjectNode metrics = json.putObject("metrics");
         for (final Finding finding : decision.findings())
@@ -95,10 +108,10 @@ public final class GateReport
             final ObjectNode node = metrics.putObject(metric.key())
                 .put("baseline", median(metric, Pair::baseline)).put("candidate", value)
                 .put("ratio", estimate.ratio()).put("low", estimate.low()).put("high", estimate.high())
-                .put("limit", metric.limit(decision.budget()))
+                .put("budget", decision.budgets().of(metric)).put("limit", decision.limit(metric))
                 .put("pWorse", finding.pWorse()).put("pWithin", finding.pWithin())
                 .put("verdict", finding.verdict().name());
-            if (!control.p50sUs().isEmpty())
+            if (!control.p50sUs().isEmpty() && (Metric.THROUGHPUT == metric || " us".equals(metric.unit())))
             {
                 node.put("timesControl", (Metric.THROUGHPUT == metric ? 1e6 / value : value) / control.medianUs());
             }
@@ -125,25 +138,30 @@ public final class GateReport
     private String runs()
     {
         final Control control = decision.control();
-        return decision.pairs().size() + " pairs in alternating order; " + (control.p50sUs().isEmpty() ? "no control" :
+        return decision.pairs().size() + " pairs; " + (control.p50sUs().isEmpty() ? "no control" :
             String.format(Locale.ROOT, "control (raw Aeron echo) %s, later half %+.1f %%",
             Metric.P50.format(control.medianUs()), 100 * (control.ratio() - 1)));
     }
 
     private String reason()
     {
-        if (decision.control().hasMoved(decision.budget()))
+        final List<Metric> metrics = decision.metricsWith(decision.verdict());
+        final String reason = switch (decision.verdict())
         {
-            return "the control moved by more than the budget, so the machine has changed; run the gate again";
-        }
-        final String metrics = String.join(", ", decision.metricsWith(decision.verdict()));
-        return switch (decision.verdict())
-        {
-            case PASS -> "the change is within the budget";
-            case REGRESSION -> "the candidate is worse in " + metrics + ", and not shown to be within the budget";
-            case INCONCLUSIVE -> "the noise of " + metrics + " is too large for this budget; use a quieter machine, " +
-                "longer runs or a larger budget";
+            case PASS -> "each metric is shown to be within its budget";
+            case REGRESSION ->
+                "the candidate is worse in " + labels(metrics) + ", and not shown to be within the budget";
+            case INCONCLUSIVE -> metrics.stream().map((metric) -> Advice.of(decision, metric))
+                .collect(Collectors.joining("; ")) + (decision.control().hasMoved(decision.budgets().general()) ?
+                "; the control moved too, so the machine has changed" : "");
         };
+        return reason + (decision.unmatched().isEmpty() ? "" :
+            "; not compared, because only one side has them: " + labels(decision.unmatched()));
+    }
+
+    private static String labels(final List<Metric> metrics)
+    {
+        return metrics.stream().map(Metric::label).collect(Collectors.joining(", "));
     }
 
     private List<String> cells(final Finding finding)
@@ -156,7 +174,7 @@ public final class GateReport
             metric.format(median(metric, Pair::candidate)),
             String.format(Locale.ROOT, "%.3f", estimate.ratio()),
             String.format(Locale.ROOT, "%.3f to %.3f", estimate.low(), estimate.high()),
-            String.format(Locale.ROOT, "%.2f", metric.limit(decision.budget())),
+            String.format(Locale.ROOT, "%.2f", decision.limit(metric)),
             String.format(Locale.ROOT, "%.4f", finding.pWorse()),
             String.format(Locale.ROOT, "%.4f", finding.pWithin()),
             finding.verdict().name());

@@ -15,6 +15,8 @@ public final class LiveRuns implements Runs
     private final Build baseline;
     private final Build candidate;
     private final PrintWriter progress;
+    private long startNs;
+    private long firstPairNs;
     private int pairCount;
 
     public LiveRuns(final Scenario scenario, final Build baseline, final Build candidate, final PrintWriter progress)
@@ -25,23 +27,40 @@ public final class LiveRuns implements Runs
         this.progress = progress;
     }
 
-    /**
-     * Measure until the gate has decided.
-     *
-     * @param budget such as 0.1 for 10 %.
-     */
-    public GateReport decide(final double budget)
+    /** Measure until the gate has decided. */
+    public GateReport decide(final Budgets budgets)
     {
-        final Decision decision = new Gate(scenario.metrics(), budget).decide(this);
-        return new GateReport(scenario.name(), baseline.label(), candidate.label(), decision);
+        startNs = System.nanoTime();
+        try (Load load = scenario.load())
+        {
+            if (load.needsFirstRun())
+            {
+                run(baseline, "warm-up");
+            }
+            firstPairNs = System.nanoTime();
+            final Decision decision = new Gate(scenario.metrics(), budgets).decide(this);
+            return new GateReport(scenario.name(), baseline.label(), candidate.label(), decision);
+        }
+    }
+
+    /** The pairs come in twos, so that both orders are equally frequent. */
+    @Override
+    public boolean hasMore(final int count)
+    {
+        if (null == scenario.time() || count < Gate.MIN_PAIRS || 1 == count % 2)
+        {
+            return null != scenario.time() || count < USUAL_PAIRS;
+        }
+        final long nowNs = System.nanoTime();
+        return nowNs - startNs + 2 * (nowNs - firstPairNs) / count < scenario.time().toNanos();
     }
 
     @Override
     public Pair nextPair(final boolean isBaselineFirst)
     {
-        pairCount++;
-        final Sample first = run(isBaselineFirst ? baseline : candidate);
-        final Sample second = run(isBaselineFirst ? candidate : baseline);
+        final String label = "pair " + ++pairCount;
+        final Sample first = run(isBaselineFirst ? baseline : candidate, label);
+        final Sample second = run(isBaselineFirst ? candidate : baseline, label);
         return isBaselineFirst ? new Pair(first, second) : new Pair(second, first);
     }
 
@@ -53,16 +72,16 @@ public final class LiveRuns implements Runs
             return OptionalDouble.empty();
         }
         final Sample sample = scenario.control().run(null, 0);
-        progress.println("control  " + sample.format(List.of(Metric.P50)));
+        progress.println("control  " + sample.format(List.of(Metric.P50.kind())));
         return OptionalDouble.of(sample.value(Metric.P50));
     }
 
-    private Sample run(final Build build)
+    private Sample run(final Build build, final String label)
     {
         try
         {
             final Sample sample = scenario.load().run(build.directory(), 0);
-            progress.printf("pair %-2d  %-9s  %s%n", pairCount, build.role(), sample.format(scenario.metrics()));
+            progress.printf("%-7s  %-9s  %s%n", label, build.role(), sample.format(scenario.metrics()));
             return sample;
         }
         catch (final RunException exception)

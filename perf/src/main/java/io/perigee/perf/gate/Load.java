@@ -6,7 +6,7 @@ import java.nio.file.Path;
  * The work of a scenario.
  */
 @FunctionalInterface
-public interface Load
+public interface Load extends AutoCloseable
 {
     /**
      * Do one run in new processes.
@@ -16,4 +16,16 @@ public interface Load
      * @throws io.perigee.testkit.process.RunException if the run fails.
      */
     Sample run(Path directory, long delayNs);
+
+    /** Whether its runs share something that is cold in the first one, which then does not count. */
+    default boolean needsFirstRun()
+    {
+        return false;
+    }
+
+    /** End what its runs share. */
+    @Override
+    default void close()
+    {
+    }
 }

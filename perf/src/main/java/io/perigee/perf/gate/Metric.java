@@ -1,70 +1,88 @@
 package io.perigee.perf.gate;
 
-import java.util.Arrays;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * A figure of a run that the gate compares.
+ *
+ * @param label          in reports.
+ * @param kind           in scenarios and budgets; the figures of several benchmarks can share it.
+ * @param key            in JSON.
+ * @param unit           after a value.
+ * @param isHigherBetter or else lower.
+ * @param floor          to which smaller values are raised, so that 0 has a ratio; 0 if it is not valid.
  */
-public enum Metric
+public record Metric(String label, String kind, String key, String unit, boolean isHigherBetter, double floor)
 {
-    /** Median latency in microseconds. */
-    P50("p50Us"),
-    /** In microseconds. Its floor is the scheduler of the host, so only a gross change counts. */
-    P99("p99Us"),
-    /** Messages a second. */
-    THROUGHPUT("throughput"),
-    /** Processor time for each message in microseconds. */
-    CPU("cpuUs");
+    public static final Metric P50 = time("p50", "p50Us");
+    public static final Metric P99 = time("p99", "p99Us");
+    public static final Metric P999 = time("p99.9", "p999Us");
+    public static final Metric THROUGHPUT = new Metric("throughput", "throughput", "throughput", "/s", true, 0);
+    /** Processor time for each message. */
+    public static final Metric CPU = time("cpu", "cpuUs");
+    /** Bytes for each message. */
+    public static final Metric ALLOCATED = new Metric("allocated", "allocated", "allocatedBytes", " B", false, 1);
+    /** Growth of the broker's log for each message. */
+    public static final Metric BYTES = new Metric("bytes", "bytes", "logBytes", " B", false, 0);
+    /** Forces of the broker's log for each message. */
+    public static final Metric FORCES = new Metric("forces", "forces", "forces", "", false, 1e-6);
 
-    static final List<String> LABELS = Arrays.stream(values()).map(Metric::label).toList();
+    static final List<Metric> STANDARD = List.of(P50, P99, P999, THROUGHPUT, CPU, ALLOCATED, BYTES, FORCES);
+    /** The kind of the scores in a result file of JMH. */
+    static final String JMH = "jmh";
+    static final List<String> KINDS = Stream.concat(STANDARD.stream().map(Metric::kind), Stream.of(JMH)).toList();
 
-    private static final double GROSS_CHANGE = 0.5;
+    /** A throughput cannot lose more than all. */
+    private static final double MAX_LOST_SHARE = 0.9;
 
-    private final String key;
-
-    Metric(final String key)
+    /** These kinds, each once and in the usual order. */
+    static List<String> kinds(final List<String> names)
     {
-        this.key = key;
-    }
-
-    /** The metrics of these labels, each once. */
-    static List<Metric> of(final List<String> labels)
-    {
-        if (!LABELS.containsAll(labels) || labels.stream().allMatch(P99.label()::equals))
+        final List<String> kinds = names.stream().map((name) -> "p999".equals(name) ? P999.kind : name).toList();
+        if (kinds.isEmpty() || !KINDS.containsAll(kinds))
         {
             throw new IllegalArgumentException(
-                "metrics must be one or more of p50, throughput and cpu, with or without p99, not " + labels);
+                "metrics must be one or more of " + String.join(", ", KINDS) + ", not " + names);
         }
-        return Arrays.stream(values()).filter((metric) -> labels.contains(metric.label())).toList();
-    }
-
-    String label()
-    {
-        return name().toLowerCase(Locale.ROOT);
-    }
-
-    /** Name in JSON. */
-    String key()
-    {
-        return key;
+        return KINDS.stream().filter(kinds::contains).toList();
     }
 
     /** The ratio of candidate to baseline at which a budget, such as 0.1, is used up. */
     double limit(final double budget)
     {
-        return THROUGHPUT == this ? 1 - budget : 1 + (P99 == this ? Math.max(budget, GROSS_CHANGE) : budget);
+        return isHigherBetter ? 1 - Math.min(budget, MAX_LOST_SHARE) : 1 + budget;
     }
 
     /** Logarithm of a ratio of candidate to baseline, with the sign that makes a worse candidate positive. */
     double loss(final double ratio)
     {
-        return THROUGHPUT == this ? -Math.log(ratio) : Math.log(ratio);
+        return isHigherBetter ? -Math.log(ratio) : Math.log(ratio);
+    }
+
+    /** The budget that a loss uses up. */
+    double budgetOf(final double loss)
+    {
+        return isHigherBetter ? -Math.expm1(-loss) : Math.expm1(loss);
     }
 
     String format(final double value)
     {
-        return String.format(Locale.ROOT, THROUGHPUT == this ? "%,.0f/s" : "%,.2f us", value);
+        if (value <= floor)
+        {
+            return "<= " + BigDecimal.valueOf(floor).stripTrailingZeros().toPlainString() + unit;
+        }
+        if (value < 0.1)
+        {
+            return String.format(Locale.ROOT, "%.3g%s", value, unit);
+        }
+        return String.format(Locale.ROOT, value < 10_000 ? "%,.2f%s" : "%,.0f%s", value, unit);
+    }
+
+    private static Metric time(final String label, final String key)
+    {
+        return new Metric(label, label, key, " us", false, 0);
     }
 }

@@ -45,7 +45,7 @@ public final class Recording
     private static final double NANOS_PER_MICRO = 1_000.0;
 
     private final List<Run> runs = new ArrayList<>();
-    private final List<Metric> metrics;
+    private final List<String> metrics;
     private final JsonNode header;
     private final Path file;
 
@@ -66,7 +66,7 @@ public final class Recording
             {
                 throw new IllegalArgumentException("no header");
             }
-            metrics = Metric.of(header.path("metrics").valueStream().map(JsonNode::asString).toList());
+            metrics = Metric.kinds(header.path("metrics").valueStream().map(JsonNode::asString).toList());
             while (number < lines.size())
             {
                 final JsonNode line = MAPPER.readTree(lines.get(number++));
@@ -98,7 +98,7 @@ public final class Recording
     public static Recording open(
         final Path file, final Scenario scenario, final double budget, final ObjectNode environment)
     {
-        if (!scenario.metrics().contains(Metric.P50))
+        if (!scenario.metrics().contains(Metric.P50.kind()))
         {
             throw new IllegalArgumentException("the planted delay is a share of p50: use a scenario with that metric");
         }
@@ -108,7 +108,7 @@ public final class Recording
             final ObjectNode header = MAPPER.createObjectNode()
                 .put("version", VERSION).put("scenario", scenario.name()).put("budget", budget);
             final ArrayNode labels = header.putArray("metrics");
-            scenario.metrics().forEach((metric) -> labels.add(metric.label()));
+            scenario.metrics().forEach(labels::add);
             header.set("definition", definition);
             header.set("environment", environment);
             TextFiles.append(file, header + "\n");
@@ -145,7 +145,7 @@ public final class Recording
         return header.path("budget").asDouble(0);
     }
 
-    List<Metric> metrics()
+    List<String> metrics()
     {
         return metrics;
     }

@@ -4,9 +4,10 @@ import io.perigee.testkit.process.RunException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -14,25 +15,27 @@ import java.util.stream.Collectors;
  */
 public final class Sample
 {
-    private final Map<Metric, Double> values = new EnumMap<>(Metric.class);
+    private final Map<Metric, Double> values = new LinkedHashMap<>();
 
     static Sample of(final JsonNode node)
     {
-        final Sample sample = new Sample();
-        for (final Metric metric : Metric.values())
-        {
-            sample.with(metric, node.path(metric.key()).asDouble(0));
-        }
-        return sample;
+        return new Sample().with(node);
     }
 
-    /** Add a figure, unless it is unfit for a ratio: zero, negative or not finite. */
+    /** Add a figure, unless it is unfit for a ratio: not finite, negative, or 0 without a floor. */
     public Sample with(final Metric metric, final double value)
     {
-        if (value > 0 && Double.isFinite(value))
+        if (Double.isFinite(value) && value >= 0 && Math.max(value, metric.floor()) > 0)
         {
-            values.put(metric, value);
+            values.put(metric, Math.max(value, metric.floor()));
         }
+        return this;
+    }
+
+    /** Add the figures that an object has under the keys of the standard metrics. */
+    Sample with(final JsonNode node)
+    {
+        Metric.STANDARD.forEach((metric) -> with(metric, node.path(metric.key()).asDouble(Double.NaN)));
         return this;
     }
 
@@ -43,12 +46,47 @@ public final class Sample
      */
     public double value(final Metric metric)
     {
-        final Double value = values.get(metric);
-        if (null == value)
+        if (!has(metric))
         {
-            throw new RunException("a run has no " + metric.label() + " above 0: change the metrics of the scenario");
+            throw missing(metric.label());
         }
-        return value;
+        return values.get(metric);
+    }
+
+    boolean has(final Metric metric)
+    {
+        return values.containsKey(metric);
+    }
+
+    /**
+     * The metrics of some kinds.
+     *
+     * @throws RunException if the run has none of one kind.
+     */
+    List<Metric> metrics(final List<String> kinds)
+    {
+        for (final String kind : kinds)
+        {
+            if (values.keySet().stream().noneMatch((metric) -> kind.equals(metric.kind())))
+            {
+                throw missing(kind);
+            }
+        }
+        return kinds.stream()
+            .flatMap((kind) -> values.keySet().stream().filter((metric) -> kind.equals(metric.kind()))).toList();
+    }
+
+    List<String> kinds()
+    {
+        return values.keySet().stream().map(Metric::kind).distinct().toList();
+    }
+
+    /** The figures of a core with the nominal speed, if those so far are of one with this speed. */
+    Sample scaled(final double speed, final Predicate<Metric> isMeant)
+    {
+        values.replaceAll((metric, value) ->
+            isMeant.test(metric) ? value * Math.pow(speed, metric.isHigherBetter() ? -1 : 1) : value);
+        return this;
     }
 
     void addTo(final ObjectNode node)
@@ -56,9 +94,15 @@ public final class Sample
         values.forEach((metric, value) -> node.put(metric.key(), value));
     }
 
-    String format(final List<Metric> metrics)
+    String format(final List<String> kinds)
     {
-        return metrics.stream().map((metric) -> metric.label() + " " + metric.format(value(metric)))
+        return metrics(kinds).stream().map((metric) -> metric.label() + " " + metric.format(value(metric)))
             .collect(Collectors.joining(", "));
+    }
+
+    private static RunException missing(final String name)
+    {
+        return new RunException("a run has not measured " + name + ": change the metrics of the scenario, or see in " +
+            "docs/reference/perf.md where each comes from");
     }
 }

@@ -30,20 +30,34 @@ import java.util.stream.Stream;
  * @param name       of the file without its extension.
  * @param definition its keys and values without comments, as JSON.
  * @param build      shell command that runs once in the directory of each side; empty for none.
- * @param metrics    that decide.
+ * @param metrics    the kinds of those that decide.
+ * @param budgets    unless an option changes them.
+ * @param time       that the runs may take together; null for the usual number of pairs.
  * @param load       that both sides run.
  * @param control    null for none.
  */
-public record Scenario(String name, String definition, String build, List<Metric> metrics, Load load, Load control)
+public record Scenario(
+    String name,
+    String definition,
+    String build,
+    List<String> metrics,
+    Budgets budgets,
+    Duration time,
+    Load load,
+    Load control)
 {
-    private static final List<String> KEYS =
-        List.of("rig", "command", "build", "metrics", "control", "cpus", "timeout");
+    private static final List<String> KEYS = Stream.concat(
+        Stream.of("rig", "command", "build", "metrics", "control", "cpus", "timeout", "time", "steady",
+            "broker", "budget"),
+        Metric.KINDS.stream().map((kind) -> "budget." + kind)).toList();
     private static final List<String> LIST_KEYS = List.of("metrics", "cpus");
     private static final List<String> SHELL_KEYS = List.of("command", "build");
     private static final Map<String, String> DEFAULTS = Map.of(
         "metrics", "p50, p99",
         "control", "e2e --window 1 --warmup 400ms --duration 600ms --single-jvm --jvm-options=-XX:TieredStopAtLevel=1",
         "cpus", "",
+        "steady", "false",
+        "broker", "",
         "timeout", "2m");
     /** A checkout of Perigee builds itself if its sources have changed; a distribution has no such script. */
     private static final String PERIGEE_BUILD = "test ! -x scripts/perigee || scripts/perigee perf --version";
@@ -72,7 +86,8 @@ public record Scenario(String name, String definition, String build, List<Metric
     {
         if (!Files.isRegularFile(file) || !Files.isReadable(file))
         {
-            throw new IllegalArgumentException("the scenario " + file + " is not a file that can be read");
+            throw new IllegalArgumentException("the scenario " + file + " is not a file that can be read: name " +
+                "one with --scenario, or write one with 'perigee perf gate init'");
         }
         try
         {
@@ -102,21 +117,30 @@ public record Scenario(String name, String definition, String build, List<Metric
         given.keySet().forEach(Scenario::checkKey);
         final boolean isRig = given.containsKey("rig");
         require(isRig != given.containsKey("command"), "exactly one of rig and command must be set");
-        require(!isRig || !given.containsKey("timeout"), "timeout is only for a command: the rig ends its runs itself");
+        Stream.of("timeout", "steady", "broker").forEach((key) ->
+            require(!isRig || !given.containsKey(key), key + " is only for a command: the rig has its own"));
         final Map<String, String> texts = new HashMap<>(DEFAULTS);
         given.forEach((key, value) -> texts.put(key, text(key, value)));
-        final Duration timeout = timeout(texts.get("timeout"));
-        final List<String> launcher = launcher(
-            String.join(",", parts(texts.get("cpus").replaceAll("\\h*[-\u2013]\\h*", "-"))));
+        final Duration timeout = duration("timeout", texts.get("timeout"));
+        final String cpus = String.join(",", parts(texts.get("cpus").replaceAll("\\h*[-\u2013]\\h*", "-")));
+        final String steadyCore = steadyCore(texts.get("steady"), cpus);
+        final List<String> launcher = launcher(null == steadyCore ? cpus : steadyCore);
+        Budgets budgets = Budgets.DEFAULT;
+        for (final String key : KEYS.stream().filter((it) -> it.startsWith("budget") && given.containsKey(it)).toList())
+        {
+            budgets = budgets.with((key + "=" + texts.get(key)).replaceFirst("^budget[.=]", ""));
+        }
         final String control = texts.get("control");
 
         return new Scenario(
             name,
             ConfigValueFactory.fromMap(given).render(ConfigRenderOptions.concise()),
             texts.getOrDefault("build", isRig ? PERIGEE_BUILD : ""),
-            Metric.of(parts(texts.get("metrics").toLowerCase(Locale.ROOT))),
+            Metric.kinds(parts(texts.get("metrics").toLowerCase(Locale.ROOT))),
+            budgets,
+            given.containsKey("time") ? duration("time", texts.get("time")) : null,
             isRig ? rigLoads.of(texts.get("rig"), launcher, false) :
-            new CommandLoad(texts.get("command"), launcher, timeout),
+            new CommandLoad(texts.get("command"), launcher, timeout, steadyCore, texts.get("broker")),
             "none".equalsIgnoreCase(control) ? null : rigLoads.of(control, launcher, true));
     }
 
@@ -137,9 +161,9 @@ public record Scenario(String name, String definition, String build, List<Metric
     }
 
     /** A number alone is milliseconds, as in HOCON. */
-    private static Duration timeout(final String text)
+    private static Duration duration(final String key, final String text)
     {
-        final String rule = "timeout must be at least 1s and less than a day, with a unit as in 60s, not " + text;
+        final String rule = key + " must be at least 1s and less than a day, with a unit as in 60s, not " + text;
         try
         {
             final Duration timeout = Duration.ofNanos(Unit.NANOSECOND.parse(text, "ms"));
@@ -150,6 +174,19 @@ public record Scenario(String name, String definition, String build, List<Metric
         {
             throw new IllegalArgumentException(rule, exception);
         }
+    }
+
+    /** Null unless the scenario is steady. */
+    private static String steadyCore(final String steady, final String cpus)
+    {
+        require(steady.matches("(?i)true|false|yes|no|on|off"), "steady must be true or false, not " + steady);
+        if (steady.matches("(?i)false|no|off"))
+        {
+            return null;
+        }
+        require(cpus.matches("[0-9]*"), "steady measures the speed of one core: name only one in cpus");
+        require(Shell.has("taskset"), "steady needs the command taskset: install util-linux");
+        return cpus.isEmpty() ? SpeedLog.lastCore() : cpus;
     }
 
     private static List<String> launcher(final String cpus)
@@ -167,7 +204,7 @@ public record Scenario(String name, String definition, String build, List<Metric
     {
         final String similar = SimilarNames.closest(key, KEYS);
         require(KEYS.contains(key), "the key '" + key + "' is unknown" +
-            (null == similar ? ": use " + String.join(", ", KEYS) : ".  Did you mean '" + similar + "'?"));
+            (null == similar ? ": see docs/reference/perf.md" : ".  Did you mean '" + similar + "'?"));
     }
 
     private static void require(final boolean isValid, final String message)

@@ -5,7 +5,7 @@ package io.perigee.perf.gate;
  */
 enum Verdict
 {
-    /** The change is smaller than the budget. */
+    /** Each metric is shown to be within its budget. */
     PASS(0),
     /** The candidate is worse, possibly by the whole budget. */
     REGRESSION(1),

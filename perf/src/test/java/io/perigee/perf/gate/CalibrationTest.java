@@ -86,7 +86,8 @@ class CalibrationTest
             return new Sample().with(Metric.P50, (10 + delayNs / 1000.0) * Math.exp(noise * random.nextGaussian()));
         };
         final Scenario scenario = new Scenario(
-            "synthetic", "{}", "", List.of(Metric.P50), load, (build, delayNs) -> new Sample().with(Metric.P50, 3));
+            "synthetic", "{}", "", List.of("p50"), Budgets.DEFAULT, null, load,
+            (build, delayNs) -> new Sample().with(Metric.P50, 3));
         Recording.open(file(), scenario, budget, JsonNodeFactory.instance.objectNode())
             .record(scenario, new Build("candidate", "", directory), count, new PrintWriter(Writer.nullWriter()));
         return new Recording(file());

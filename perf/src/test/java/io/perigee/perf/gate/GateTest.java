@@ -34,24 +34,49 @@ class GateTest
 
     @ParameterizedTest
     @CsvSource({
-        "P50, 1.0, PASS, 8", "P50, 0.5, PASS, 8", "P50, 1.07, PASS, 8", "P50, 1.11, REGRESSION, 14",
-        "THROUGHPUT, 2.0, PASS, 8", "THROUGHPUT, 0.905, PASS, 8", "THROUGHPUT, 0.89, REGRESSION, 14",
-        "CPU, 1.11, REGRESSION, 14", "P99, 1.4, PASS, 8", "P99, 1.6, REGRESSION, 8"})
-    void shouldJudgeEachMetricAgainstItsLimit(
-        final Metric metric, final double ratio, final Verdict verdict, final int pairCount)
+        "p50, 1.0, PASS, 10", "p50, 0.5, PASS, 10", "p50, 1.07, PASS, 10", "p50, 1.11, REGRESSION, 14",
+        "throughput, 2.0, PASS, 10", "throughput, 0.905, PASS, 10", "throughput, 0.89, REGRESSION, 14",
+        "cpu, 1.11, REGRESSION, 14", "p99, 1.39, REGRESSION, 14", "p99.9, 1.39, PASS, 10",
+        "p99.9, 1.6, REGRESSION, 14", "allocated, 1.11, REGRESSION, 14", "forces, 1.11, REGRESSION, 14"})
+    void shouldJudgeEachMetricAgainstItsOwnBudget(
+        final String kind, final double ratio, final Verdict verdict, final int pairCount)
     {
-        final Decision decision = new Gate(List.of(Metric.values()), BUDGET).decide(runs(metric, ratio, 0.001));
+        final Metric metric = Metric.STANDARD.get(Metric.KINDS.indexOf(kind));
+        final Decision decision =
+            new Gate(kinds(Metric.STANDARD), Budgets.DEFAULT.with("p99.9=50%")).decide(runs(metric, ratio, 0.001));
 
         assertEquals(verdict, decision.verdict());
         assertEquals(pairCount, decision.pairs().size());
-        assertEquals(Verdict.PASS == verdict ? List.of() : List.of(metric.label()),
-            decision.metricsWith(Verdict.REGRESSION));
+        assertEquals(Verdict.PASS == verdict ? List.of() : List.of(metric), decision.metricsWith(Verdict.REGRESSION));
+    }
+
+    @Test
+    void shouldPassNoNoisyTailAndSayWhatWouldDecideIt()
+    {
+        final Decision decision = gate(List.of(P99)).decide(runs(P99, 1, 0.5));
+        final GateReport report = new GateReport("s", "a", "b", decision);
+
+        assertEquals(Verdict.INCONCLUSIVE, decision.verdict());
+        assertTrue(report.annotation().matches("::error title=Performance gate INCONCLUSIVE::s: p99 varies by " +
+            "\\d+ %25 between .* would decide it, or budget.p99 = \\d\\d+%25\n"), report.annotation());
+    }
+
+    @Test
+    void shouldFindTheFirstAllocation()
+    {
+        for (final double bytes : new double[]{0, 16})
+        {
+            final Decision decision = gate(List.of(Metric.ALLOCATED)).decide((isBaselineFirst) ->
+                new Pair(new Sample().with(Metric.ALLOCATED, 0), new Sample().with(Metric.ALLOCATED, bytes)));
+
+            assertEquals(0 == bytes ? Verdict.PASS : Verdict.REGRESSION, decision.verdict());
+        }
     }
 
     @Test
     void shouldAlternateAndGiveUpAfterTwentyNoisyPairs()
     {
-        final Decision decision = new Gate(List.of(P50), BUDGET).decide(runs(P50, 1, 1));
+        final Decision decision = gate(List.of(P50)).decide(runs(P50, 1, 1));
 
         assertEquals(Verdict.INCONCLUSIVE, decision.verdict());
         assertEquals(".BC.BCB.CBC.BCB.CBC.BCB.CBC.", order.toString());
@@ -71,9 +96,9 @@ class GateTest
     void shouldNotDecideByOneDisturbedPair()
     {
         disturbance = 1.1;
-        assertEquals(Verdict.PASS, new Gate(List.of(P50), BUDGET).decide(runs(P50, 1.02, 0.001)).verdict());
+        assertEquals(Verdict.PASS, gate(List.of(P50)).decide(runs(P50, 1.02, 0.001)).verdict());
         disturbance = 0.4;
-        assertEquals(Verdict.REGRESSION, new Gate(List.of(P50, P99), BUDGET).decide(runs(P99, 3, 0.001)).verdict());
+        assertEquals(Verdict.REGRESSION, gate(List.of(P50, P99)).decide(runs(P99, 3, 0.001)).verdict());
     }
 
     @Test
@@ -85,46 +110,43 @@ class GateTest
     }
 
     @Test
-    void shouldGiveNoVerdictWhileTheControlMoves()
+    void shouldNameAMovingControlOnlyAsACauseOfNoise()
     {
         controlUs = (index) -> 5 + index;
-        for (final double ratio : new double[]{1, 2})
-        {
-            final Decision decision = new Gate(List.of(P50), BUDGET).decide(runs(P50, ratio, 0.001));
 
-            assertEquals(Verdict.INCONCLUSIVE, decision.verdict());
-            assertTrue(new GateReport("s", "a", "b", decision).table().contains("the control moved"));
-        }
-    }
-
-    @Test
-    void shouldTolerateOneOutlierOfTheControl()
-    {
-        controlUs = (index) -> 2 == index ? 50 : 5;
-        final Decision decision = new Gate(List.of(P50), BUDGET).decide(runs(P50, 2, 0.001));
-
-        assertEquals(Verdict.REGRESSION, decision.verdict());
-        assertEquals(8, decision.pairs().size());
+        assertEquals(Verdict.REGRESSION, gate(List.of(P50)).decide(runs(P50, 25, 0.001)).verdict());
+        assertTrue(new GateReport("s", "a", "b", gate(List.of(P50)).decide(runs(P50, 1, 1))).table()
+            .contains("the control moved"));
     }
 
     @Test
     void shouldReportRatioIntervalAndPlot()
     {
         final GateReport report =
-            new GateReport("s", "a", "b", new Gate(List.of(P50), BUDGET).decide(runs(P50, 1.21, 0.004)));
+            new GateReport("s", "a", "b", gate(List.of(P50)).decide(runs(P50, 1.21, 0.004)));
 
         final JsonNode p50 = report.json().at("/metrics/p50Us");
         assertEquals(1.21, p50.path("ratio").asDouble(), 0.005);
         assertTrue(1.19 < p50.path("low").asDouble() && p50.path("low").asDouble() < p50.path("ratio").asDouble());
         assertTrue(1.23 > p50.path("high").asDouble() && p50.path("high").asDouble() > p50.path("ratio").asDouble());
         assertEquals(12.1 / 5, p50.path("timesControl").asDouble(), 0.02);
-        assertEquals(8, report.json().path("pairs").size());
+        assertEquals(10, report.json().path("pairs").size());
         assertTrue(report.markdown().matches("(?s).*\nall +1\\.2\\d\\d +\\| {9}:[ =]{9}o.*"), report.markdown());
+    }
+
+    private static List<String> kinds(final List<Metric> metrics)
+    {
+        return metrics.stream().map(Metric::kind).toList();
+    }
+
+    private static Gate gate(final List<Metric> metrics)
+    {
+        return new Gate(kinds(metrics), Budgets.DEFAULT);
     }
 
     private double share(final Verdict verdict, final List<Metric> metrics, final double ratio, final double noise)
     {
-        final Gate gate = new Gate(metrics, BUDGET);
+        final Gate gate = gate(metrics);
         return IntStream.range(0, DECISIONS)
             .filter((i) -> verdict == gate.decide(runs(P50, ratio, noise)).verdict()).count() / (double)DECISIONS;
     }
@@ -154,7 +176,7 @@ class GateTest
             private Sample sample(final double factor)
             {
                 final Sample sample = new Sample();
-                for (final Metric metric : Metric.values())
+                for (final Metric metric : Metric.STANDARD)
                 {
                     final double value = 10 * Math.exp(noise * random.nextGaussian());
                     sample.with(metric, changed == metric ? factor * value : value);

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -26,7 +27,7 @@ class ScenarioTest
         "\"[p50, cpu]\""})
     void shouldReadMetricsInAnyForm(final String metrics) throws IOException
     {
-        assertEquals(List.of(Metric.P50, Metric.CPU), read("rig = ack\rMetrics = " + metrics + "\r").metrics());
+        assertEquals(List.of("p50", "cpu"), read("rig = ack\rMetrics = " + metrics + "\r").metrics());
     }
 
     @ParameterizedTest
@@ -43,6 +44,16 @@ class ScenarioTest
     {
         assertEquals("{\"command\":\"run\",\"metrics\":[\"p50\"],\"timeout\":60000}",
             read("timeout = 60000\nmetrics = [p50]\ncommand = run # it").definition());
+    }
+
+    @Test
+    void shouldReadABudgetForEachMetric() throws IOException
+    {
+        final Budgets budgets =
+            read("command = run\nbudget = 20%\nbudget.p99 = 50 %\nbudget.p99.9 = \"200%\"").budgets().with("cpu=5%");
+
+        assertEquals(List.of(0.2, 0.5, 2.0, 0.05),
+            Stream.of(Metric.P50, Metric.P99, Metric.P999, Metric.CPU).map(budgets::of).toList());
     }
 
     private Scenario read(final String text) throws IOException
