@@ -65,7 +65,8 @@ final class RequestCommand implements Callable<Integer>
             options.measure(UseCase.REQUESTS, runs, (load) -> load.rate(rate).sizeBytes((int)sizeBytes));
         for (final LoadResult result : series.passed())
         {
-            if (!result.json().path("replies").equals(result.json().path("requests")))
+            if (!result.json().path("replies").equals(result.json().path("requests")) ||
+                result.json().path("failures").asLong() > 0)
             {
                 throw new RunException("not every request has had a reply: " + result.json());
             }

@@ -181,7 +181,11 @@ final class Rig
         }
         if (Peer.CLUSTER == settings.peer() || Peer.ARCHIVE == settings.peer())
         {
-            // Aeron has one stream.
+            // Aeron has one stream, which gets the messages in flight of all producers.
+            if (settings.has(LoadFlag.SYNCHRONOUS))
+            {
+                settings.with(LoadFlag.SYNCHRONOUS, false).window(settings.get(LoadCount.PRODUCERS));
+            }
             Stream.of(LoadCount.TOPICS, LoadCount.PRODUCERS, LoadCount.THREADS).forEach((it) -> settings.with(it, 1));
         }
         if (Peer.CLUSTER == settings.peer())

@@ -2,7 +2,6 @@ package io.perigee.perf;
 
 import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.Workspace;
-import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
@@ -73,8 +72,8 @@ final class RocketMqRig
     private LoadResult run(final List<ChildProcess> servers)
     {
         settings.nameserver(HOST + ":" + port);
-        return settings.isOpenLoop() && settings.warmupNs() > 0 && 0 == settings.get(LoadCount.LATE_SUBSCRIBERS) ?
-            runAfterFullLoad(servers) : runLoad(settings, servers);
+        return settings.isOpenLoop() && settings.warmupNs() > 0 && !settings.has(LoadFlag.LATE_COUNTS) ?
+            runAfterFullLoad(servers) : runLoad(settings.with(LoadFlag.FULL_WARMUP, settings.isOpenLoop()), servers);
     }
 
     /** Only full load gets the code of these JVMs compiled, so a warm run at a rate measures the throughput first. */
@@ -83,13 +82,7 @@ final class RocketMqRig
         final LoadResult full = runLoad(LoadStep.combine(settings, List.of(
             new LoadStep(LoadSettings.MAX_RATE, settings.window()), new LoadStep(settings.rate(), settings.window()))),
             servers);
-        if (full.isFailed())
-        {
-            return full;
-        }
-        // The report of a workload has one load in each table.
-        return settings.has(LoadFlag.LATE_COUNTS) ?
-            full.step(1) : full.step(1).throughput(full.json().path("throughput").asDouble());
+        return full.isFailed() ? full : full.step(1).throughput(full.json().path("throughput").asDouble());
     }
 
     private LoadResult runLoad(final LoadSettings load, final List<ChildProcess> servers)

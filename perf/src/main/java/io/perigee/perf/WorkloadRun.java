@@ -48,6 +48,9 @@ final class WorkloadRun
         "--size", "messageSize", "--subscribers", "subscriptionsPerTopic", "--round-trip", "roundTrip"));
     private static final Set<String> OTHER_OPTIONS = Set.of("--target", "--set", "--row", "--role", "--runs", "--data",
         "--nameserver", "--jvm-options", "--quick", "--out", "--output");
+    /** The settings that all hosts must share, besides those of the load. */
+    private static final List<String> SHARED_KEYS =
+        List.of("rate", "window", "messages", "durationSeconds", "warmupSeconds", "api", "payloadFile");
     /** That of {@code perigee dev}. */
     private static final String HEAP = "-Xmx1g";
 
@@ -183,8 +186,9 @@ final class WorkloadRun
     {
         // The OpenMessaging Benchmark warms up for a minute.
         final long warmupNs = variant.has("testDurationMinutes") ? TimeUnit.MINUTES.toNanos(1) : DEFAULT_WARMUP_NS;
-        final Method defaults = new Method(warmupNs, DEFAULT_DURATION_NS, "");
         final List<LoadSettings> loads = variant.loads(options.nameserver());
+        final Method defaults =
+            new Method(loads.get(0).isRocketMq() ? RigOptions.ROCKETMQ_WARMUP_NS : warmupNs, DEFAULT_DURATION_NS, "");
         final List<RunSeries> all = new ArrayList<>();
         for (final LoadSettings load : loads)
         {
@@ -197,8 +201,7 @@ final class WorkloadRun
             }
             // Hosts meet only if they would send and expect the same.
             final String identity = BuildVersion.current() + settings.workload() + settings.toJson().retain(Stream
-                .concat(LoadDescription.LOAD_KEYS.stream(), Stream.of("rate", "durationSeconds", "warmupSeconds"))
-                .toList());
+                .concat(LoadDescription.LOAD_KEYS.stream(), SHARED_KEYS.stream()).toList());
             settings.with(LoadText.ROLE, workloadOptions.role())
                 .with(LoadText.MEETING_TOPIC, "perf-meeting-" + Integer.toHexString(identity.hashCode()));
             all.add(new RunSeries(settings, name + (1 == loads.size() ? "" : "-" + (all.size() + 1))));

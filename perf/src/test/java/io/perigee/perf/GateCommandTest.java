@@ -193,6 +193,10 @@ class GateCommandTest
         assertEquals(1, perf("gate", "--baseline", before, "--candidate", jmh("slow", 10, 80, 0)), out.toString());
         assertEquals(1, perf("gate", "--baseline", before, "--candidate", jmh("wasteful", 10, 100, 24)));
         assertEquals(2, perf("gate", "--baseline", before, "--candidate", jmh("few", 3, 100, 0)));
+        final String both = Files.readString(Path.of(before)).replaceAll("^.(.*).$", "[$1, $1]");
+        Files.writeString(directory.resolve("two.json"), both.replaceFirst("parse", "print"));
+        assertEquals(2, perf("gate", "--baseline", directory.resolve("two.json").toString(), "--candidate", before));
+        assertEquals(0, perf("gate", "--baseline", before, "--candidate", directory.resolve("two.json").toString()));
         assertEquals(GateOptions.USAGE, perf("gate", "--baseline", "pom.xml", "--candidate", before));
         assertTrue(out.toString().contains("worse in a.B.parse size=1 thrpt allocated"), out.toString());
         assertTrue(out.toString().contains("has only 3 pairs"), out.toString());

@@ -2,8 +2,7 @@ package io.perigee.perf.compare;
 
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.MedianInterval;
-
-import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The number that a row takes from a run.
@@ -29,8 +28,8 @@ public enum Figure
     HIGHEST_RATE("thousand messages/s", "/highestRate", 1e3),
     /** Of a mirror. */
     MEGABYTES("MB/s", "/throughput", 1e6),
-    /** At 1,000 messages a second. */
-    CORES("cores of the servers", "/serverCpuUs", 1e3),
+    /** At a rate. */
+    CORES("cores of the servers", "/serverCpuUs", 1e6),
     IDLE_CPU("% of a core", "/idleCpuPercent", 1),
     SERVER_CPU("CPU time of the broker per message, us", "/serverCpuUs", 1),
     FORCES("fsyncs per message", "/forcesPerMessage", 1),
@@ -72,7 +71,9 @@ public enum Figure
     /** Which side is ahead, if the interval of the ratio of the first to the second shows it. */
     public String verdict(final MedianInterval ratio, final String first, final String second)
     {
-        if (!ratio.hasInterval() || ratio.low() <= 1 && 1 <= ratio.high())
+        // Two sides that keep the same rate differ in its last digit.
+        final double tolerance = RATE == this ? LoadResult.RATE_TOLERANCE : 0;
+        if (!ratio.hasInterval() || ratio.low() <= 1 + tolerance && 1 - tolerance <= ratio.high())
         {
             return ratio.hasInterval() ? "no clear difference" : "too few runs";
         }
@@ -83,7 +84,13 @@ public enum Figure
     /** NaN if the run has not measured it. */
     public double of(final LoadResult result)
     {
-        return (ALLOCATED == this ? Stream.of("broker", "publisher", "subscriber") : Stream.of(""))
-            .mapToDouble((part) -> result.json().at(pointer + part).asDouble(Double.NaN)).sum() / unit;
+        final JsonNode json = result.json();
+        if (ALLOCATED == this)
+        {
+            // A run that ends at the acknowledgement has no subscriber.
+            return json.at(pointer + "broker").asDouble(Double.NaN) +
+                json.at(pointer + "publisher").asDouble(Double.NaN) + json.at(pointer + "subscriber").asDouble(0);
+        }
+        return json.at(pointer).asDouble(Double.NaN) * (CORES == this ? RATE.of(result) : 1) / unit;
     }
 }

@@ -10,6 +10,7 @@ final class Advice
 {
     /** In standard errors: the distance at which the last look decides four times in five. */
     private static final double DISTANCE = 3.7;
+    private static final long MAX_PERCENT = 999;
 
     private Advice()
     {
@@ -18,11 +19,12 @@ final class Advice
     static String of(final Decision decision, final Metric metric)
     {
         final int count = decision.pairs().size();
-        if (count < Gate.MIN_PAIRS)
-        {
-            return metric.label() + " has only " + count + " pairs: " + Gate.MIN_PAIRS + " or more would decide it";
-        }
         final double[] losses = Estimate.losses(decision.pairs(), metric);
+        final int least = Gate.leastPairs(decision.findings().size());
+        if (count < Gate.MIN_PAIRS || count < least && Arrays.stream(losses).allMatch((loss) -> loss > 0))
+        {
+            return metric.label() + " has only " + count + " pairs: " + least + " or more would decide it";
+        }
         final double loss = Math.max(0, Estimate.centre(losses));
         final double noise = noise(losses);
         final double margin = Math.max(loss, metric.loss(decision.limit(metric)) - loss);
@@ -42,7 +44,8 @@ final class Advice
 
     private static long percent(final Metric metric, final double loss, final double noise, final int pairCount)
     {
-        return (long)Math.ceil(100 * metric.budgetOf(loss + DISTANCE * noise / Math.sqrt(pairCount)));
+        final double budget = metric.budgetOf(loss + DISTANCE * noise / Math.sqrt(pairCount));
+        return Math.min(MAX_PERCENT, (long)Math.ceil(100 * budget));
     }
 
     /** The tests cap a pair but do not ignore it, so outliers count in part. */

@@ -31,7 +31,14 @@ record Decision(Budgets budgets, List<Finding> findings, List<Metric> unmatched,
         {
             return Verdict.REGRESSION;
         }
-        return metricsWith(Verdict.INCONCLUSIVE).isEmpty() ? Verdict.PASS : Verdict.INCONCLUSIVE;
+        return metricsWith(Verdict.INCONCLUSIVE).isEmpty() && vanished().isEmpty() ?
+            Verdict.PASS : Verdict.INCONCLUSIVE;
+    }
+
+    /** The metrics that only the baseline has. JMH leaves out a benchmark that throws, so they prevent a pass. */
+    List<Metric> vanished()
+    {
+        return unmatched.stream().filter(pairs.get(0).baseline()::has).toList();
     }
 
     List<Metric> metricsWith(final Verdict verdict)

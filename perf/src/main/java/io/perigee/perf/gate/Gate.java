@@ -39,6 +39,13 @@ final class Gate
         this.budgets = budgets;
     }
 
+    /** The pairs with which the last look can show a regression, however many metrics share its level. */
+    static int leastPairs(final int metricCount)
+    {
+        final double level = TOTAL_LEVEL - LOOKS.size() * EARLY_LEVEL;
+        return Math.max(MIN_PAIRS, (int)Math.ceil(Math.log(metricCount / level) / Math.log(2)));
+    }
+
     /** Take pairs in alternating order until a look is conclusive, or the last. */
     Decision decide(final Runs runs)
     {
@@ -69,7 +76,8 @@ final class Gate
                 restLevel -= EARLY_LEVEL;
                 final Decision decision = new Decision(budgets, List.copyOf(findings.values()),
                     metrics(pairs.get(0), false), pairs, new Control(controlsUs));
-                if (isLast || Verdict.INCONCLUSIVE != decision.verdict())
+                if (isLast || Verdict.REGRESSION == decision.verdict() ||
+                    decision.metricsWith(Verdict.INCONCLUSIVE).isEmpty())
                 {
                     return decision;
                 }

@@ -146,17 +146,28 @@ public final class GateReport
     private String reason()
     {
         final List<Metric> metrics = decision.metricsWith(decision.verdict());
-        final String reason = switch (decision.verdict())
+        final List<String> parts = new ArrayList<>(switch (decision.verdict())
         {
-            case PASS -> "each metric is shown to be within its budget";
+            case PASS -> List.of("each metric is shown to be within its budget");
             case REGRESSION ->
-                "the candidate is worse in " + labels(metrics) + ", and not shown to be within the budget";
-            case INCONCLUSIVE -> metrics.stream().map((metric) -> Advice.of(decision, metric))
-                .collect(Collectors.joining("; ")) + (decision.control().hasMoved(decision.budgets().general()) ?
-                "; the control moved too, so the machine has changed" : "");
-        };
-        return reason + (decision.unmatched().isEmpty() ? "" :
-            "; not compared, because only one side has them: " + labels(decision.unmatched()));
+                List.of("the candidate is worse in " + labels(metrics) + ", and not shown to be within the budget");
+            case INCONCLUSIVE -> metrics.stream().map((metric) -> Advice.of(decision, metric)).toList();
+        });
+        if (Verdict.INCONCLUSIVE == decision.verdict() && decision.control().hasMoved(decision.budgets().general()))
+        {
+            parts.add("the control moved too, so the machine has changed");
+        }
+        final List<Metric> vanished = decision.vanished();
+        if (!vanished.isEmpty())
+        {
+            parts.add("the candidate has no result for " + labels(vanished) + ", which has failed or was removed");
+        }
+        final List<Metric> added = decision.unmatched().stream().filter((it) -> !vanished.contains(it)).toList();
+        if (!added.isEmpty())
+        {
+            parts.add("new, and not judged: " + labels(added));
+        }
+        return String.join("; ", parts);
     }
 
     private static String labels(final List<Metric> metrics)

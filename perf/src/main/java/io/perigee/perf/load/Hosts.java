@@ -150,7 +150,7 @@ public final class Hosts implements AutoCloseable
         }
     }
 
-    /** Report the end until the other hosts have it too, and delete the topic if the first host cannot. */
+    /** Report the end for a while. The first host then deletes the topic, or another one if the first has died. */
     @Override
     public void close()
     {
@@ -163,7 +163,7 @@ public final class Hosts implements AutoCloseable
             {
                 final Deadline deadline = Deadline.after(END_TIMEOUT);
                 deadline.await(() -> poll() >= 0 && others().allMatch(Host::hasEnded) && 0 == index);
-                if (0 == index || !hosts[0].hasEnded())
+                if (0 == index || index > 0 && !hosts[0].hasEnded())
                 {
                     topic.delete();
                 }

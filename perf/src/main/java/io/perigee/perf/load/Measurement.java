@@ -5,6 +5,7 @@ import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.IntervalLog;
 import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
@@ -118,11 +119,13 @@ final class Measurement implements AutoCloseable
         {
             result.compilerCores(Math.max(0, compilerNs() - compilerBeforeNs) / (double)elapsedNs);
         }
-        if (servers.cpuNs() > 0 && sent > 0)
+        // The costs of a backlog belong to no sent message, and those of other hosts are unknown.
+        final boolean areCostsOfSent = sent > 0 && 0 == step.get(LoadCount.LATE_SUBSCRIBERS);
+        if (servers.cpuNs() > 0 && areCostsOfSent)
         {
             result.serverCpuUs(servers.cpuNs() / NANOS_PER_MICRO / sent);
         }
-        if (self.cpuNs() > 0 && sent > 0)
+        if (self.cpuNs() > 0 && areCostsOfSent && !step.hasSeveralHosts())
         {
             result.loadCpuUs(self.cpuNs() / NANOS_PER_MICRO / sent);
         }

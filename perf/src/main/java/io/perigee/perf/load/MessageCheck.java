@@ -10,19 +10,25 @@ import java.util.function.LongConsumer;
 
 /**
  * Checks that one subscription gets each message once, whole, from its topic, and in the order in which its producer
- * sent it to its stream. The payload is compared for the timed messages. Missing messages are counted by the conductor.
+ * sent it to its stream. The payload is compared for the timed messages, and one in 64 of the others. The conductor
+ * counts the missing messages.
  */
 final class MessageCheck implements LoadHandler
 {
+    private static final int PAYLOAD_PERIOD = 64;
+
     private final Traffic traffic;
     private final LongConsumer onTimed;
     private final int streamsPerTopic;
     /** Asynchronous sends of Apache's client overtake each other. */
     private final boolean isOrdered;
+    /** In RocketMQ's API the load chooses the queue of a key. The low-latency target checks that itself. */
+    private final boolean isQueueKnown;
     private final SeenNumbers[] seenByProducer;
     /** For each producer and stream, the lowest number that can come next. */
     private final long[][] minNumbers;
 
+    private long firstNs;
     private long received;
     private long duplicates;
     private long malformed;
@@ -34,6 +40,7 @@ final class MessageCheck implements LoadHandler
         this.onTimed = onTimed;
         streamsPerTopic = streamsPerTopic(settings);
         isOrdered = !settings.isRocketMq();
+        isQueueKnown = traffic.hasKeys() && (settings.isClassic() || settings.isRocketMq());
         seenByProducer = new SeenNumbers[settings.get(LoadCount.PRODUCERS) * settings.get(LoadCount.PUBLISHER_HOSTS)];
         Arrays.setAll(seenByProducer, (i) -> new SeenNumbers());
         minNumbers = new long[seenByProducer.length][traffic.topics() * streamsPerTopic];
@@ -61,9 +68,8 @@ final class MessageCheck implements LoadHandler
         final long sequence = buffer.getLong(offset + Traffic.SEQUENCE_OFFSET);
         final int producer = Traffic.producer(sequence);
         final long number = traffic.wantedBefore(Traffic.number(sequence));
-        final int streamInTopic = stream - traffic.topic(sequence) * streamsPerTopic;
-        if (producer >= seenByProducer.length || seenByProducer[producer].isTooFar(number) ||
-            streamInTopic < 0 || streamInTopic >= streamsPerTopic)
+
+        if (producer >= seenByProducer.length || seenByProducer[producer].isTooFar(number) || !fits(stream, sequence))
         {
             malformed++;
             return;
@@ -78,9 +84,21 @@ final class MessageCheck implements LoadHandler
         if (0 != intendedNs)
         {
             onTimed.accept(intendedNs);
-            malformed += traffic.hasPayload(buffer, offset, length) ? 0 : 1;
         }
-        received++;
+        if ((0 != intendedNs || 0 == number % PAYLOAD_PERIOD) && !traffic.hasPayload(buffer, offset, length))
+        {
+            malformed++;
+        }
+        if (0 == received++)
+        {
+            firstNs = System.nanoTime();
+        }
+    }
+
+    /** When the first message arrived. */
+    long firstNs()
+    {
+        return firstNs;
     }
 
     long received()
@@ -98,5 +116,11 @@ final class MessageCheck implements LoadHandler
     long malformed()
     {
         return malformed;
+    }
+
+    private boolean fits(final int stream, final long sequence)
+    {
+        final int inTopic = stream - traffic.topic(sequence) * streamsPerTopic;
+        return isQueueKnown ? inTopic == traffic.queue(sequence) : 0 <= inTopic && inTopic < streamsPerTopic;
     }
 }

@@ -17,8 +17,6 @@ final class Progress
     {
         /** 1 from then on. */
         CONNECTED(Math::min),
-        /** Warm-ups and measurements that a publisher has finished. */
-        LOADS_DONE(Math::min),
         SENT(Long::sum),
         /** Sent messages that each subscription must get. */
         WANTED(Long::sum),
@@ -28,9 +26,11 @@ final class Progress
         MAX_LATENESS_NS(Math::max),
         /** The achieved rate of the last schedule, in messages per 1,000 s. */
         MILLI_RATE(Long::sum),
+        /** Warm-ups and measurements that a publisher has finished. It publishes the counts before it. */
+        LOADS_DONE(Math::min),
         DUPLICATES(Long::sum),
         MALFORMED(Long::sum),
-        /** Messages that have arrived at every subscription. It comes last, because it publishes the counts before. */
+        /** Messages that have arrived at every subscription. It publishes the two counts before it. */
         RECEIVED(Math::min);
 
         static final List<Count> ALL = List.of(values());

@@ -68,6 +68,7 @@ final class PublisherLoop implements Runnable
     private LoadSettings nextStep;
     private Sampling sampling;
     private Schedule schedule;
+    private boolean isDense;
     private int window;
     private int turn;
     private long sent;
@@ -185,13 +186,17 @@ final class PublisherLoop implements Runnable
     {
         final long rate = step.isOpenLoop() ? step.rate() : LoadSettings.MAX_RATE;
         final boolean isBurst = settings.has(LoadFlag.BURST);
-        sampling = new Sampling(step);
+        // The first loads are at full load, whose timed messages other hosts must be able to return.
+        sampling = new Sampling(step.hasSeveralHosts() ? step.copy().rate(LoadSettings.MAX_RATE) : step);
         if (settings.workload().isTimed() && 0 == sent && step.warmupNs() > 0 && !settings.isRocketMq() && !isBurst)
         {
             warmUpQuickly();
         }
         window = windowOf(step);
-        load(isBurst ? LIGHT_RATE : rate, step.warmupNs(), 0);
+        final long fullNs = step.has(LoadFlag.FULL_WARMUP) && 0 == step.get(LoadCount.BACKLOG) ? step.warmupNs() : 0;
+        load(LoadSettings.MAX_RATE, fullNs, 0);
+        sampling = new Sampling(step);
+        load(isBurst ? LIGHT_RATE : rate, 0 == fullNs ? step.warmupNs() : fullNs / 10, 0);
         load(LoadSettings.MAX_RATE, 0, step.get(LoadCount.BACKLOG));
         progress.set(Count.LOADS_DONE, progress.get(Count.LOADS_DONE) + 1);
 
@@ -238,6 +243,7 @@ final class PublisherLoop implements Runnable
         // The loops take turns within the spacing of the whole load.
         final long startNs = System.nanoTime() + startInNs + index * TimeUnit.SECONDS.toNanos(1) / rate;
         schedule = new Schedule(startNs, Math.max(1, shareOf(rate)), settings.get(LoadCount.BURST_SIZE));
+        isDense = schedule.count(TIMER_SLACK_NS * 2) > settings.get(LoadCount.BURST_SIZE);
         maxLatenessNs = 0;
         final long begin = sent;
         final long end = durationNs > 0 ? begin + schedule.count(durationNs) : begin;
@@ -275,7 +281,8 @@ final class PublisherLoop implements Runnable
         final int workCount = (int)(sent - first) + poll();
         if (isSleeping && nowNs - dueNs < 0)
         {
-            LockSupport.parkNanos(dueNs - TIMER_SLACK_NS - System.nanoTime());
+            // Without time to sleep between two messages, this thread would hold a core.
+            LockSupport.parkNanos(Math.max(isDense ? 1 : 0, dueNs - TIMER_SLACK_NS - System.nanoTime()));
         }
         else
         {
@@ -369,7 +376,8 @@ final class PublisherLoop implements Runnable
 
     private void idle(final int workCount)
     {
-        if (!isSleeping)
+        // A sleep would prolong each round trip of a single thread that waits for its answers.
+        if (!isSleeping || 1 == window && 1 == loopCount)
         {
             idleStrategy.idle(workCount);
         }

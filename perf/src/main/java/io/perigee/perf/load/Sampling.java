@@ -1,6 +1,7 @@
 package io.perigee.perf.load;
 
 import io.perigee.perf.scenario.LoadCount;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadText;
 
@@ -32,8 +33,8 @@ final class Sampling
 
     private static int shift(final LoadSettings settings)
     {
-        final boolean isFullLoad =
-            settings.isOpenLoop() ? settings.rate() > MAX_FULLY_TIMED_RATE : settings.window() > 1 << FULL_LOAD_SHIFT;
+        final boolean isFullLoad = settings.isOpenLoop() ? settings.rate() > MAX_FULLY_TIMED_RATE :
+            settings.window() > 1 << FULL_LOAD_SHIFT && !settings.has(LoadFlag.SYNCHRONOUS);
         return isFullLoad && !settings.isRocketMq() ? FULL_LOAD_SHIFT : 0;
     }
 

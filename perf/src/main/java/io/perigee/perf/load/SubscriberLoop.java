@@ -10,6 +10,8 @@ import org.agrona.concurrent.IdleStrategy;
 
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
 /**
@@ -20,6 +22,8 @@ final class SubscriberLoop implements Runnable
     static final String THREAD_NAME = "perf-subscriber";
 
     private static final int POLL_LIMIT = 256;
+    /** Beside consumers with threads of their own, this one only counts, and leaves them the cores. */
+    private static final long THREADED_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final Progress progress = new Progress();
     private final int[] indexes;
@@ -31,7 +35,6 @@ final class SubscriberLoop implements Runnable
     private final boolean isPlaced;
 
     private long backlog;
-    private long firstMessageNs;
     private volatile long catchUpNs;
     private double directShare;
 
@@ -122,7 +125,10 @@ final class SubscriberLoop implements Runnable
 
     private int pollFirst(final int count)
     {
-        final long beforeNs = backlog > 0 && 0 == firstMessageNs ? System.nanoTime() : 0;
+        if (subscribers[0] instanceof ThreadedSubscriber)
+        {
+            LockSupport.parkNanos(THREADED_PAUSE_NS);
+        }
         int workCount = 0;
         for (int i = 0; i < count; i++)
         {
@@ -130,7 +136,6 @@ final class SubscriberLoop implements Runnable
         }
         if (0 < workCount)
         {
-            firstMessageNs = 0 == firstMessageNs ? beforeNs : firstMessageNs;
             publish();
         }
         return workCount;
@@ -149,7 +154,7 @@ final class SubscriberLoop implements Runnable
         }
         if (backlog > 0 && received >= backlog)
         {
-            catchUpNs = System.nanoTime() - firstMessageNs;
+            catchUpNs = Arrays.stream(checks).mapToLong((it) -> System.nanoTime() - it.firstNs()).max().orElseThrow();
             backlog = 0;
         }
         progress.set(Count.DUPLICATES, duplicates);

@@ -6,17 +6,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
- * A subscription whose consumers have threads of their own. The thread that polls it only counts, and sleeps to leave
- * them the cores.
+ * A subscription whose consumers have threads of their own. A poll only counts their messages.
  */
 final class ThreadedSubscriber implements LoadSubscriber
 {
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
-
     private final List<AutoCloseable> consumers = new ArrayList<>();
     private final UnsafeBuffer body = new UnsafeBuffer();
     private final LoadHandler handler;
@@ -70,19 +65,15 @@ final class ThreadedSubscriber implements LoadSubscriber
     }
 
     @Override
-    public int poll(final int limit)
+    public synchronized int poll(final int limit)
     {
         if (null != failure)
         {
             throw new RunException("a consumer failed: " + failure.getMessage(), failure);
         }
-        LockSupport.parkNanos(PAUSE_NS);
-        synchronized (this)
-        {
-            final int delivered = count;
-            count = 0;
-            return delivered;
-        }
+        final int delivered = count;
+        count = 0;
+        return delivered;
     }
 
     @Override

@@ -132,7 +132,8 @@ final class Traffic
 
     int key(final long sequence)
     {
-        return (int)(LoadCount.UNIQUE == keys ? inTopic(sequence) : inTopic(sequence) % keys);
+        return (int)(LoadCount.UNIQUE == keys ?
+            inTopic(sequence) + (producer(sequence) * GOLDEN_RATIO >>> 32) : inTopic(sequence) % keys);
     }
 
     int tag(final long sequence)

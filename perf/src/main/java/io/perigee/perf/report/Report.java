@@ -27,7 +27,8 @@ public final class Report
 {
     public static final String PAGE = "report.html";
 
-    private static final List<String> ENVIRONMENT_KEYS = List.of("version", "cpu", "cores", "jdk");
+    private static final List<String> ENVIRONMENT_KEYS =
+        List.of("version", "cpu", "cores", "jdk", "jvmFlags", "fileSystem");
 
     private final List<Results> sides;
     private final List<Section> sections = new ArrayList<>();

@@ -32,7 +32,9 @@ final class Warnings
             .forEach(warnings.sentences::add);
         warnings.add((run) -> 100 * (1 - number(run, "/achievedRate") / number(run, "/targetRate")),
             100 * LoadResult.RATE_TOLERANCE, "The rate was missed by up to %.1f %%%s. Latencies include the wait of " +
-            "the late messages; lower the rate, or use max to find the highest.");
+            "the late messages, but not those that were never sent; lower the rate, or use max to find the highest.");
+        warnings.add(Warnings::lagSeconds, 1,
+            "Subscribers fell up to %.0f s of messages behind%s, so they do not sustain this rate.");
         warnings.add((run) -> number(run, "/stolenCores"), MAX_WITHHELD_CORES,
             "The hypervisor withheld up to %.2f cores%s, which lengthens the tail; use a quieter machine.");
         warnings.add((run) -> number(run, "/throttledCores"), 0,
@@ -58,6 +60,13 @@ final class Warnings
             sentences.add(String.format(Locale.ROOT, format, Spread.of(above).max(),
                 1 == runs.size() ? "" : " in " + above.length + " of " + runs.size() + " runs"));
         }
+    }
+
+    /** A late subscription is meant to lag. */
+    private static double lagSeconds(final LoadResult run)
+    {
+        return run.json().has("backlog") ? 0 : run.json().path("timeline").valueStream()
+            .mapToDouble((interval) -> interval.path("lag").asDouble(0)).max().orElse(0) / number(run, "/achievedRate");
     }
 
     private static double number(final LoadResult run, final String pointer)

@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -131,9 +132,15 @@ public final class LoadDescription
         {
             node.put("useCase", settings.useCase().label());
         }
-        if (settings.has(LoadFlag.SYNCHRONOUS))
+        Stream.of(LoadFlag.SYNCHRONOUS, LoadFlag.IDEMPOTENT, LoadFlag.CLIENT_DEFAULTS, LoadFlag.LIVE, LoadFlag.MERGED,
+            LoadFlag.BURST, LoadFlag.SHARED_LINKS).filter(settings::has).forEach((flag) -> node.put(key(flag), true));
+        if (settings.silenceNs() > 0)
         {
-            node.put("synchronous", true);
+            node.put("silenceSeconds", settings.silenceNs() / NANOS_PER_SECOND);
+        }
+        if (!settings.get(LoadText.PAYLOAD_FILE).isEmpty())
+        {
+            node.put("payloadFile", Path.of(settings.get(LoadText.PAYLOAD_FILE)).getFileName().toString());
         }
         if (!settings.get(LoadText.JVM_FLAGS).isEmpty())
         {
@@ -141,9 +148,9 @@ public final class LoadDescription
         }
     }
 
-    private static String key(final LoadCount count)
+    private static String key(final Enum<?> constant)
     {
-        return Pattern.compile("_(.)").matcher(count.name().toLowerCase(Locale.ROOT))
+        return Pattern.compile("_(.)").matcher(constant.name().toLowerCase(Locale.ROOT))
             .replaceAll((letter) -> letter.group(1).toUpperCase(Locale.ROOT));
     }
 

@@ -17,6 +17,8 @@ public enum LoadFlag
     COLD,
     /** The warm-up is a light load. */
     BURST,
+    /** The warm-up is at full load, and a tenth of it at the rate follows. */
+    FULL_WARMUP,
     /** The load only fills the log, and the throughput is that of a mirror which copies it, in bytes. */
     MIRRORED,
     /** One thread runs each member of Aeron Cluster, which then survives no election. */

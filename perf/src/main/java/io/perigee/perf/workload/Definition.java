@@ -34,6 +34,10 @@ public final class Definition
     private static final int DEFAULT_WINDOW = 16_384;
     private static final int DEFAULT_SIZE_BYTES = 100;
     private static final String DEFAULT_RATE = "10k";
+    /** The OpenMessaging Benchmark's files ask for full load with this rate. */
+    private static final String UNREACHABLE_RATE = "10000000";
+    /** Clients with threads keep the bodies of their window in the heap. */
+    private static final int DEFAULT_WINDOW_BYTES = 128 << 20;
     private static final int DEFAULT_PAYLOADS = 1_000;
 
     private final Path file;
@@ -140,7 +144,9 @@ public final class Definition
             }
         }
         complete(settings);
-        return WorkloadKeys.steps(text("producerRate", DEFAULT_RATE), settings.window()).stream().distinct()
+        final String rates = text("producerRate", DEFAULT_RATE);
+        final boolean isBeyondReach = has("testDurationMinutes") && UNREACHABLE_RATE.equals(rates);
+        return WorkloadKeys.steps(isBeyondReach ? "max" : rates, settings.window()).stream().distinct()
             .map((step) -> settings.copy().rate(step.rate()).window(step.window()))
             .map((load) -> WorkloadRules.check(this, load)).toList();
     }
@@ -162,6 +168,11 @@ public final class Definition
     /** The defaults that depend on other keys. */
     private void complete(final LoadSettings settings)
     {
+        if (!has("window"))
+        {
+            settings.window(Math.max(settings.get(LoadCount.PRODUCERS),
+                Math.min(DEFAULT_WINDOW, DEFAULT_WINDOW_BYTES / settings.sizeBytes())));
+        }
         if (settings.get(LoadCount.BACKLOG) > 0 && !has("lateSubscriptions"))
         {
             settings.with(LoadCount.LATE_SUBSCRIBERS, settings.subscribers());

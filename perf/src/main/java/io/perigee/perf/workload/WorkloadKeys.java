@@ -31,7 +31,7 @@ import static io.perigee.perf.scenario.LoadCount.KEYS;
 
 /**
  * The keys of a workload, each with its effect on the settings of a run. They apply in the order of this table, so a
- * key can use the earlier ones. Those of the OpenMessaging Benchmark keep their names and meanings.
+ * key can use the earlier ones. Those of the OpenMessaging Benchmark keep their names.
  */
 public final class WorkloadKeys
 {
