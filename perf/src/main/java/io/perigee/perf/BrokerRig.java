@@ -122,6 +122,11 @@ final class BrokerRig implements AutoCloseable
     @Override
     public void close()
     {
+        // A clean stop of thousands of queues takes longer than a command has after Ctrl-C.
+        if (null == settings.during() || !settings.during().isOnLongLog())
+        {
+            cluster.kill();
+        }
         CloseHelper.closeAll(cluster, namespaces, () -> IoUtil.delete(slaveData.toFile(), true));
     }
 

@@ -12,6 +12,7 @@ import picocli.CommandLine.Spec;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
@@ -27,7 +28,9 @@ import java.util.concurrent.Callable;
         "       perigee perf diff [OPTIONS] FILE KEY=VALUE[,...] KEY=VALUE[,...]"},
     description = {
         "Compare two saved results, or two settings of a workload in turn.",
-        "A result is the directory of 'perf run --out'. Two settings run in 5 pairs, with the options of 'perf run'."},
+        "A result is the directory of 'perf run --out'. Two settings run in 5 pairs, with the options of 'perf run'.",
+        "Those replace keys of the file, whose defaults are sync flush, 10k messages per second and a window of " +
+            "16384; the defaults below are those of 'run e2e'."},
     footer = {
         "",
         "Examples: perigee perf diff before after",
@@ -35,8 +38,8 @@ import java.util.concurrent.Callable;
         "          perigee perf diff orders.yaml target=classic target=kafka --out results"})
 final class DiffCommand implements Callable<Integer>
 {
-    @Parameters(paramLabel = "ARGUMENT", arity = "2..3", hidden = true)
-    private List<String> arguments;
+    @Parameters(paramLabel = "ARGUMENT", arity = "0..*", hidden = true)
+    private List<String> arguments = new ArrayList<>();
 
     @Mixin
     private WorkloadOptions workloadOptions;
@@ -50,21 +53,20 @@ final class DiffCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        final Path first = TypedText.expandHome(arguments.get(0));
-        if (3 == arguments.size())
+        final List<Path> paths = arguments.stream().map(TypedText::expandHome).toList();
+        if (3 == paths.size())
         {
-            return new WorkloadRun(spec, options, workloadOptions, first).runInTurn(arguments.subList(1, 3));
+            return new WorkloadRun(spec, options, workloadOptions, paths.get(0)).runInTurn(arguments.subList(1, 3));
         }
-        final Path second = TypedText.expandHome(arguments.get(1));
-        if (arguments.get(1).contains("=") && !Files.exists(second) || spec.commandLine().getParseResult()
-            .matchedOptions().stream().anyMatch((option) -> !option.longestName().startsWith("--out")))
+        if (2 != paths.size() || arguments.get(1).contains("=") && !Files.exists(paths.get(1)) || spec.commandLine()
+            .getParseResult().matchedOptions().stream().anyMatch((option) -> !option.longestName().startsWith("--out")))
         {
             throw new ParameterException(spec.commandLine(), "name a workload and two settings, as in 'orders.yaml " +
                 "flush=sync flush=async', or two saved results with no other options than --out and -o");
         }
         options.checkReport();
         final Report report =
-            PerfCommand.checked(spec, () -> Report.ofSaved(Results.read(first), Results.read(second)));
+            PerfCommand.checked(spec, () -> Report.ofSaved(Results.read(paths.get(0)), Results.read(paths.get(1))));
         WorkloadRun.show(spec, options, report, report.json());
         return 0;
     }

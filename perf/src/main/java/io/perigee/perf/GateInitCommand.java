@@ -32,7 +32,8 @@ final class GateInitCommand implements Callable<Integer>
         List.of(SCENARIO, "perf/GateBenchmark.java", ".github/workflows/perf-gate.yml");
     private static final String SOURCE_VARIABLE = "${{ vars.PERIGEE_SOURCE }}";
 
-    @Parameters(paramLabel = "DIR", defaultValue = ".", description = "the root of the repository (default: .)")
+    @Parameters(paramLabel = "DIR", arity = "0..1", defaultValue = ".",
+        description = "the root of the repository (default: .)")
     private Path root;
 
     @Option(names = "--source", paramLabel = "URL",

@@ -102,8 +102,8 @@ final class Rig
         Runner.run(all, 0, runs, (series) ->
         {
             final LoadResult result = run(series);
-            System.err.println(
-                series.name() + " " + series.results().size() + "/" + runs + "  " + RigTable.oneLine(result));
+            System.err.println(series.name() + " " + series.results().size() + "/" + runs + "  " +
+                RigTable.oneLine(result).lines().findFirst().orElse("").replace("; it printed:", ""));
             return result;
         }, (round) -> round.stream().noneMatch((result) -> result.isFailed() && !result.hasBegun()));
 

@@ -139,7 +139,8 @@ abstract class RigCommand implements Callable<Integer>
         }
         catch (final IOException exception)
         {
-            throw new RunException("cannot create " + directory + ": " + exception.getMessage(), exception);
+            throw new RunException(
+                directory + " cannot be a directory: it is a file, or may not be written", exception);
         }
     }
 }

@@ -25,6 +25,7 @@ import java.util.Map;
     name = "run",
     mixinStandardHelpOptions = true,
     sortOptions = false,
+    abbreviateSynopsis = true,
     description = {
         "Run a workload file against Perigee or a peer.",
         "Options replace its keys. With a file the defaults are one run, sync flush, 10k messages per second and a " +

@@ -15,6 +15,7 @@ import io.perigee.perf.scenario.LoadText;
 import io.perigee.perf.workload.Definition;
 import io.perigee.server.terminal.BuildVersion;
 import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shutdown;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -22,7 +23,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.io.File;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,6 +54,7 @@ final class WorkloadRun
     /** The settings that all hosts must share, besides those of the load. */
     private static final List<String> SHARED_KEYS =
         List.of("rate", "window", "messages", "durationSeconds", "warmupSeconds", "api", "payloadFile");
+    private static final String LOG_NAME = "(run|first|second)(-\\d+)?(-run\\d+\\.hlog|\\.hgrm)";
     /** That of {@code perigee dev}. */
     private static final String HEAP = "-Xmx1g";
 
@@ -124,6 +128,7 @@ final class WorkloadRun
 
     private static int checkFailures(final Report report)
     {
+        Shutdown.check();
         if (!report.failures().isEmpty())
         {
             throw new RunException(String.join("; ", report.failures()));
@@ -160,7 +165,8 @@ final class WorkloadRun
         {
             throw new ParameterException(spec.commandLine(), "both settings need the same number of rates");
         }
-        RigCommand.makeDirectory(options.outDirectory());
+        prepareOut();
+        final long startMs = System.currentTimeMillis();
         final JvmFlags jvmFlags = new JvmFlags(options.jvmOptions());
         try (Workspace workspace = new Workspace())
         {
@@ -171,6 +177,20 @@ final class WorkloadRun
                 announce(titles, sides.get(0).get(step).settings(), runs);
                 rig.fill(sides.stream().map((side) -> side.get(step)).toList(), runs);
             }
+        }
+        catch (final RunException exception)
+        {
+            // After Ctrl-C the finished runs are still reported.
+            if (!Shutdown.isRequested() || sides.stream().anyMatch((side) -> side.get(0).results().isEmpty()))
+            {
+                throw exception;
+            }
+        }
+        if (null != options.outDirectory())
+        {
+            // The latency files of an earlier result must not lie beside the new one.
+            Stream.of(options.outDirectory().toFile().listFiles((parent, name) -> name.matches(LOG_NAME)))
+                .filter((file) -> file.lastModified() < startMs).forEach(File::delete);
         }
         final ObjectNode environment = Environment.describe(jvmFlags.common(), options.dataDirectory());
         return IntStream.range(0, sides.size()).mapToObj((i) ->
@@ -227,6 +247,16 @@ final class WorkloadRun
         require(!isOwnBroker || backlogBytes <= freeBytes, String.format(Locale.ROOT, "the backlog needs %,.1f GB, " +
             "and the disk has %,.1f GB free: lower it, or choose a larger disk with --data", backlogBytes / 1e9,
             freeBytes / 1e9));
+    }
+
+    private void prepareOut()
+    {
+        final Path out = options.outDirectory();
+        RigCommand.makeDirectory(out);
+        if (null != out && Files.exists(out.resolve(Report.PAGE)))
+        {
+            spec.commandLine().getErr().printf("this run replaces the result in %s; Ctrl-C keeps it%n", out).flush();
+        }
     }
 
     private void announce(final List<String> titles, final LoadSettings load, final int runs)

@@ -29,7 +29,7 @@ public final class PercentilePlot
         final Plot plot = new Plot(title,
             Plot.Axis.logarithmic("percentile", dots.stream().flatMap(List::stream).mapToDouble(Plot.Dot::x),
                 (tick) -> ONE_IN.contains(tick) ? LABELS.get(ONE_IN.indexOf(tick)) : null),
-            Plot.Axis.latencies("time", dots.stream().flatMap(List::stream).mapToDouble(Plot.Dot::y)));
+            Plot.Axis.latencies("log scale", dots.stream().flatMap(List::stream).mapToDouble(Plot.Dot::y)));
         for (int i = 0; i < sides.size(); i++)
         {
             plot.drawSide(i, false, sides.get(i), dots.get(i));

@@ -54,7 +54,7 @@ public final class Plot
     {
         /** A factor at both ends, wide enough that even a single value has a tick. */
         private static final double MARGIN = 1.6;
-        private static final double MAX_FINE_SPAN = 1e4;
+        private static final double MAX_FINE_SPAN = 1e5;
         private static final int MAX_LINEAR_TICKS = 8;
 
         public static Axis logarithmic(

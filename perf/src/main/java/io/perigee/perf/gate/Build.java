@@ -60,7 +60,7 @@ public record Build(String role, String label, Path directory)
         if (null == commit)
         {
             throw new IllegalArgumentException("git finds no commit '" + revision + "' in the repository of " +
-                directory.normalize() + ": fetch it, or name a directory");
+                directory.normalize() + ": commit or fetch it, or name a directory");
         }
         final Path root = workspace.newDirectory(null, "baseline");
         final String archive = workspace.newDirectory(null, "archive").resolve("tree.tar").toAbsolutePath().toString();

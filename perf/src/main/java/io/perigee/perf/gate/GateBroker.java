@@ -8,11 +8,13 @@ import io.perigee.perf.process.Workspace;
 import io.perigee.server.input.TextFile;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.ProcessCluster;
 import io.perigee.testkit.process.RunException;
 import org.agrona.CloseHelper;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
@@ -63,14 +65,14 @@ final class GateBroker implements AutoCloseable
             ProcessCluster.awaitReady(process);
             settingsText = text;
         }
-        before = BrokerMetrics.read(nameServer);
+        before = metrics();
         return nameServer;
     }
 
     /** Add the figures of all messages that were stored since the preparation. */
     void addTo(final Sample sample)
     {
-        final BrokerMetrics after = BrokerMetrics.read(nameServer);
+        final BrokerMetrics after = metrics();
         final ToDoubleFunction<String> growth = (name) -> after.sum(name, "") - before.sum(name, "");
         final double messages = growth.applyAsDouble("perigee_topic_stored_messages_total");
         sample.with(Metric.BYTES, growth.applyAsDouble("perigee_log_append_position_bytes") / messages)
@@ -89,6 +91,20 @@ final class GateBroker implements AutoCloseable
         process = null;
         workspace = null;
         settingsText = null;
+    }
+
+    private BrokerMetrics metrics()
+    {
+        try
+        {
+            return BrokerMetrics.read(nameServer);
+        }
+        catch (final RunException ex)
+        {
+            Deadline.after(Duration.ofSeconds(1)).await(() -> !process.isAlive());
+            checkAlive();
+            throw ex;
+        }
     }
 
     /** Files that include others count as different. */

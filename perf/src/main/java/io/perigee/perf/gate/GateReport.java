@@ -76,12 +76,15 @@ public final class GateReport
         decision.findings().forEach((finding) -> lines.add(
             cells(finding).stream().map((cell) -> cell.replaceAll("[|<\\[*`\\\\]", "\\\\$0"))
                 .collect(Collectors.joining(" | ", "| ", " |"))));
+        lines.addAll(List.of("", "A small *p worse* shows a loss. A small *p within* shows that it is below the limit.",
+            "", "<details><summary>All pairs</summary>"));
         estimates.forEach((metric, estimate) ->
         {
             lines.addAll(List.of("", "```text"));
             lines.addAll(PairPlot.lines(decision.pairs(), metric, estimate, decision.limit(metric)));
             lines.add("```");
         });
+        lines.addAll(List.of("", "</details>"));
         return String.join("\n", lines) + "\n";
     }
 
@@ -138,21 +141,23 @@ public final class GateReport
     private String runs()
     {
         final Control control = decision.control();
-        return decision.pairs().size() + " pairs; " + (control.p50sUs().isEmpty() ? "no control" :
-            String.format(Locale.ROOT, "control (raw Aeron echo) %s, later half %+.1f %%",
+        return decision.pairs().size() + " pairs" + (control.p50sUs().isEmpty() ? "" :
+            String.format(Locale.ROOT, "; control (raw Aeron echo) %s, later half %+.1f %%",
             Metric.P50.format(control.medianUs()), 100 * (control.ratio() - 1)));
     }
 
     private String reason()
     {
         final List<Metric> metrics = decision.metricsWith(decision.verdict());
-        final List<String> parts = new ArrayList<>(switch (decision.verdict())
+        final List<String> reasons = switch (decision.verdict())
         {
             case PASS -> List.of("each metric is shown to be within its budget");
-            case REGRESSION ->
-                List.of("the candidate is worse in " + labels(metrics) + ", and not shown to be within the budget");
+            case REGRESSION -> metrics.stream().map((metric) -> String.format(Locale.ROOT,
+                "the candidate is worse in %s by %.0f %%, with a budget of %.0f %%", metric.label(),
+                100 * Math.abs(estimates.get(metric).ratio() - 1), 100 * decision.budgets().of(metric))).toList();
             case INCONCLUSIVE -> metrics.stream().map((metric) -> Advice.of(decision, metric)).toList();
-        });
+        };
+        final List<String> parts = new ArrayList<>(reasons);
         if (Verdict.INCONCLUSIVE == decision.verdict() && decision.control().hasMoved(decision.budgets().general()))
         {
             parts.add("the control moved too, so the machine has changed");

@@ -16,6 +16,7 @@ import io.perigee.perf.scenario.UseCase;
 import io.perigee.perf.scenario.Workload;
 import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.RunException;
+import org.agrona.IoUtil;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -24,9 +25,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /**
  * Main class of the JVM that generates the load. It reads the settings file of one run, and writes {@code result.json}
@@ -62,8 +65,12 @@ public final class LoadProcess
         // After a signal the targets still delete their topics.
         Runtime.getRuntime().addShutdownHook(new Thread(() ->
         {
-            control.failed(new RunException("it was interrupted"));
+            control.failed(new RunException("its command was ended"));
             Deadline.after(CLOSE_TIMEOUT).await(isOver::get);
+            if (ParentWatch.hasParentEnded())
+            {
+                removeOrphans(settings);
+            }
         }));
         LoadResult result;
         try
@@ -75,13 +82,23 @@ public final class LoadProcess
             control.failed(exception);
             result = new LoadResult(settings.workload().label()).judge(control.failureText());
         }
-        finally
-        {
-            isOver.set(true);
-        }
         Files.writeString(
             settings.resultDirectory().resolve(RESULT_FILE), MAPPER.writeValueAsString(result.json()));
+        isOver.set(true);
         System.exit(0);
+    }
+
+    /** A command that was killed cannot end its servers, nor delete the directories of its workspace. */
+    private static void removeOrphans(final LoadSettings settings)
+    {
+        final List<ProcessHandle> servers =
+            settings.serverPids().stream().flatMap((pid) -> ProcessHandle.of(pid).stream()).toList();
+        servers.forEach(ProcessHandle::destroyForcibly);
+        Deadline.after(Duration.ofSeconds(1)).await(() -> servers.stream().noneMatch(ProcessHandle::isAlive));
+        Stream.of(settings.dataDirectory(), settings.resultDirectory().getParent(),
+            Path.of(settings.aeronDirectory()).getParent())
+            .filter((directory) -> null != directory && directory.toFile().getName().startsWith("perigee-perf"))
+            .forEach((directory) -> IoUtil.delete(directory.toFile(), true));
     }
 
     private static LoadResult run(final LoadSettings settings, final LoadControl control)

@@ -109,7 +109,7 @@ final class MeetingTopic implements AutoCloseable, MessageHandler
 
     void delete()
     {
-        PerigeeTarget.deleteAll(client, name::equals);
+        PerigeeTarget.deleteAll(client, name);
     }
 
     @Override

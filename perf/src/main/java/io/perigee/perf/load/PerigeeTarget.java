@@ -62,6 +62,8 @@ class PerigeeTarget implements LoadTarget
     private final String brokerDriverDirectory;
     private final BrokerFigures figures;
 
+    private boolean hasTopics;
+
     PerigeeTarget(final LoadSettings settings)
     {
         this.settings = settings;
@@ -75,6 +77,7 @@ class PerigeeTarget implements LoadTarget
             for (int i = 0; i < traffic.topics(); i++)
             {
                 admin.createTopic(topic(i), traffic.queues());
+                hasTopics = true;
             }
             for (int i = 0; Disturbance.TOPICS == settings.during() && i < MORE_TOPICS; i++)
             {
@@ -124,9 +127,10 @@ class PerigeeTarget implements LoadTarget
         }
     }
 
-    /** Delete groups and topics. A group can keep a member for a moment after its close. */
-    static void deleteAll(final PerigeeClient client, final Predicate<String> isMeant)
+    /** Delete the groups and topics whose names have a part. A group can keep a member for a moment after its close. */
+    static void deleteAll(final PerigeeClient client, final String namePart)
     {
+        final Predicate<String> isMeant = (name) -> name.contains(namePart);
         final MutableReference<PerigeeException> failure = new MutableReference<>();
         final boolean isDone = Deadline.after(DELETE_TIMEOUT).await(() ->
         {
@@ -145,7 +149,7 @@ class PerigeeTarget implements LoadTarget
         });
         if (!isDone)
         {
-            System.out.println(RunWatch.PROGRESS + "delete the topics and groups perf-* that are left, because " +
+            System.out.println(RunWatch.PROGRESS + "the topics and groups " + namePart + "* are left, because " +
                 failure.get().getMessage());
         }
     }
@@ -320,8 +324,8 @@ class PerigeeTarget implements LoadTarget
         {
             throw new RunException(Publisher.MESSAGE_TOO_LARGE == result ?
                 "a message is too long: the broker takes " + publisher.maxMessageLengthBytes() + " bytes" :
-                "the publisher has lost its session or topic: result " + result + ", " + publisher.fault() + ", " +
-                publisher.lastSessionEnd());
+                "the broker has ended, is not reached, or has lost the topic: " + publisher.fault().label() + " " +
+                publisher.fault().sentence());
         }
         return result > 0;
     }
@@ -351,9 +355,9 @@ class PerigeeTarget implements LoadTarget
     /** The data of a broker that the rig has started is deleted with its directory. */
     private void release()
     {
-        if (null == server && settings.serverPids().isEmpty())
+        if (hasTopics && null == server && settings.serverPids().isEmpty())
         {
-            deleteAll(client, (name) -> name.contains(topic));
+            deleteAll(client, topic);
         }
         CloseHelper.quietCloseAll(client, server);
     }

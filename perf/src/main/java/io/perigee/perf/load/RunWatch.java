@@ -2,7 +2,7 @@ package io.perigee.perf.load;
 
 import io.perigee.perf.load.LoadControl.Phase;
 import io.perigee.perf.load.Progress.Count;
-import io.perigee.perf.scenario.LoadCount;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.testkit.process.RunException;
 
@@ -27,28 +27,30 @@ public final class RunWatch
     private final LoadControl control;
     private final List<ProcessHandle> servers;
     private final File data;
-    private final long plannedNs;
+    private final LoadSettings settings;
     private final boolean isLong;
 
     private long nextCheckNs = System.nanoTime();
     private long printedNs = nextCheckNs;
     private long printedCount;
-    private long connectedNs = nextCheckNs;
+    private Phase phase = Phase.CONNECT;
+    private long phaseNs = nextCheckNs;
 
     RunWatch(final LoadSettings settings, final LoadControl control)
     {
         this.control = control;
         servers = settings.serverPids().stream().flatMap((pid) -> ProcessHandle.of(pid).stream()).toList();
         data = settings.dataDirectory().toFile();
-        plannedNs = settings.warmupNs() + settings.durationNs();
-        isLong = plannedNs > LONG_RUN_NS || settings.get(LoadCount.LATE_SUBSCRIBERS) > 0;
+        this.settings = settings;
+        isLong = settings.warmupNs() + settings.durationNs() > LONG_RUN_NS || settings.has(LoadFlag.LATE_COUNTS);
     }
 
     void check(final long nowNs)
     {
-        if (Phase.CONNECT == control.phase())
+        if (phase != control.phase())
         {
-            connectedNs = nowNs;
+            phase = control.phase();
+            phaseNs = nowNs;
         }
         if (nowNs - nextCheckNs < 0)
         {
@@ -68,7 +70,7 @@ public final class RunWatch
                 control.ofPublishers(Count.SETTLED) + " messages: shorten the run, lower its rate, set a retention, " +
                 "or choose a larger disk with --data");
         }
-        if (isLong && nowNs - printedNs >= PROGRESS_NS)
+        if ((isLong || Phase.CONNECT == phase) && nowNs - printedNs >= PROGRESS_NS)
         {
             print(nowNs);
         }
@@ -77,10 +79,13 @@ public final class RunWatch
     private void print(final long nowNs)
     {
         final long count = control.ofPublishers(Count.SETTLED);
-        System.out.printf(Locale.ROOT, "%s%-7s  %d of %d s  %,.0f stored/s  lag %,d%n", PROGRESS,
-            control.phase().name().toLowerCase(Locale.ROOT), TimeUnit.NANOSECONDS.toSeconds(nowNs - connectedNs),
-            TimeUnit.NANOSECONDS.toSeconds(plannedNs), 1e9 * (count - printedCount) / (nowNs - printedNs),
-            Math.max(0, control.lag()));
+        final long seconds = TimeUnit.NANOSECONDS.toSeconds(nowNs - phaseNs);
+        final long planned =
+            TimeUnit.NANOSECONDS.toSeconds(Phase.MEASURE == phase ? settings.durationNs() : settings.warmupNs());
+        System.out.printf(Locale.ROOT, "%s%-7s  %d%s s  %,.0f stored/s  lag %,d%n", PROGRESS,
+            phase.name().toLowerCase(Locale.ROOT), seconds,
+            Phase.CONNECT == phase || seconds > planned ? "" : " of " + planned,
+            1e9 * (count - printedCount) / (nowNs - printedNs), Math.max(0, control.lag()));
         printedNs = nowNs;
         printedCount = count;
     }

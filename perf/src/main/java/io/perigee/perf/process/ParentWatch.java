@@ -7,8 +7,15 @@ import java.io.IOException;
  */
 public final class ParentWatch
 {
+    private static volatile boolean hasParentEnded;
+
     private ParentWatch()
     {
+    }
+
+    public static boolean hasParentEnded()
+    {
+        return hasParentEnded;
     }
 
     public static void start()
@@ -31,6 +38,7 @@ public final class ParentWatch
         {
             // The parent has ended.
         }
+        hasParentEnded = true;
         System.exit(1);
     }
 }

@@ -24,6 +24,11 @@ import static io.perigee.perf.compare.Plot.escape;
  */
 final class Page
 {
+    /** The event that ends each stage of Perigee. */
+    private static final Map<String, String> STAGES = Map.of("received", "read by the broker", "appended", "in the log",
+        "durable", "on the disk", "committed", "committed", "dispatched", "in its queue", "sent", "sent to a consumer",
+        "delivered", "read by the consumer", "handled", "handled");
+
     private final StringBuilder html = new StringBuilder();
     private final Report report;
 
@@ -53,13 +58,12 @@ final class Page
     private void addSection(final Section section)
     {
         element("h2", section.load());
-        report.warnings(section).forEach((text) -> html.append("<p class='warning'>" + escape(text) + "</p>\n"));
-        if (section.figures().isEmpty())
+        if (!section.figures().isEmpty())
         {
-            return;
+            addTable("figures", section.table());
+            element("p", section.caption());
         }
-        addTable("figures", section.table());
-        element("p", section.caption());
+        report.warnings(section).forEach((text) -> html.append("<p class='warning'>" + escape(text) + "</p>\n"));
         html.append("<div class='plots'>\n");
         if (section.figures().contains(Figure.P50))
         {
@@ -100,7 +104,7 @@ final class Page
         final DoubleStream values = all.stream().mapToDouble(Plot.Dot::y);
         final Plot plot = new Plot(title, Plot.Axis.linear("seconds", all.stream().mapToDouble(Plot.Dot::x)),
             curves[1].startsWith("/latency") ?
-                Plot.Axis.latencies("time", values) : Plot.Axis.linear("messages", values));
+                Plot.Axis.latencies("log scale", values) : Plot.Axis.linear("messages", values));
         final int count = curves.length / 2;
         for (int i = 0; i < dots.size(); i++)
         {
@@ -122,12 +126,14 @@ final class Page
         section.runs().stream().flatMap(List::stream)
             .flatMap((run) -> run.json().path("stagesUs").propertyNames().stream()).distinct()
             .filter((stage) -> stage.matches("\\w+") && !"broker".equals(stage))
-            .forEach((stage) -> bars.add(Map.entry(stage, "/stagesUs/" + stage + "/p50")));
+            .forEach((stage) ->
+                bars.add(Map.entry(STAGES.getOrDefault(stage, stage), "/stagesUs/" + stage + "/p50")));
         bars.add(Map.entry("whole way to the acknowledgement", "/ackLatencyUs/p50"));
         bars.add(Map.entry("whole way", "/latencyUs/p50"));
         addBars(section, "Latency by stage",
             "The bars show the p50. Only Perigee reports stages, for a sample of the messages; each starts where the " +
-            "one before ends. Percentiles of stages do not add up.", bars);
+            "one before ends. With async flush no message waits for the disk. " +
+            "Percentiles of stages do not add up.", bars);
     }
 
     /** @param bars a name and the pointer of a time in microseconds for each. A p50 is shown with its p99. */
@@ -142,25 +148,31 @@ final class Page
             return;
         }
         element("h3", title);
-        html.append("<table class='bars'>\n");
+        html.append("<div class='wide'><table class='bars'>\n");
         for (final Map.Entry<String, String> bar : bars)
         {
+            String label = escape(bar.getKey());
             for (int i = 0; i < runs.size(); i++)
             {
                 final double value = median(runs.get(i), bar.getValue());
-                final String tail = !bar.getValue().endsWith("/p50") ? "" : ", p99 " +
-                    ComparisonTable.number(median(runs.get(i), bar.getValue().replace("/p50", "/p99"))) + " us";
+                final String text = !bar.getValue().endsWith("/p50") ? time(value) : "p50 " + time(value) + ", p99 " +
+                    time(median(runs.get(i), bar.getValue().replace("/p50", "/p99")));
                 if (Double.isFinite(value))
                 {
                     html.append(String.format(Locale.ROOT, "<tr><th>%s</th><td>%s</td><td><div class='side%d' " +
-                        "style='width:%.1f%%'></div></td><td>%s us%s</td></tr>%n", escape(bar.getKey()),
-                        1 == runs.size() ? "" : escape(section.sides().get(i)), i, 100 * value / max,
-                        ComparisonTable.number(value), tail));
+                        "style='width:%.1f%%'></div></td><td>%s</td></tr>%n", label,
+                        1 == runs.size() ? "" : escape(section.sides().get(i)), i, 100 * value / max, text));
+                    label = "";
                 }
             }
         }
-        html.append("</table>\n");
+        html.append("</table></div>\n");
         element("p", caption);
+    }
+
+    private static String time(final double micros)
+    {
+        return micros < 1_000 ? ComparisonTable.number(micros) + " us" : ComparisonTable.number(micros / 1_000) + " ms";
     }
 
     private static double median(final List<LoadResult> runs, final String pointer)

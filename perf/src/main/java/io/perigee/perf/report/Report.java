@@ -30,6 +30,11 @@ public final class Report
     private static final List<String> ENVIRONMENT_KEYS =
         List.of("version", "cpu", "cores", "jdk", "jvmFlags", "fileSystem");
 
+    /** The keys of a workload for those settings that have other names. */
+    private static final Map<String, String> KEY_NAMES = Map.of("size", "messageSize", "queues", "partitionsPerTopic",
+        "producers", "producersPerTopic", "subscribers", "subscriptionsPerTopic", "consumers",
+        "consumerPerSubscription", "peer", "target");
+
     private final List<Results> sides;
     private final List<Section> sections = new ArrayList<>();
     private final boolean isPaired;
@@ -219,7 +224,7 @@ public final class Report
                 sides.stream().map((side) -> part.apply(side).path(key).asString("default")).distinct().toList();
             if (values.size() > 1)
             {
-                differences.add(key + " " + String.join(" against ", values));
+                differences.add(KEY_NAMES.getOrDefault(key, key) + " " + String.join(" against ", values));
             }
         }
         return differences;

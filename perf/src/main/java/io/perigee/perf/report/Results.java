@@ -36,6 +36,10 @@ public record Results(String title, JsonNode json)
     {
         final Path file = Files.isDirectory(path) ? path.resolve(FILE) : path;
         final String sentence = file + " has no runs: name a directory that 'perf run --out' has written";
+        if (!Files.exists(file) && Files.exists(path.resolve("first.json")))
+        {
+            throw new IllegalArgumentException(path + " has two results: name its first.json or second.json");
+        }
         try
         {
             final Results results =
@@ -73,8 +77,9 @@ public record Results(String title, JsonNode json)
     {
         final JsonNode settings = run.json().path("settings");
         final long rate = settings.path("rate").asLong(run.json().path("targetRate").asLong(0));
-        final String load = rate > 0 ? String.format(Locale.ROOT, "%,d messages/s", rate) :
+        final String full = settings.has("synchronous") ? "synchronous sends" :
             String.format(Locale.ROOT, "full load, window %,d", settings.path("window").asLong(0));
+        final String load = rate > 0 ? String.format(Locale.ROOT, "%,d messages/s", rate) : full;
         return load + (settings.has("during") ? ", during " + settings.path("during").asString("") : "");
     }
 }

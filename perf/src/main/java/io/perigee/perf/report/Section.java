@@ -9,6 +9,7 @@ import io.perigee.perf.scenario.Spread;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /**
@@ -21,6 +22,7 @@ import java.util.stream.IntStream;
  */
 record Section(String load, List<String> sides, List<List<LoadResult>> allRuns, boolean isPaired)
 {
+    private static final double MICROS_PER_MILLI = 1_000;
     private static final List<Figure> FIGURES = List.of(Figure.RATE, Figure.FULL_RATE, Figure.CATCH_UP, Figure.P50,
         Figure.P90, Figure.P99, Figure.P999, Figure.P9999, Figure.MAX, Figure.ACK_P50, Figure.ACK_P99,
         Figure.SERVER_CPU, Figure.LOAD_CPU, Figure.LOG_BYTES, Figure.FORCES);
@@ -67,11 +69,15 @@ record Section(String load, List<String> sides, List<List<LoadResult>> allRuns, 
         final List<List<String>> lines = new ArrayList<>();
         lines.add(new ArrayList<>(List.of("")));
         lines.get(0).addAll(sides);
-        lines.get(0).addAll(isTwoSided ? List.of("second / first", "") : List.of());
+        lines.get(0).addAll(isTwoSided ? List.of("right / left", "") : List.of());
         for (final Figure figure : figures())
         {
-            final List<String> cells = new ArrayList<>(List.of(figure.title()));
+            final boolean isInMs = figure.title().endsWith(", us") && IntStream.range(0, sides.size())
+                .noneMatch((i) -> Spread.of(values(i, figure)).median() < MICROS_PER_MILLI);
+            final List<String> cells = new ArrayList<>();
+            cells.add(isInMs ? figure.title().replace(", us", ", ms") : figure.title());
             IntStream.range(0, sides.size()).mapToObj((i) -> values(i, figure))
+                .map((values) -> DoubleStream.of(values).map((it) -> isInMs ? it / MICROS_PER_MILLI : it).toArray())
                 .forEach((values) -> cells.add(0 == values.length ? "-" : ComparisonTable.spread(Spread.of(values))));
             final MedianInterval ratio = ratio(figure);
             if (isTwoSided)

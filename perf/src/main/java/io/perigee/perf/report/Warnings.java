@@ -13,9 +13,10 @@ import java.util.function.ToDoubleFunction;
  */
 final class Warnings
 {
+    private static final double MAX_MISSED_PERCENT = 1;
     private static final double MAX_WITHHELD_CORES = 0.05;
     private static final double MAX_COMPILER_CORES = 0.1;
-    private static final double MAX_HOST_PAUSE_US = 5_000;
+    private static final double MAX_HOST_PAUSE_MS = 2;
 
     private final List<String> sentences = new ArrayList<>();
     private final List<LoadResult> runs;
@@ -31,7 +32,7 @@ final class Warnings
         runs.stream().filter(LoadResult::isBroken).map((run) -> "A run failed: " + run.failure()).distinct()
             .forEach(warnings.sentences::add);
         warnings.add((run) -> 100 * (1 - number(run, "/achievedRate") / number(run, "/targetRate")),
-            100 * LoadResult.RATE_TOLERANCE, "The rate was missed by up to %.1f %%%s. Latencies include the wait of " +
+            MAX_MISSED_PERCENT, "The rate was missed by up to %.1f %%%s. Latencies include the wait of " +
             "the late messages, but not those that were never sent; lower the rate, or use max to find the highest.");
         warnings.add(Warnings::lagSeconds, 1,
             "Subscribers fell up to %.0f s of messages behind%s, so they do not sustain this rate.");
@@ -41,8 +42,8 @@ final class Warnings
             "A CPU quota withheld up to %.2f cores%s; raise or remove it.");
         warnings.add((run) -> number(run, "/compilerCores"), MAX_COMPILER_CORES,
             "The JIT compilers were still busy, with up to %.2f cores%s; lengthen the warm-up.");
-        warnings.add((run) -> number(run, "/hostPauseUs/p999") / 1_000, MAX_HOST_PAUSE_US / 1_000,
-            "A thread that only sleeps woke up to %.0f ms late at its p99.9%s, so the machine sets the tail.");
+        warnings.add(Warnings::hostPauseMs, MAX_HOST_PAUSE_MS,
+            "A thread that only sleeps woke up to %.0f ms late at its p99.9%s, which explains much of the tail.");
         if (runs.stream().anyMatch((run) -> run.json().has("throughput") && run.json().has("latencyUs") &&
             number(run, "/settings/window") > 1 && !run.json().at("/settings/synchronous").asBoolean(false)))
         {
@@ -60,6 +61,13 @@ final class Warnings
             sentences.add(String.format(Locale.ROOT, format, Spread.of(above).max(),
                 1 == runs.size() ? "" : " in " + above.length + " of " + runs.size() + " runs"));
         }
+    }
+
+    /** 0 if the pauses are short beside the tail. */
+    private static double hostPauseMs(final LoadResult run)
+    {
+        final double pauseUs = number(run, "/hostPauseUs/p999");
+        return 3 * pauseUs >= number(run, "/latencyUs/p999") ? pauseUs / 1_000 : 0;
     }
 
     /** A late subscription is meant to lag. */

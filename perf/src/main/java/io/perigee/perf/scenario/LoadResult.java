@@ -339,7 +339,8 @@ public final class LoadResult
         }
         if (0 != json.path("malformed").asLong() + json.path("duplicates").asLong())
         {
-            return "messages arrived twice, out of order or changed";
+            return json.path("duplicates").asLong() + " messages arrived twice or out of order, and " +
+                json.path("malformed").asLong() + " were changed or foreign";
         }
 
         final double target = json.path("targetRate").asDouble();

@@ -140,7 +140,9 @@ public final class Definition
             }
             catch (final IllegalArgumentException ex)
             {
-                throw new IllegalArgumentException(values.get(key).place + ": " + key + ": " + ex.getMessage(), ex);
+                final String place = values.get(key).place;
+                throw new IllegalArgumentException(place + (place.startsWith("--") ? "" : ": " + key) + ": " +
+                    ex.getMessage(), ex);
             }
         }
         complete(settings);

@@ -251,6 +251,8 @@ public final class WorkloadKeys
 
     private static long count(final String text, final long min, final long max)
     {
+        require(!text.strip().matches("[1-9][0-9]{0,2}\\.000"),
+            "'" + text.strip() + "' can mean a thousand times more or less: write it without the dot");
         final long value = Quantity.count(text);
         require(min <= value && value <= max,
             String.format(Locale.ROOT, "it must be %,d to %,d, not %s", min, max, text.strip()));

@@ -69,7 +69,7 @@ class ReportTest
 
         assertHas(assertThrows(IllegalArgumentException.class,
             () -> Report.ofSaved(first, results("b", settings.copy().sizeBytes(99).rate(7), 1))).getMessage(),
-            "different workloads (size 200 against 99; 5,000 messages/s against 7 messages/s)");
+            "different workloads (messageSize 200 against 99; 5,000 messages/s against 7 messages/s)");
 
         final Results second = results("b", settings.copy().flush("async"), 1);
         ((ObjectNode)second.json()).putObject("environment").put("version", "0.4.0");

@@ -101,6 +101,7 @@ class WorkloadFileTest
         topics: 1000000                           | it must be 1 to 10,000
         topics: 5000                              | has 5,001 consumers and producers, and the limit is 1,900
         topics: 100\\npartitionsPerTopic: 1000     | has 100,000 queues
+        producerRate: 5.000                       | write it without the dot
         messageSize: 8                            | from 16 bytes to 4MiB
         payloadFile: none.data                    | the payloadFile 'none.data' is not beside the workload
         payloadFile: payload/kilobyte.data\\nmessageSize: 2k | has 1024 bytes, but a message has 2048

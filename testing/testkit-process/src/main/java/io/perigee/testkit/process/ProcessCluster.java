@@ -82,6 +82,12 @@ public final class ProcessCluster implements AutoCloseable
         CloseHelper.close(process);
     }
 
+    /** End all processes at once, if nothing needs their data. */
+    public void kill()
+    {
+        processes.forEach(ChildProcess::kill);
+    }
+
     public void checkAlive()
     {
         processes.forEach(ChildProcess::checkAlive);
