@@ -8,7 +8,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,6 +24,9 @@ class RecordedNoiseTest
         .map((pair) -> new Pair(Sample.of(pair.path("baseline")), Sample.of(pair.path("candidate")))).toList();
     private final SplittableRandom random = new SplittableRandom(1);
 
+    private boolean isInOrder;
+    private int next;
+
     @ParameterizedTest
     @ValueSource(strings = {"p50", "p99", "p99.9", "throughput", "cpu", "allocated", "bytes", "forces"})
     void shouldRarelyPassALossOfTheBudgetOrFailAnUnchangedBuild(final String kind)
@@ -36,6 +38,16 @@ class RecordedNoiseTest
         final double failed = share(gate, Verdict.REGRESSION, metric, 1);
 
         assertTrue(passed <= 0.01 && failed <= 0.01, kind + ": " + passed + " passed, " + failed + " failed");
+    }
+
+    /** Drawn pairs are independent and symmetric, as the tests assume. Those in their own order need not be. */
+    @ParameterizedTest
+    @ValueSource(strings = {"p50", "p99", "p99.9", "throughput", "cpu", "allocated", "bytes", "forces"})
+    void shouldKeepThePromisesInTheRecordedOrderToo(final String kind)
+    {
+        isInOrder = true;
+
+        shouldRarelyPassALossOfTheBudgetOrFailAnUnchangedBuild(kind);
     }
 
     @Test
@@ -53,9 +65,9 @@ class RecordedNoiseTest
             @Override
             public Pair nextPair(final boolean isBaselineFirst)
             {
-                // Either run of a recorded pair can play the candidate.
-                final Pair pair = pairs.get(random.nextInt(pairs.size()));
-                final boolean isSwapped = random.nextBoolean();
+                // Either run of a drawn pair can play the candidate.
+                final Pair pair = pairs.get(isInOrder ? next++ % pairs.size() : random.nextInt(pairs.size()));
+                final boolean isSwapped = !isInOrder && random.nextBoolean();
                 final Sample candidate = new Sample();
                 Metric.STANDARD.forEach((it) -> candidate.with(
                     it, (isSwapped ? pair.baseline() : pair.candidate()).value(it) * (metric == it ? ratio : 1)));
@@ -68,7 +80,13 @@ class RecordedNoiseTest
                 return pairCount < 26;
             }
         };
-        return IntStream.range(0, DECISIONS).filter((i) -> verdict == gate.decide(runs).verdict()).count() /
-            (double)DECISIONS;
+        final int decisions = isInOrder ? pairs.size() : DECISIONS;
+        int count = 0;
+        for (int start = 0; start < decisions; start++)
+        {
+            next = start;
+            count += verdict == gate.decide(runs).verdict() ? 1 : 0;
+        }
+        return (double)count / decisions;
     }
 }
