@@ -117,7 +117,7 @@ public final class Calibration
             throw new IllegalArgumentException("the recording has too few runs: continue it with --scenario");
         }
 
-        final Gate gate = new Gate(List.of(Metric.P50.kind()), new Budgets(recording.budget(), Map.of()));
+        final Gate gate = new Gate(List.of(Metric.P50.kind()), new Budgets(recording.budget(), Map.of()), random);
         final int[] counts = new int[Verdict.values().length];
         for (int i = 0; i < DECISIONS; i++)
         {

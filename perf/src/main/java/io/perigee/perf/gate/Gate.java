@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
@@ -31,10 +32,18 @@ final class Gate
 
     private final List<String> kinds;
     private final Budgets budgets;
+    private final RandomGenerator random;
 
-    /** @param kinds of the metrics that decide. */
-    Gate(final List<String> kinds, final Budgets budgets)
+    /**
+     * Create a gate.
+     *
+     * @param kinds  of the metrics that decide.
+     * @param random chooses the side that runs first in each pair. In a fixed order, a disturbance with a period of
+     *               some runs, such as a new segment of the broker, would meet the same side again and again.
+     */
+    Gate(final List<String> kinds, final Budgets budgets, final RandomGenerator random)
     {
+        this.random = random;
         this.kinds = kinds;
         this.budgets = budgets;
     }
@@ -46,7 +55,7 @@ final class Gate
         return Math.max(MIN_PAIRS, (int)Math.ceil(Math.log(metricCount / level) / Math.log(2)));
     }
 
-    /** Take pairs in alternating order until a look is conclusive, or the last. */
+    /** Take pairs until a look is conclusive, or the last. */
     Decision decide(final Runs runs)
     {
         final List<Pair> pairs = new ArrayList<>();
@@ -56,7 +65,7 @@ final class Gate
         double restLevel = TOTAL_LEVEL;
         while (true)
         {
-            pairs.add(runs.nextPair(0 == pairs.size() % 2));
+            pairs.add(runs.nextPair(random.nextBoolean()));
             if (0 == (pairs.size() + 1) % CONTROL_PERIOD)
             {
                 runs.nextControlUs().ifPresent(controlsUs::add);

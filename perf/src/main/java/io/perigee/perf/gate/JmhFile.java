@@ -8,6 +8,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
 /**
@@ -46,7 +47,7 @@ public final class JmhFile
         final JmhFile second = new JmhFile(candidate);
         final List<String> kinds = first.addTo(new Sample(), -1).kinds().stream()
             .filter(second.addTo(new Sample(), -1).kinds()::contains).toList();
-        final Decision decision = new Gate(kinds, budgets).decide(new Runs()
+        final Decision decision = new Gate(kinds, budgets, new SplittableRandom(0)).decide(new Runs()
         {
             private int fork;
 

@@ -5,6 +5,7 @@ import io.perigee.testkit.process.RunException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.OptionalDouble;
+import java.util.SplittableRandom;
 
 /**
  * Measures two builds, and prints a line for each run.
@@ -38,21 +39,20 @@ public final class LiveRuns implements Runs
                 run(baseline, "warm-up");
             }
             firstPairNs = System.nanoTime();
-            final Decision decision = new Gate(scenario.metrics(), budgets).decide(this);
+            final Decision decision = new Gate(scenario.metrics(), budgets, new SplittableRandom()).decide(this);
             return new GateReport(scenario.name(), baseline.label(), candidate.label(), decision);
         }
     }
 
-    /** The pairs come in twos, so that both orders are equally frequent. */
     @Override
     public boolean hasMore(final int count)
     {
-        if (null == scenario.time() || count < Gate.MIN_PAIRS || 1 == count % 2)
+        if (null == scenario.time() || count < Gate.MIN_PAIRS)
         {
             return null != scenario.time() || count < USUAL_PAIRS;
         }
         final long nowNs = System.nanoTime();
-        return nowNs - startNs + 2 * (nowNs - firstPairNs) / count < scenario.time().toNanos();
+        return nowNs - startNs + (nowNs - firstPairNs) / count < scenario.time().toNanos();
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.perigee.perf.gate;
 /**
  * Two neighbouring runs.
  *
- * @param baseline  the earlier run in every other pair.
+ * @param baseline  one run.
  * @param candidate the other run.
  */
 record Pair(Sample baseline, Sample candidate)

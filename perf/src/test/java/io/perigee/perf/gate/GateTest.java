@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.OptionalDouble;
 import java.util.Random;
 import java.util.function.IntToDoubleFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 import static io.perigee.perf.gate.Metric.CPU;
@@ -43,7 +44,8 @@ class GateTest
     {
         final Metric metric = Metric.STANDARD.get(Metric.KINDS.indexOf(kind));
         final Decision decision =
-            new Gate(kinds(Metric.STANDARD), Budgets.DEFAULT.with("p99.9=50%")).decide(runs(metric, ratio, 0.001));
+            new Gate(kinds(Metric.STANDARD), Budgets.DEFAULT.with("p99.9=50%"), random)
+                .decide(runs(metric, ratio, 0.001));
 
         assertEquals(verdict, decision.verdict());
         assertEquals(pairCount, decision.pairs().size());
@@ -74,12 +76,13 @@ class GateTest
     }
 
     @Test
-    void shouldAlternateAndGiveUpAfterTwentyNoisyPairs()
+    void shouldDrawTheOrderAndGiveUpAfterTwentyNoisyPairs()
     {
         final Decision decision = gate(List.of(P50)).decide(runs(P50, 1, 1));
 
         assertEquals(Verdict.INCONCLUSIVE, decision.verdict());
-        assertEquals(".BC.BCB.CBC.BCB.CBC.BCB.CBC.", order.toString());
+        assertTrue(order.toString().matches("\\.[BC]{2}\\.([BC]{3}\\.){6}"), order.toString());
+        assertTrue(order.indexOf("BB") >= 0 && order.indexOf("CC") >= 0, order.toString());
     }
 
     @Test
@@ -107,6 +110,22 @@ class GateTest
         assertTrue(share(Verdict.REGRESSION, List.of(P50), 1, 0.3) <= 0.01);
         assertTrue(share(Verdict.REGRESSION, List.of(P50, P99, THROUGHPUT, CPU), 1, 0.3) <= 0.01);
         assertTrue(share(Verdict.PASS, List.of(P50), 1 + BUDGET, 0.3) <= 0.01);
+    }
+
+    @Test
+    void shouldNotBlameASideForADisturbanceWithAPeriod()
+    {
+        final Gate gate = gate(List.of(P99));
+        final int[] count = {0};
+        final Supplier<Sample> run = () -> new Sample().with(P99, 1 == count[0]++ % 4 ? 20 : 10);
+        final Runs runs = (isBaselineFirst) ->
+        {
+            final Sample first = run.get();
+            return isBaselineFirst ? new Pair(first, run.get()) : new Pair(run.get(), first);
+        };
+
+        assertTrue(IntStream.range(0, DECISIONS).filter((i) -> Verdict.REGRESSION == gate.decide(runs).verdict())
+            .count() <= DECISIONS / 100);
     }
 
     @Test
@@ -139,9 +158,9 @@ class GateTest
         return metrics.stream().map(Metric::kind).toList();
     }
 
-    private static Gate gate(final List<Metric> metrics)
+    private Gate gate(final List<Metric> metrics)
     {
-        return new Gate(kinds(metrics), Budgets.DEFAULT);
+        return new Gate(kinds(metrics), Budgets.DEFAULT, random);
     }
 
     private double share(final Verdict verdict, final List<Metric> metrics, final double ratio, final double noise)
@@ -161,7 +180,7 @@ class GateTest
             @Override
             public Pair nextPair(final boolean isBaselineFirst)
             {
-                final double factor = order.indexOf("B") < 0 ? disturbance : 1;
+                final double factor = order.length() <= 1 ? disturbance : 1;
                 order.append(isBaselineFirst ? 'B' : 'C');
                 return new Pair(sample(1), sample(factor * ratio));
             }
