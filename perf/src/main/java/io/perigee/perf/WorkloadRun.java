@@ -255,7 +255,8 @@ final class WorkloadRun
         RigCommand.makeDirectory(out);
         if (null != out && Files.exists(out.resolve(Report.PAGE)))
         {
-            spec.commandLine().getErr().printf("this run replaces the result in %s; Ctrl-C keeps it%n", out).flush();
+            spec.commandLine().getErr().printf("replacing the result in %s; to keep it, press Ctrl-C now%n", out)
+                .flush();
         }
     }
 
