@@ -92,7 +92,7 @@ class GateCommandTest
     @Tag("system")
     @CsvSource(delimiter = '|', textBlock = """
         build = "echo broken; exit 3", command = x    | the build of the baseline
-        command = "exit 1"                            | a run of the baseline failed: the scenario's command ended with
+        command = "exit 1"                            | failed: the scenario's command ended with exit code 1
         command = "true"                              | did not write the file $PERIGEE_GATE_HLOG
         command = "echo 1,2,3,x > $PERIGEE_GATE_HLOG" | is not an interval log
         rig = e2e                                     | is neither a built checkout nor a distribution
