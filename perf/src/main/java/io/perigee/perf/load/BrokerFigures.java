@@ -95,6 +95,11 @@ final class BrokerFigures
                 result.json().put("brokerFlush", setting.value());
             }
         }
+        if ("async".equals(result.json().path("brokerFlush").asString("")))
+        {
+            // No message waits for this stage.
+            result.json().withObject("/stagesUs").remove("durable");
+        }
     }
 
     /** An older broker, or one that gives this user no right, reports nothing. */
