@@ -276,6 +276,9 @@ public enum ErrorCode
     /** A progress message has an unknown format, or does not continue the one before. */
     PROGRESS_INVALID(2063, "a progress message of the service cannot be used",
         "Upgrade this client to the version of the other instances, and let no other client write to its topics."),
+    /** The target has no bookmark, or one for other topics. */
+    RELAY_RESET_NEEDED(2070, "the relay cannot continue without skipping or repeating messages",
+        "Choose where it continues: run its command once with --reset. See docs/reference/relay.md."),
 
     /** The offset is before the first message of the queue. */
     OFFSET_TOO_SMALL(2101, "the offset is before the first message", "Continue at the minimum offset."),

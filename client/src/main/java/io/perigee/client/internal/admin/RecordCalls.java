@@ -19,7 +19,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The calls of a {@link RecordSearch}. An instance joins the frames of one answer. */
-final class RecordCalls
+public final class RecordCalls
 {
     private final ExpandableArrayBuffer rows = new ExpandableArrayBuffer();
     private final Function<RecordView, StoredMessage> copier;
@@ -30,7 +30,7 @@ final class RecordCalls
         this.copier = copier;
     }
 
-    static Call<RecordList> search(
+    public static Call<RecordList> search(
         final int kind,
         final String topic,
         final String key,

@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The calls about a broker as a whole. */
-final class ReplicaCalls
+public final class ReplicaCalls
 {
     private static final int SETTINGS_SCHEMA_VERSION = 13;
     private static final int MAX_STAGES = 64;
@@ -45,7 +45,7 @@ final class ReplicaCalls
             .permission(permission).encodedLength()), (answer) -> answer.topic().brokerPermission());
     }
 
-    static Call<Admin.Replica> replica(final int action, final int requiredSlaves)
+    public static Call<Admin.Replica> replica(final int action, final int requiredSlaves)
     {
         return Call.of((out) -> out.write(out.frame(new ReplicaRequestEncoder()::wrapAndApplyHeader)
             .action(action).requiredSlaves(requiredSlaves).encodedLength()), ReplicaCalls::decodeReplica);

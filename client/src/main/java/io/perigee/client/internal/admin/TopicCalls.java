@@ -86,7 +86,7 @@ public final class TopicCalls
     }
 
     /** @param maxKeys -1 to change nothing. */
-    static Call<LastValueInfo> lastValues(final String topic, final int maxKeys, final int maxLengthBytes)
+    public static Call<LastValueInfo> lastValues(final String topic, final int maxKeys, final int maxLengthBytes)
     {
         final String name = Names.checkTopic(topic);
         return Call.of((out) -> out.write(out.frame(new LastValuesRequestEncoder()::wrapAndApplyHeader)

@@ -354,6 +354,14 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     }
 
     /**
+     * The id of a topic at the broker; 0 until it is looked up. Only a poll changes it.
+     */
+    public int topicId(final PublishedTopic target)
+    {
+        return own(target).topicId();
+    }
+
+    /**
      * Whether the session is open, and a poll within this time has found a frame of the broker.
      */
     public boolean hasHeardWithin(final long intervalNs)
