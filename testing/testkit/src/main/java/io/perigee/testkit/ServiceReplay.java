@@ -11,6 +11,9 @@ import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.TopicInfo;
+import io.perigee.client.internal.relay.OriginMark;
+import io.perigee.client.internal.relay.RelaySetup;
+import io.perigee.client.internal.service.ArchiveReplay;
 import io.perigee.client.internal.service.Replay;
 import io.perigee.client.internal.service.ServiceSetup;
 import io.perigee.journal.record.RecordView;
@@ -74,21 +77,19 @@ public record ServiceReplay(long inputs, long outputs, Difference difference)
     public static ServiceReplay of(
         final PerigeeClient client, final String name, final Subscription inputs, final Service build)
     {
-        final Replay replay = Replay.run(
-            new ServiceSetup(client.context(), new ServiceNames(name), inputs, build, client::addSubscriber), TIMEOUT);
-        final Replay.Difference found = replay.difference();
-        if (null == found)
-        {
-            return new ServiceReplay(replay.inputs(), replay.outputs(), null);
-        }
+        return explain(client, Replay.run(setup(client, name, inputs, build), TIMEOUT));
+    }
 
-        try (Admin admin = client.admin(found.broker()).timeout(TIMEOUT))
-        {
-            final StoredMessage input = admin.messageAt(found.position());
-            return new ServiceReplay(replay.inputs(), replay.outputs(), new Difference(found.position(), content(input),
-                0 == found.distance() ? null : recorded(client, admin, found, input.record().term()),
-                null == found.message() ? null : content(found.topic(), found.message())));
-        }
+    /**
+     * Replay the copies that {@code perigee relay --archive} has made of a service's inputs, its outputs and its own
+     * three topics, under the same names. The service sees the positions and store times of the originals.
+     *
+     * @param client of the archive.
+     */
+    public static ServiceReplay ofArchive(
+        final PerigeeClient client, final String name, final Subscription inputs, final Service build)
+    {
+        return explain(client, ArchiveReplay.run(setup(client, name, inputs, build), TIMEOUT));
     }
 
     /** Replay a backup or data directory. An embedded broker serves a temporary copy, so the original is unchanged. */
@@ -118,13 +119,37 @@ public record ServiceReplay(long inputs, long outputs, Difference difference)
         }
     }
 
+    private static ServiceSetup setup(
+        final PerigeeClient client, final String name, final Subscription inputs, final Service build)
+    {
+        return new ServiceSetup(client.context(), new ServiceNames(name), inputs, build, client::addSubscriber);
+    }
+
+    private static ServiceReplay explain(final PerigeeClient client, final Replay replay)
+    {
+        final Replay.Difference found = replay.difference();
+        if (null == found)
+        {
+            return new ServiceReplay(replay.inputs(), replay.outputs(), null);
+        }
+
+        try (Admin admin = client.admin(found.broker()).timeout(TIMEOUT))
+        {
+            final StoredMessage input = admin.messageAt(found.position());
+            return new ServiceReplay(replay.inputs(), replay.outputs(), new Difference(found.position(), content(input),
+                0 == found.distance() ? null : recorded(client, admin, found, input.record().term()),
+                null == found.message() ? null : content(found.topic(), found.message())));
+        }
+    }
+
     /** The outputs of a step directly precede its progress message, in whichever topics they are. */
     private static Content recorded(
         final PerigeeClient client, final Admin admin, final Replay.Difference found, final long inputTerm)
     {
         final TreeMap<Long, StoredMessage> last = new TreeMap<>();
         final List<String> topics = admin.listTopics().stream()
-            .filter((topic) -> Permission.isReadable(topic.permission())).map(TopicInfo::name).toList();
+            .filter((topic) -> Permission.isReadable(topic.permission())).map(TopicInfo::name)
+            .filter((topic) -> !topic.endsWith(RelaySetup.BOOKMARK_SUFFIX)).toList();
         for (int i = 0; i < topics.size(); i += TOPICS_AT_ONCE)
         {
             final Subscription subscription = new Subscription().broker(found.broker())
@@ -166,7 +191,7 @@ public record ServiceReplay(long inputs, long outputs, Difference difference)
 
     private static Content content(final StoredMessage stored)
     {
-        final RecordView message = stored.record();
+        final RecordView message = Objects.requireNonNullElse(OriginMark.original(stored.record()), stored.record());
         final DirectBuffer bytes = message.buffer();
         return new Content(stored.topic(), message.queueId(), message.userFlag(),
             text(bytes, message.keysOffset(), message.keysLength()),

@@ -1,0 +1,523 @@
+package io.perigee.client;
+
+import com.sun.management.ThreadMXBean;
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.request.Server;
+import io.perigee.client.internal.relay.OriginMark;
+import io.perigee.client.internal.relay.Relay;
+import io.perigee.client.internal.relay.RelayFault;
+import io.perigee.client.internal.relay.RelaySetup;
+import io.perigee.client.internal.relay.RelayStatus;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.record.RecordView;
+import io.perigee.journal.storage.SimulatedStorageIo;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.testkit.ServiceReplay;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.HOURS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class RelayTest extends ClientFixture
+{
+    private static final long TAKEOVER_MS = 600;
+
+    private final Server target = new Server(1);
+    private final PerigeeClient client = client();
+    private final List<Relay> relays = new ArrayList<>();
+    private boolean isArchive;
+
+    @Test
+    void shouldKeepOrderAndFields()
+    {
+        broker.admin().createTopic("fills", 7);
+        broker.store("orders", message("a").queueId(3).tag("buy").userFlag(7).keys(bytes("k1 k2"), 0, 5)
+            .property("UNIQ_KEY", "C0A8").property("COMPRESSED", "zlib"));
+        passMs(30);
+        broker.store("fills", message("b").queueId(6), message("").queueId(1).tagHash(5));
+        broker.store("orders", message("x".repeat(MAX_MESSAGE_LENGTH / 2)), message("late").delayMs(500));
+        passMs(1_000);
+        final Relay relay = start("orders", "fills");
+
+        assertEquals(5, relay.status().copiedCount());
+        assertEquals(fields(broker, "orders", "fills"), fields(target, "orders", "fills"));
+        assertEquals(7, target.admin().describeTopic("fills").queueCount());
+        assertTrue(target.stored("fills").get(0).record().property("RELAYED_FROM").matches("b0:\\d+/fills"));
+    }
+
+    @Test
+    void shouldRebuildOriginalsFromAnArchive()
+    {
+        isArchive = true;
+        broker.store("orders", message("a"), message("bb").queueId(2).tag("t").keys(bytes("k"), 0, 1),
+            message("opaque").properties(bytes("no codec"), 0, 8));
+        passMs(200);
+        start("orders");
+
+        assertEquals(broker.stored("orders").stream().map((it) -> allFields(it.record())).toList(),
+            target.stored("orders").stream().map((it) -> allFields(OriginMark.original(it.record()))).toList());
+    }
+
+    @Test
+    void shouldReplayAServiceFromAnArchiveWhoseSourceHasForgottenIt()
+    {
+        isArchive = true;
+        final Subscription inputs = new Subscription().topic("orders");
+        broker.admin().createTopic("fills", 1);
+        passMs(6_000);
+        try (ServiceInstance instance = other.addService("counter", inputs.broker("b0"), stamping("none")))
+        {
+            instance.awaitReady(TIMEOUT);
+            broker.store(0, "a", "quiet", "wake", "b");
+            passMs(4_000, instance::poll);
+        }
+        start("orders", "fills", "counter%progress", "counter%snapshots", "counter%ticks").close();
+        expire();
+        inputs.broker("b1");
+
+        assertEquals(
+            new ServiceReplay(4, 5, null), ServiceReplay.ofArchive(other, "counter", inputs, stamping("none")));
+        final ServiceReplay.Difference found =
+            ServiceReplay.ofArchive(other, "counter", inputs, stamping("b")).difference();
+        assertEquals(List.of("b", "4b", "4changed"),
+            List.of(found.input().body(), found.recorded().body(), found.replayed().body()));
+    }
+
+    @Test
+    void shouldLetTheStandbyTakeOverOnlyFromASilentInstance()
+    {
+        final Relay first = start("orders");
+        final Relay second = start("orders");
+        broker.store(0, "a");
+        run(3 * TAKEOVER_MS);
+        assertEquals(List.of(RelayStatus.Role.ACTIVE, RelayStatus.Role.STANDBY), roles(first, second));
+
+        relays.remove(first);
+        broker.store(0, "b");
+        run(2 * TAKEOVER_MS);
+        relays.add(first);
+        broker.store(0, "c");
+        run(2 * TAKEOVER_MS);
+        assertEquals(List.of(RelayStatus.Role.STANDBY, RelayStatus.Role.ACTIVE), roles(first, second));
+        assertNull(first.status().fault());
+        assertCopies("a", "b", "c");
+    }
+
+    @Test
+    void shouldNotLoopInACycleThatTheOriginIsNoPartOf()
+    {
+        final Server third = new Server(2);
+        final List<Relay> all = List.of(new Relay(setup("b0", "b1", "orders"), null),
+            new Relay(setup("b1", "b2", "orders"), null), new Relay(setup("b2", "b1", "orders"), null));
+        relays.addAll(all);
+        run(500);
+        broker.store("orders", message("a"), message("b").properties(bytes("no codec"), 0, 8));
+        third.store(0, "c");
+        run(1_000);
+
+        assertEquals(List.of("a", "b", "c"), bodies(target, "orders").stream().sorted().toList());
+        assertEquals(List.of("c", "a", "b"), bodies(third, "orders"));
+        assertEquals(List.of(0L, 1L, 2L), all.stream().map((relay) -> relay.status().returnedCount()).toList());
+    }
+
+    @Test
+    void shouldCopyAnAnswerThatHasThePropertiesOfACopy()
+    {
+        target.admin().createTopic("fills", 1);
+        relays.add(new Relay(setup("b1", "b0", "fills"), null));
+        broker.store(0, "order");
+        start("orders");
+        final String origin = target.stored("orders").get(0).record().property("RELAYED_FROM");
+        target.store("fills", message("fill").property("before", "1").property("RELAYED_FROM", origin));
+        run(100);
+
+        final RecordView fill = broker.stored("fills").get(0).record();
+        assertTrue(fill.property("RELAYED_FROM").matches(origin + ",b1:\\d+/fills"), fill.property("RELAYED_FROM"));
+        assertEquals("1", fill.property("before"));
+    }
+
+    @Test
+    void shouldRefuseToCopyATopicOntoItself()
+    {
+        final Relay relay = new Relay(setup("b0", "b0", "orders"), null);
+        relays.add(relay);
+        run(500);
+        broker.store(0, "a");
+
+        assertWaits(relay, ErrorCode.CONFIGURATION_INVALID, "also the target");
+        assertEquals(List.of("a"), bodies(broker, "orders"));
+    }
+
+    @Test
+    void shouldCopyLastValuesThatRetentionHasRemovedFromTheLog()
+    {
+        broker.admin().createTopic("prices", 2);
+        broker.admin().keepLastValues("prices", 10, 16);
+        broker.store("prices", value("old", "1"), value("changed", "2"), value("deleted", "3"),
+            value("full", "x".repeat(12)));
+        expire();
+        broker.store("prices", value("changed", "4"), value("deleted", ""));
+        start("prices").close();
+        start("prices");
+
+        assertEquals(List.of("1", "x".repeat(12), "4", ""), bodies(target, "prices"));
+        assertEquals("1", new String(target.admin().lastValue("prices", "old").body(), UTF_8));
+        assertEquals(3, target.admin().describeLastValues("prices").keyCount());
+    }
+
+    @Test
+    void shouldWaitAtAnExpiredBookmarkUntilItIsReset()
+    {
+        broker.store(0, "a");
+        start("orders").close();
+        broker.store(0, "expired");
+        expire();
+        broker.store(0, "b");
+        final Relay relay = start("orders");
+
+        assertWaits(relay, ErrorCode.BOOKMARK_EXPIRED, "--reset earliest");
+        assertEquals(0, relay.status().retentionLeftMs(clock.time()));
+        assertCopies("a");
+        follow(relay, "orders");
+        assertCopies("a", "b");
+    }
+
+    @Test
+    void shouldKeepItsBookmarkThroughRetentionAtBothSides()
+    {
+        broker.store(0, "a");
+        start("orders");
+        expire();
+        relays.forEach(Relay::close);
+        expire(target);
+        broker.store(0, "b");
+
+        assertNull(start("orders").status().fault());
+        assertCopies("b");
+    }
+
+    @Test
+    void shouldContinueAfterTheLastCopyIfTheSourceWasRestored()
+    {
+        broker.store(0, "a");
+        final SimulatedStorageIo backup = broker.disk.copy();
+        broker.store(0, "lost");
+        final Relay relay = start("orders");
+        broker.restartFrom(backup);
+        broker.store(0, "b", "c");
+
+        assertWaits(relay, ErrorCode.BOOKMARK_LOST, "--reset 20");
+        follow(relay, "orders");
+        assertCopies("a", "lost", "b", "c");
+    }
+
+    @Test
+    void shouldWaitAtAnotherLog()
+    {
+        broker.store(0, "a");
+        final Relay relay = start("orders");
+        broker.restartEmpty((ctx) -> {});
+        broker.store(0, "b");
+
+        assertWaits(relay, ErrorCode.BOOKMARK_OF_OTHER_LOG, "--name");
+        assertCopies("a");
+    }
+
+    @Test
+    void shouldCopyAgainWhatARestoredTargetHasLost()
+    {
+        broker.store(0, "a");
+        start("orders");
+        final SimulatedStorageIo backup = target.disk.copy();
+        broker.store(0, "b");
+        run(100);
+        target.restartFrom(backup);
+        run(3_000);
+
+        assertCopies("a", "b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldWaitAtARecreatedTopic(final boolean isAtTarget)
+    {
+        broker.store(0, "a");
+        final Relay relay = start("orders");
+        final Admin admin = (isAtTarget ? target : broker).admin();
+        admin.deleteTopic("orders");
+        admin.createTopic("orders", 4);
+        broker.store(0, "b");
+
+        assertWaits(relay, isAtTarget ? ErrorCode.RELAY_RESET_NEEDED : ErrorCode.TOPIC_DELETED, "--reset current");
+        assertEquals(isAtTarget ? List.of() : List.of("a"), bodies(target, "orders"));
+        follow(relay, "orders");
+        assertEquals(isAtTarget ? List.of("b") : List.of("a", "b"), bodies(target, "orders"));
+    }
+
+    @Test
+    void shouldNotStartAgainWithoutItsBookmark()
+    {
+        broker.store(0, "a");
+        final Relay relay = start("orders");
+        target.admin().deleteTopic("b0%bookmark");
+
+        assertWaits(relay, ErrorCode.RELAY_RESET_NEEDED, "topic orders has messages");
+        assertCopies("a");
+    }
+
+    @Test
+    void shouldNotSkipTheEarlierMessagesOfAnAddedTopic()
+    {
+        broker.admin().createTopic("fills", 1);
+        broker.store("fills", message("earlier"));
+        start("orders").close();
+        final Relay relay = start("orders", "fills");
+
+        assertWaits(relay, ErrorCode.RELAY_RESET_NEEDED, "for other topics");
+        follow(relay, "orders", "fills");
+        broker.store("fills", message("later"));
+        run(100);
+        assertEquals(List.of("later"), bodies(target, "fills"));
+    }
+
+    @Test
+    void shouldWaitBeforeAMessageWithoutAQueue()
+    {
+        broker.admin().alterTopic("orders", 6, 6, Admin.UNCHANGED);
+        broker.store("orders", message("a"), message("b").queueId(5), message("c"));
+        final Relay relay = start("orders");
+
+        assertWaits(relay, ErrorCode.QUEUE_NOT_FOUND, "offset 0 of queue 5 of orders");
+        assertCopies("a");
+        target.admin().alterTopic("orders", 6, 6, Admin.UNCHANGED);
+        run(2_000);
+        assertCopies("a", "b", "c");
+        assertNull(relay.status().fault());
+    }
+
+    @Test
+    void shouldSkipOnlyTheRefusedMessageOnOrder()
+    {
+        target.admin().keepLastValues("orders", 10, 100);
+        try (Publisher publisher = other.addPublisher("orders", "b0", 0))
+        {
+            publisher.awaitConnected(TIMEOUT);
+            Stream.of("a", "b", "x".repeat(100), "c").forEach((body) -> publisher.offer(value("k", body)));
+            publisher.awaitAnswers(TIMEOUT);
+        }
+        final Relay relay = start("orders");
+
+        assertWaits(relay, ErrorCode.VALUE_TOO_LARGE, "offset 2 of queue 0");
+        follow(relay, "orders");
+        assertCopies("a", "b", "c");
+    }
+
+    @Test
+    void shouldWaitAtASmallerLimitAndAtADrainedTarget()
+    {
+        broker.store(0, "a", "x".repeat(MAX_MESSAGE_LENGTH), "b");
+        target.admin().drainBroker();
+        final Relay relay = start("orders");
+        assertWaits(relay, ErrorCode.BROKER_DRAINED, "target b1");
+
+        target.admin().resumeBroker();
+        assertWaits(relay, ErrorCode.MESSAGE_TOO_LARGE, "perigee.broker.max.message.length");
+        assertCopies("a");
+    }
+
+    @Test
+    void shouldReportLagAndTimeLeftWhileItWaits()
+    {
+        final Relay relay = start("orders");
+        assertTrue(relay.status().lagMs(clock.time()) <= TAKEOVER_MS);
+        target.isSilent = true;
+        broker.store(0, "x".repeat(10_000));
+        run(20_000);
+
+        final long lagMs = relay.status().lagMs(clock.time());
+        assertEquals(20_000, lagMs, TAKEOVER_MS);
+        assertEquals(10_000, relay.status().lagBytes(), 500);
+        assertEquals(HOURS.toMillis(72) - lagMs, relay.status().retentionLeftMs(clock.time()));
+        assertTrue(relay.status().fault().cause().startsWith("target b1"), relay.status().fault().cause());
+    }
+
+    @Test
+    void shouldCopyWithoutAllocating()
+    {
+        isArchive = true;
+        final Relay relay = start("orders");
+        final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
+        final Publisher publisher = other.addPublisher("orders", "b0", 0);
+        final OutgoingMessage message = message("x".repeat(100)).tag("t");
+        network.tap((from, to, buffer, offset, length) -> {});
+        publisher.awaitConnected(TIMEOUT);
+        long least = Long.MAX_VALUE;
+        for (int round = 1; round <= 60; round++)
+        {
+            IntStream.range(0, 1_000).forEach((i) -> assertTrue(publisher.offer(message) > 0));
+            publisher.awaitAnswers(TIMEOUT);
+            long allocated = 0;
+            for (int i = 0; i < 1_000 && relay.status().copiedCount() < 1_000L * round; i++)
+            {
+                passMs(1);
+                Stream.of(broker, target).forEach((server) -> server.actor().pause(1));
+                final long before = threads.getCurrentThreadAllocatedBytes();
+                relay.poll();
+                allocated += threads.getCurrentThreadAllocatedBytes() - before;
+            }
+            least = Math.min(least, allocated);
+        }
+
+        assertEquals(60_000, relay.status().copiedCount());
+        assertEquals(0, least);
+    }
+
+    private RelaySetup setup(final String from, final String to, final String... topics)
+    {
+        return new RelaySetup(from, client.context(), from, client.context(), to,
+            Stream.of(topics).map(RelaySetup.Topic::parse).toList(), isArchive, MILLISECONDS.toNanos(TAKEOVER_MS));
+    }
+
+    private Relay start(final String... topics)
+    {
+        final Relay relay = new Relay(setup("b0", "b1", topics), null);
+        relays.add(relay);
+        run(2 * TAKEOVER_MS);
+        return relay;
+    }
+
+    /** Give the order that the relay's fault names. */
+    private void follow(final Relay relay, final String... topics)
+    {
+        try (Relay reset = new Relay(setup("b0", "b1", topics), relay.status().fault().reset()))
+        {
+            relays.add(reset);
+            run(4 * TAKEOVER_MS);
+            assertNotNull(reset.resetBookmark(), () -> String.valueOf(reset.status().fault()));
+        }
+        assertNull(relay.status().fault());
+    }
+
+    private void run(final long durationMs)
+    {
+        for (int i = 0; i < durationMs; i += 2)
+        {
+            passMs(2);
+            relays.forEach(Relay::poll);
+        }
+    }
+
+    private void expire()
+    {
+        expire(broker);
+    }
+
+    private void expire(final Server server)
+    {
+        server.admin().createTopic("noise", 1);
+        server.restart((ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, MILLISECONDS.toNanos(50)).journal()
+            .set(JournalContext.RETENTION_LENGTH, 4L * MAX_MESSAGE_LENGTH)
+            .set(JournalContext.RETENTION_INTERVAL, MILLISECONDS.toNanos(10)));
+        run(2_000);
+        for (int i = 0; i < 8; i++)
+        {
+            server.store("noise", message("x".repeat(MAX_MESSAGE_LENGTH)));
+            run(TAKEOVER_MS);
+        }
+    }
+
+    private void assertWaits(final Relay relay, final ErrorCode code, final String text)
+    {
+        run(5_000);
+        final RelayFault fault = relay.status().fault();
+        assertEquals(code, null == fault ? null : fault.code(), String.valueOf(fault));
+        assertTrue(fault.toString().contains(text), fault.toString());
+    }
+
+    private void assertCopies(final String... bodies)
+    {
+        assertEquals(List.of(bodies), bodies(target, "orders"));
+    }
+
+    /** Its outputs depend on positions and times. */
+    private static Service stamping(final String changedInput)
+    {
+        return new CountingService()
+        {
+            @Override
+            public void onMessage(final RecordView message, final Outputs out)
+            {
+                super.onMessage(message, out);
+                if (1 == message.bodyLength())
+                {
+                    send(out, message.position() + " " + message.queueOffset() + " " + out.timeMs());
+                }
+            }
+
+            @Override
+            void apply(final String text, final Outputs out)
+            {
+                super.apply(changedInput.equals(text) ? "changed" : text, out);
+            }
+        };
+    }
+
+    private static List<RelayStatus.Role> roles(final Relay... instances)
+    {
+        return Stream.of(instances).map((relay) -> relay.status().role()).toList();
+    }
+
+    private static List<String> bodies(final Server server, final String topic)
+    {
+        return server.stored(topic).stream().map((message) -> body(message.record())).toList();
+    }
+
+    private static List<List<Object>> fields(final Server server, final String... topics)
+    {
+        return Stream.of(topics).flatMap((topic) -> server.stored(topic).stream())
+            .sorted(Comparator.comparing((message) -> message.record().position()))
+            .map((message) ->
+            {
+                final RecordView record = message.record();
+                final Map<String, String> properties = new HashMap<>();
+                record.properties(properties);
+                properties.remove("RELAYED_FROM");
+                return List.<Object>of(message.topic(), record.queueId(), message.keys(), record.tagHash(),
+                    record.userFlag(), record.bornTimestampMs(), properties, body(record));
+            }).toList();
+    }
+
+    private static List<Object> allFields(final RecordView record)
+    {
+        return List.of(record.position(), record.storeTimestampMs(), record.bornTimestampMs(), record.queueId(),
+            record.queueOffset(), record.keysLength(), record.propertiesLength(), record.bodyLength(),
+            record.buffer().getStringWithoutLengthAscii(
+            record.keysOffset(), record.bodyOffset() + record.bodyLength() - record.keysOffset()));
+    }
+
+    private static OutgoingMessage message(final String body)
+    {
+        return new OutgoingMessage().body(bytes(body), 0, body.length());
+    }
+
+    private static OutgoingMessage value(final String key, final String body)
+    {
+        return message(body).keys(bytes(key), 0, key.length());
+    }
+}
