@@ -42,7 +42,7 @@ public final class Sent
 
     final String sender;
     final long sentMs;
-    final List<Stored> records = new ArrayList<>();
+    public final List<Stored> records = new ArrayList<>();
     ErrorCode refusal;
     boolean isAcknowledged;
     int recallCount;

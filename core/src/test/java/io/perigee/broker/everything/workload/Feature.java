@@ -25,6 +25,7 @@ public enum Feature
     SERVICE(Serving::group),
     ODD_SERVICE(Serving::oddGroup),
     LATE_SERVICE(Serving::lateGroup),
+    RELAY(Relaying::group),
     ODD_PUBLISHER((world) -> List.of(new OddPublishing(world))),
     SYNC((world) -> List.of(new SyncProducing(world, false))),
     ASYNC((world) -> List.of(new AsyncProducing(world, World.ORDERS))),
