@@ -216,7 +216,7 @@ class MonitoringSystemTest
     private static void assertDocumented(final String metrics) throws IOException
     {
         final Set<String> served = names("(?m)(?<=^# TYPE )\\w+", metrics);
-        final String name = "(perigee|process)_(?!gateway)\\w+?(?=(_bucket|_count|_sum)?\\b)";
+        final String name = "(perigee|process)_(?!gateway|relay)\\w+?(?=(_bucket|_count|_sum)?\\b)";
         assertEquals(served, names(name, Files.readString(Path.of("..", "docs", "reference", "metrics.md"))));
         assertTrue(served.containsAll(names(name, Files.readString(Path.of("..", "docs", "monitoring.md")))));
         final Set<String> drawn = names(name, Files.readString(Path.of("..", "dist", "grafana", "perigee.json")));

@@ -138,7 +138,7 @@ class VerbAccessSystemTest implements TransactionListener
         "import", "journal", "journal backup", "journal dump", "journal index", "journal index rebuild", "journal ls",
         "journal upgrade", "journal verify", "nameserver", "perf", "stat");
     /** They continue after a refusal, and have tests of their own. */
-    private static final Set<String> CONTINUING = Set.of("console", "gateway", "support-bundle");
+    private static final Set<String> CONTINUING = Set.of("console", "gateway", "relay", "support-bundle");
 
     private final TestAuthority authority = new TestAuthority("prod");
     private final Map<String, String> values = new HashMap<>();

@@ -1,0 +1,230 @@
+package io.perigee.server.command;
+
+import io.perigee.client.Bookmark;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.internal.relay.Relay;
+import io.perigee.client.internal.relay.RelaySetup;
+import io.perigee.client.internal.relay.Reset;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.server.ConfigFile;
+import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.metrics.HttpEndpoint;
+import io.perigee.server.metrics.ProcessMetrics;
+import io.perigee.server.metrics.RelayMetrics;
+import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.DurationConverter;
+import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.Systemd;
+import io.perigee.server.terminal.Terminal;
+import io.perigee.server.terminal.TimeConverter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+/**
+ * The verb {@code relay}: copies topics to another broker until it is stopped, or moves the bookmark of such a copy.
+ */
+@Command(
+    name = "relay",
+    description = "Copy topics to another broker, continuously, exactly once and in the order of the log.",
+    sortOptions = false,
+    footer = {
+        "",
+        "A second instance with the same options is a standby. See docs/relay.md.",
+        "",
+        "Example: perigee relay orders,fills --to-nameserver archive:9876"})
+final class RelayCommand implements Callable<Integer>
+{
+    private static final int HTTP_PORT = 9890;
+    /** The limits of the brokers decide. Buffers grow only to the length of the messages that arrive. */
+    private static final int MAX_MESSAGE_LENGTH = 64 * 1024 * 1024;
+    private static final Duration MIN_TAKEOVER = Duration.ofMillis(100);
+    private static final Duration MAX_TAKEOVER = Duration.ofHours(1);
+
+    private final Terminal terminal;
+
+    @Parameters(
+        paramLabel = "TOPIC[=COPY]", split = ",", arity = "1..*",
+        description = "Topics of the source. A copy has the same name unless one follows.")
+    private List<String> topics;
+
+    @Option(names = {"-n", "--nameserver"}, paramLabel = "HOST[:PORT]", description = ClientOptions.NAMESERVER_TEXT)
+    private String nameServer;
+
+    @Option(names = "--broker", paramLabel = "NAME", description = "The source, if several brokers have the topics.")
+    private String broker;
+
+    @Option(names = "--credentials", paramLabel = "FILE", description = "The file from 'access issue' for the source.")
+    private Path credentials;
+
+    @Option(
+        names = "--to-nameserver", paramLabel = "HOST[:PORT]",
+        description = "NameServer of the target. Default: that of the source.")
+    private String targetNameServer;
+
+    @Option(names = "--to-broker", paramLabel = "NAME", description = "The target, if that NameServer has several.")
+    private String targetBroker;
+
+    @Option(names = "--to-credentials", paramLabel = "FILE", description = "The same file for the target.")
+    private Path targetCredentials;
+
+    @Option(
+        names = "--name", paramLabel = "NAME", defaultValue = "relay",
+        description = "Tells the relays of one target apart. Default: ${DEFAULT-VALUE}.")
+    private String name;
+
+    @Option(
+        names = "--archive",
+        description = "Keep the position, store time and offset of each original in its copy, as ServiceReplay needs.")
+    private boolean isArchive;
+
+    @Option(
+        names = "--takeover", paramLabel = "TIME", defaultValue = "3s", converter = DurationConverter.class,
+        description = "Silence of the active instance after which a standby copies. Default: ${DEFAULT-VALUE}.")
+    private Duration takeover;
+
+    @Option(
+        names = "--http", paramLabel = "ADDRESS", defaultValue = "off",
+        description = "Address of /metrics and /health, such as :" + HTTP_PORT + ". Default: ${DEFAULT-VALUE}.")
+    private String httpAddress;
+
+    @Option(
+        names = "--reset", paramLabel = "PLACE", converter = ResetConverter.class,
+        description = "Move the bookmark and exit: to earliest, latest, current, a time or a bookmark. " +
+        "This can skip or repeat messages.")
+    private Reset reset;
+
+    @Option(
+        names = "--config", paramLabel = "FILE",
+        description = "Settings of both clients, in HOCON or as properties. See docs/reference/configuration.md.")
+    private Path configFile;
+
+    RelayCommand(final Terminal terminal)
+    {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call()
+    {
+        if (takeover.compareTo(MIN_TAKEOVER) < 0 || takeover.compareTo(MAX_TAKEOVER) > 0)
+        {
+            throw new CommandException(ErrorCode.COMMAND_INVALID, "--takeover must be from 100ms to 1h");
+        }
+        if (null == targetNameServer && null == targetBroker && topics.stream().anyMatch((it) -> !it.contains("=")))
+        {
+            throw new CommandException(ErrorCode.COMMAND_INVALID, "the relay has no target",
+                "Name it with --to-nameserver HOST:PORT or --to-broker NAME.");
+        }
+        ConfigFile.apply(configFile);
+        final List<RelaySetup.Topic> copied = topics.stream().map(RelaySetup.Topic::parse).toList();
+        final String nameServers = ClientOptions.nameServers(nameServer);
+        final String targetNameServers = null == targetNameServer ? nameServers : targetNameServer;
+
+        try (PerigeeClient source = connect(nameServers, credentials);
+            PerigeeClient target = connect(targetNameServers, targetCredentials))
+        {
+            final RelaySetup setup = new RelaySetup(name,
+                source.context(), null != broker ? broker : soleBroker(source, copied.get(0).source(), "--broker"),
+                target.context(), null != targetBroker ? targetBroker : soleBroker(target, "", "--to-broker"),
+                copied, isArchive, takeover.toNanos());
+            run(setup, setup.sourceBroker() + " at " + nameServers + " to " + setup.targetBroker() + " at " +
+                targetNameServers);
+        }
+        return ExitCode.OK;
+    }
+
+    private void run(final RelaySetup setup, final String route)
+    {
+        try (Relay relay = new Relay(setup, reset); HttpEndpoint http = null == reset ? startHttp() : null)
+        {
+            final RelayRun run = new RelayRun(terminal, relay);
+            if (null != reset)
+            {
+                terminal.out().println("relay '" + name + "' continues after " + run.reset());
+                return;
+            }
+            if (null != http)
+            {
+                http.serve(run::problem, (out) ->
+                {
+                    ProcessMetrics.write(out, null);
+                    RelayMetrics.write(out, name, relay.status(), System.currentTimeMillis());
+                });
+            }
+            terminal.out().println("ready  relay '" + name + "' from " + route +
+                ServerOptions.httpText(null == http ? null : http.address()));
+            terminal.out().flush();
+            Systemd.notifyReady(terminal.err());
+            run.copy();
+        }
+    }
+
+    private HttpEndpoint startHttp()
+    {
+        final InetSocketAddress address =
+            new PerigeeServerContext().set(PerigeeServerContext.HTTP_ADDRESS, httpAddress).httpAddress(HTTP_PORT);
+        return null == address ? null :
+            HttpEndpoint.start(address, (error) -> terminal.err().println("error " + error));
+    }
+
+    private static PerigeeClient connect(final String nameServers, final Path file)
+    {
+        return PerigeeClient.connect(
+            ClientOptions.context(nameServers, file).maxMessageLengthBytes(MAX_MESSAGE_LENGTH));
+    }
+
+    private static String soleBroker(final PerigeeClient client, final String topic, final String option)
+    {
+        final Set<String> names;
+        try
+        {
+            names = BrokerAdmins.names(client, topic);
+        }
+        catch (final PerigeeException ex)
+        {
+            throw new CommandException(ex.code(), ex.getMessage(),
+                ex.code().hint() + " With " + option + " NAME the relay waits for that broker.", ex);
+        }
+        if (1 != names.size())
+        {
+            throw new CommandException(ErrorCode.BROKER_NOT_NAMED,
+                "a relay connects two brokers, and one side has " + String.join(", ", names),
+                "Name one with " + option + ". Each broker of the source needs a relay with its own --name.");
+        }
+        return names.iterator().next();
+    }
+
+    /** Reads the value of {@code --reset}. */
+    static final class ResetConverter implements ITypeConverter<Reset>
+    {
+        @Override
+        public Reset convert(final String text)
+        {
+            try
+            {
+                return Stream.of(Reset.EARLIEST, Reset.LATEST, Reset.CURRENT)
+                    .filter((named) -> named.toString().equalsIgnoreCase(text)).findAny()
+                    .orElseGet(() -> text.matches("\\d+(:\\d+){3}") ?
+                    Reset.to(Bookmark.parse(text)) : Reset.toTime(new TimeConverter().convert(text).toEpochMilli()));
+            }
+            catch (final PerigeeException | TypeConversionException ex)
+            {
+                throw new TypeConversionException(
+                    "'" + text + "' is not earliest, latest, current, a bookmark, or " + TimeConverter.EXAMPLES);
+            }
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.perigee.server.command;
+
+import io.perigee.client.Bookmark;
+import io.perigee.client.internal.relay.Relay;
+import io.perigee.client.internal.relay.RelayFault;
+import io.perigee.client.internal.relay.RelayStatus;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.Terminal;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/**
+ * Polls a relay for the command {@code relay}, and prints what changes.
+ */
+final class RelayRun
+{
+    /** A fault that passes sooner, as in an election, is not logged. */
+    private static final long LASTING_NS = SECONDS.toNanos(2);
+    /** The longest wait of a reset for a broker. */
+    private static final long RESET_WAIT_NS = SECONDS.toNanos(10);
+    private static final long MAX_PARK_NS = MILLISECONDS.toNanos(1);
+
+    private final IdleStrategy idleStrategy = new BackoffIdleStrategy(100, 10, 1_000, MAX_PARK_NS);
+    private final Terminal terminal;
+    private final Relay relay;
+    private final RelayStatus status;
+    private long healthyNs = System.nanoTime();
+    private RelayStatus.Role loggedRole = RelayStatus.Role.WAITING;
+    private RelayFault loggedFault;
+
+    RelayRun(final Terminal terminal, final Relay relay)
+    {
+        this.terminal = terminal;
+        this.relay = relay;
+        status = relay.status();
+    }
+
+    /** Copy until the process is told to stop. */
+    void copy()
+    {
+        while (!terminal.shutdownSignal().isRequested())
+        {
+            idleStrategy.idle(relay.poll());
+            final RelayFault fault = status.fault();
+            final RelayStatus.Role role = status.role();
+            if (null != fault && faultNs() >= LASTING_NS && !fault.equals(loggedFault))
+            {
+                log("waiting: " + fault);
+                loggedFault = fault;
+                loggedRole = RelayStatus.Role.WAITING;
+            }
+            else if (null == fault)
+            {
+                healthyNs = System.nanoTime();
+                if (role != loggedRole && RelayStatus.Role.WAITING != role)
+                {
+                    log(role.name().toLowerCase(Locale.ROOT));
+                    loggedRole = role;
+                    loggedFault = null;
+                }
+            }
+        }
+        log("stopped after " + status.copiedCount() + " copies");
+    }
+
+    /** Store the bookmark of a reset, and return it. */
+    Bookmark reset()
+    {
+        while (!relay.isEnded() && faultNs() < RESET_WAIT_NS && !terminal.shutdownSignal().isRequested())
+        {
+            idleStrategy.idle(relay.poll());
+            healthyNs = null == status.fault() ? System.nanoTime() : healthyNs;
+        }
+        if (null != relay.resetBookmark())
+        {
+            return relay.resetBookmark();
+        }
+        final RelayFault fault = status.fault();
+        throw null == fault ? new CommandException(ErrorCode.INTERRUPTED, "the reset was interrupted") :
+            new CommandException(fault.code(), fault.cause(), fault.fix());
+    }
+
+    /** The answer of {@code /health}: null if the instance copies or stands by. */
+    String problem()
+    {
+        final RelayFault fault = status.fault();
+        if (null != fault)
+        {
+            return "waiting: " + fault;
+        }
+        return RelayStatus.Role.WAITING == status.role() ? "starting" : null;
+    }
+
+    private long faultNs()
+    {
+        return System.nanoTime() - healthyNs;
+    }
+
+    private void log(final String text)
+    {
+        terminal.err().println(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + text);
+    }
+}
