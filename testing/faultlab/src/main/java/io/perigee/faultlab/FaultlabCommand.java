@@ -14,6 +14,8 @@ import io.perigee.faultlab.group.GatewayKillsCommand;
 import io.perigee.faultlab.group.MixedCommand;
 import io.perigee.faultlab.group.PartitionCommand;
 import io.perigee.faultlab.group.PauseCommand;
+import io.perigee.faultlab.group.RelayKillsCommand;
+import io.perigee.faultlab.group.RelaySpeedCommand;
 import io.perigee.faultlab.group.SteadyCommand;
 import io.perigee.faultlab.group.TakeoverCommand;
 import io.perigee.faultlab.group.TransactionsCommand;
@@ -82,6 +84,8 @@ import picocli.CommandLine.Spec;
         SteadyCommand.class,
         TransactionsCommand.class,
         TransfersCommand.class,
+        RelayKillsCommand.class,
+        RelaySpeedCommand.class,
         UdpCommand.class,
         UpgradeCommand.class,
         UpgradeSpeedCommand.class},

@@ -13,6 +13,7 @@ import org.agrona.CloseHelper;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.random.RandomGenerator;
 
 /** Each run has a new Raft group, and <i>hosts</i>: client processes that the experiment kills and starts again. */
 abstract class HostExperiment implements Experiment, GroupFault
@@ -81,5 +82,20 @@ abstract class HostExperiment implements Experiment, GroupFault
             Shell.inOwnSession(JavaCommand.of(flags, main.getName(), List.of(arguments))), rig.file(name + ".out"));
         started.add(host);
         return host;
+    }
+
+    /** Two of three pauses outlast the timeout, so the process wakes after it was replaced. */
+    static void pause(
+        final GroupRig rig, final ChildProcess process, final long timeoutMs, final RandomGenerator random)
+    {
+        process.suspend(true);
+        try
+        {
+            rig.hold(random.nextLong(timeoutMs / 2, 2 * timeoutMs));
+        }
+        finally
+        {
+            process.suspend(false);
+        }
     }
 }

@@ -105,21 +105,6 @@ final class TransfersExperiment extends HostExperiment
         Arrays.setAll(processors, (index) -> startProcessor(rig));
     }
 
-    /** Two of three pauses outlast the timeout, so the process wakes after it was replaced. */
-    private static void pause(
-        final GroupRig rig, final ChildProcess process, final long timeoutMs, final RandomGenerator random)
-    {
-        process.suspend(true);
-        try
-        {
-            rig.hold(random.nextLong(timeoutMs / 2, 2 * timeoutMs));
-        }
-        finally
-        {
-            process.suspend(false);
-        }
-    }
-
     /** Prefers a processor that has had inputs to one that is starting. */
     private int drawWorking(final RandomGenerator random)
     {

@@ -19,7 +19,9 @@ import java.util.List;
     description = "Check the bounds on resources. ipc and udp: a broker and 20, then 200 classic clients of one " +
         "process work in a /dev/shm of 64 MiB, and when idle take at most 5 %% of a core and 64 threads besides " +
         "their listeners. files: 5,000 segments and 10,000 queues work with 1,024 open files. topics: of first " +
-        "sends to 10,000 topics, the last thousand take at most twice as long as the second thousand.",
+        "sends to 10,000 topics, the last thousand take at most twice as long as the second thousand. " +
+        "segments: a broker with 100,000 segments starts, reads the oldest and searches by time, with at most ten " +
+        "times the time and resources of 10,000.",
     mixinStandardHelpOptions = true)
 public final class ScaleCommand extends ExperimentCommand
 {
@@ -48,6 +50,7 @@ public final class ScaleCommand extends ExperimentCommand
             case UDP -> clients(ChannelPreference.UDP);
             case FILES -> files();
             case TOPICS -> new TopicsExperiment();
+            case SEGMENTS -> new SegmentsExperiment();
         };
     }
 
@@ -72,6 +75,6 @@ public final class ScaleCommand extends ExperimentCommand
 
     private enum Part
     {
-        IPC, UDP, FILES, TOPICS
+        IPC, UDP, FILES, TOPICS, SEGMENTS
     }
 }
