@@ -11,6 +11,7 @@ import static io.perigee.transport.idle.WaitPlan.TICK_NS;
 
 /**
  * Limits an agent on a shared core to a seventh of the time while messages flow, so that most of them meet no delay.
+ * docs/internals/threads.md has the measured gain and cost.
  */
 public final class CoreShare
 {

@@ -104,7 +104,7 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
         }
 
         final long result =
-            null == publication ? TransportResult.NOT_CONNECTED : ClaimCall.tryClaim(publication, lengthBytes, claim);
+            null == publication ? TransportResult.NOT_CONNECTED : publication.tryClaim(lengthBytes, claim);
         hasClaim = result > 0;
         return hasClaim ? result : refused(result);
     }

@@ -20,7 +20,6 @@ import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
 import io.perigee.transport.Transitions;
 import io.perigee.transport.TransportResult;
-import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -82,7 +81,6 @@ public final class BrokerSession
     private long pollTimeNs;
     /** Between the last two polls. */
     private long pauseNs;
-    private int pollLimit;
     private long lastSentNs;
     private long lastReceivedNs;
     /** Whether the owner sends messages, and should get a link of its own. */
@@ -152,20 +150,13 @@ public final class BrokerSession
 
         pauseNs = nowNs - pollTimeNs;
         pollTimeNs = nowNs;
-        pollLimit = frameLimit;
-
-        return CompileBoundary.call(BrokerSession::pollLink, this);
-    }
-
-    private int pollLink()
-    {
         final long before = nextInSequence;
         keepAlives = 0;
         if (pauseNs >= handshake.timeoutNs() / LATE_POLL_DIVISOR)
         {
             onLatePoll();
         }
-        int workCount = link.poll(onFrame, pollLimit) - keepAlives;
+        int workCount = link.poll(onFrame, frameLimit) - keepAlives;
         if (null == endCode)
         {
             workCount += State.OPEN == state ? keepAlive(before, pollTimeNs) : open(pollTimeNs);
@@ -480,7 +471,7 @@ public final class BrokerSession
         }
         else if (nowNs - lastSentNs >= keepAliveIntervalNs && !isHeld)
         {
-            return CompileBoundary.call(BrokerSession::sendKeepAlive, this);
+            sendKeepAlive();
         }
 
         return 0;
@@ -496,7 +487,7 @@ public final class BrokerSession
         }
     }
 
-    private int sendKeepAlive()
+    private void sendKeepAlive()
     {
         if (claim(KEEP_ALIVE_LENGTH) > 0)
         {
@@ -506,8 +497,6 @@ public final class BrokerSession
                 .sequence(nextOutSequence);
             commit();
         }
-
-        return 0;
     }
 
     private long onClaimFailed(final long result)
@@ -566,7 +555,7 @@ public final class BrokerSession
         }
         else
         {
-            action = HandlerCall.onSessionFrame(handler, templateId, buffer, offset);
+            action = handler.onSessionFrame(templateId, buffer, offset);
         }
 
         if (FrameAction.ABORT != action)

@@ -3,7 +3,6 @@ package io.perigee.client.internal.consumer;
 import io.perigee.client.PerigeeException;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.thread.CompileBoundary;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -279,7 +278,7 @@ final class BrokerConsumers
         try
         {
             broker.suspend(isSuspended);
-            return CompileBoundary.call(BrokerConsumer::doWork, broker);
+            return broker.doWork();
         }
         catch (final RuntimeException ex)
         {

@@ -8,7 +8,6 @@ import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.journal.record.RecordView;
-import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.collections.ArrayListUtil;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -40,10 +39,7 @@ final class BrokerQueues
     private final Predicate<String> mayBeReread;
     private final int batchMaxSize;
     private final int runLimit;
-    private final ToIntFunction<QueueIntake> handOver = this::handOver;
-    private final CompileBoundary.Stage<RecordView> copy = this::copyIntoQueue;
-    /** Without the boundary, the copy is compiled again into each of the subscriber's nested calls. */
-    private final MessageHandler handler = (view) -> CompileBoundary.run(copy, view);
+    private final MessageHandler handler = this::copyIntoQueue;
     private final QueueReader reader;
     private final List<CachedMessage> run = new ArrayList<>();
     private final Long2ObjectHashMap<QueueIntake> intakes = new Long2ObjectHashMap<>();
@@ -107,7 +103,7 @@ final class BrokerQueues
         for (int i = 0; i < active.size(); i++)
         {
             final QueueIntake intake = active.get(i);
-            count += intake.isHolding() && isOpen(intake) ? CompileBoundary.call(handOver, intake) : 0;
+            count += intake.isHolding() && isOpen(intake) ? handOver(intake) : 0;
         }
         return count;
     }

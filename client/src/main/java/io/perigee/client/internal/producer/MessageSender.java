@@ -23,7 +23,6 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.exception.RemotingException;
 import io.perigee.remoting.exception.RemotingTimeoutException;
 import io.perigee.remoting.exception.RemotingTooMuchRequestException;
-import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.NanoClock;
 
@@ -297,7 +296,7 @@ public final class MessageSender implements AutoCloseable
     {
         if (null == hooks)
         {
-            CompileBoundary.run((sender) -> sender.startAsync(msg, destination, timeoutMs, callback), this);
+            startAsync(msg, destination, timeoutMs, callback);
             return;
         }
         try
@@ -585,7 +584,7 @@ public final class MessageSender implements AutoCloseable
         {
             // Only now, so that callbacks that wait for a thread are bounded too.
             limit.release(lengthBytes);
-            CompileBoundary.run((it) -> callBack(it.callback, it.result, it.failure), this);
+            callBack(callback, result, failure);
         }
     }
 }

@@ -4,7 +4,6 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.TopicRoutes;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.NanoClock;
@@ -124,7 +123,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         else
         {
             submit(send);
-            CompileBoundary.call(ProducerAgent::executeSends, this);
+            executeSends();
         }
         if (cycle.nanoTime() - polledNs >= SENDER_POLL_INTERVAL_NS)
         {

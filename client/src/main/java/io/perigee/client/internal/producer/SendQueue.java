@@ -4,13 +4,11 @@ import io.perigee.client.AckHandler;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.thread.CompileBoundary;
 
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
 
 /**
  * The sends through one publisher: those that wait for the transport, and those that wait for an answer. The former are
@@ -29,7 +27,6 @@ public abstract class SendQueue<S extends SendQueue.Entry> implements AckHandler
 
     protected final Publisher publisher;
 
-    private final ToIntFunction<S> offerNew = this::offerNew;
     /** The lists with sends, the one whose turn is next first. */
     private final ArrayDeque<Waiting<S>> waiting = new ArrayDeque<>();
     /** In the order of their sequences, which is almost always that of the answers. */
@@ -84,14 +81,14 @@ public abstract class SendQueue<S extends SendQueue.Entry> implements AckHandler
     /** Offer a new send to the transport at once, unless others wait for their turn. Not during a poll. */
     void offerOrAdd(final S send)
     {
-        if (!waiting.isEmpty() || 0 == CompileBoundary.call(offerNew, send))
+        if (!waiting.isEmpty() || !tryOfferNew(send))
         {
             enqueue(send);
         }
     }
 
-    /** Returns 0 if the send has to wait. */
-    private int offerNew(final S send)
+    /** Returns false if the send has to wait. */
+    private boolean tryOfferNew(final S send)
     {
         final long result;
         try
@@ -105,10 +102,10 @@ public abstract class SendQueue<S extends SendQueue.Entry> implements AckHandler
         }
         if (Publisher.BACK_PRESSURED == result || Publisher.NOT_CONNECTED == result)
         {
-            return 0;
+            return false;
         }
         onResult(send, result);
-        return 1;
+        return true;
     }
 
     boolean isExpecting()
@@ -191,7 +188,7 @@ public abstract class SendQueue<S extends SendQueue.Entry> implements AckHandler
 
     protected final int offerWaiting()
     {
-        return waiting.isEmpty() ? 0 : CompileBoundary.call(SendQueue<S>::offerInTurns, this);
+        return waiting.isEmpty() ? 0 : offerInTurns();
     }
 
     private int offerInTurns()

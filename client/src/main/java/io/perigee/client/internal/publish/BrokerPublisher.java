@@ -19,7 +19,6 @@ import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.HalfSend;
 import io.perigee.transport.session.BrokerSession;
-import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.DirectBuffer;
 
 import java.time.Duration;
@@ -407,8 +406,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         isPolling = true;
         try
         {
-            return isClosed() ?
-                0 : CompileBoundary.call((it) -> it.sessions.poll(it.context.nanoClock().nanoTime()), this);
+            return isClosed() ? 0 : sessions.poll(context.nanoClock().nanoTime());
         }
         finally
         {

@@ -14,7 +14,6 @@ import io.perigee.client.internal.subscribe.queue.TopicSubscription;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.session.BrokerSession;
-import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
@@ -46,9 +45,6 @@ abstract class SessionPair implements ConnectionHandler
 
     private final SubscriptionListener listener;
     private final BoundCalls<TopicSubscription> describing;
-    /** The arguments of the last poll. */
-    private MessageHandler handler;
-    private int limit;
     private boolean isConnected;
 
     /** @param brokerId the replica to connect to, or {@link Connection#ANY_REPLICA}. */
@@ -88,9 +84,28 @@ abstract class SessionPair implements ConnectionHandler
     /** Returns the number of messages that were handed out. */
     int poll(final MessageHandler messageHandler, final int messageLimit)
     {
-        handler = messageHandler;
-        limit = messageLimit;
-        return CompileBoundary.call(SessionPair::pollSessions, this);
+        final long nowNs = clock.nanoTime();
+        if (!isConnected || hasUrgentRequests() || nowNs - requestPollNs >= REQUEST_POLL_INTERVAL_NS)
+        {
+            requestPollNs = nowNs;
+            pollRequests();
+        }
+        else if (awaitsAnswers())
+        {
+            connection.poll(nowNs, FRAME_LIMIT);
+        }
+        if (delivery().session().isIdle())
+        {
+            return 0;
+        }
+        final int delivered = pollDelivery(nowNs, messageHandler, messageLimit);
+        if (isConnected != isReading())
+        {
+            onReadingChanged();
+        }
+        followDelivery();
+        delivery().invoker().rethrowFailure();
+        return delivered;
     }
 
     /** Whether requests must be sent without waiting for the interval. */
@@ -171,32 +186,6 @@ abstract class SessionPair implements ConnectionHandler
     public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
     {
         return connection.calls().onFrame(templateId, buffer, offset);
-    }
-
-    private int pollSessions()
-    {
-        final long nowNs = clock.nanoTime();
-        if (!isConnected || hasUrgentRequests() || nowNs - requestPollNs >= REQUEST_POLL_INTERVAL_NS)
-        {
-            requestPollNs = nowNs;
-            CompileBoundary.run(SessionPair::pollRequests, this);
-        }
-        else if (awaitsAnswers())
-        {
-            connection.poll(nowNs, FRAME_LIMIT);
-        }
-        if (delivery().session().isIdle())
-        {
-            return 0;
-        }
-        final int delivered = pollDelivery(nowNs, handler, limit);
-        if (isConnected != isReading())
-        {
-            onReadingChanged();
-        }
-        followDelivery();
-        delivery().invoker().rethrowFailure();
-        return delivered;
     }
 
     private void onReadingChanged()

@@ -3,7 +3,6 @@ package io.perigee.client.internal.thread;
 import io.perigee.client.ClientContext;
 import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
-import io.perigee.transport.thread.CompileBoundary;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
@@ -131,7 +130,7 @@ public final class SharedRunner
         }
         try
         {
-            return isClosing ? NOT_STEPPED : CompileBoundary.call(step, argument);
+            return isClosing ? NOT_STEPPED : step.applyAsInt(argument);
         }
         catch (final RuntimeException failure)
         {

@@ -2,7 +2,6 @@ package io.perigee.client.internal.thread;
 
 import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
-import io.perigee.transport.thread.CompileBoundary;
 import io.perigee.transport.thread.ThreadPlacement;
 import org.agrona.concurrent.NanoClock;
 
@@ -236,7 +235,7 @@ public final class TaskThreads implements Executor
 
     private static void runTask(final Runnable task)
     {
-        CompileBoundary.run(Runnable::run, task);
+        task.run();
         Thread.interrupted(); // an interrupt of the task must not reach the next one
     }
 

@@ -2,7 +2,6 @@ package io.perigee.client.internal.thread;
 
 import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
-import io.perigee.transport.thread.CompileBoundary;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -65,7 +64,7 @@ final class Workers
     {
         while (NO_SEARCHER == search.get() && !requests.isEmpty() && search.compareAndSet(NO_SEARCHER, SEARCHING))
         {
-            if (CompileBoundary.call(Workers::wakeOrStart, this) > 0)
+            if (tryWakeOrStart())
             {
                 return;
             }
@@ -89,13 +88,13 @@ final class Workers
         return threadCount.get();
     }
 
-    /** Make another worker the searcher. Returns 0 if the request is gone. */
-    private int wakeOrStart()
+    /** Make another worker the searcher. Returns false if the request is gone. */
+    private boolean tryWakeOrStart()
     {
         final TaskThreads client = requests.peek();
         if (null == client)
         {
-            return 0;
+            return false;
         }
 
         final Worker poller = findSleeping(client.lastPoller());
@@ -108,7 +107,7 @@ final class Workers
         {
             worker.wake();
         }
-        return 1;
+        return true;
     }
 
     private Worker findSleeping(final Thread thread)

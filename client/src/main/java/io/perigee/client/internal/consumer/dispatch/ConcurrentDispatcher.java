@@ -6,7 +6,6 @@ import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.internal.message.CommonProperty;
 import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.common.message.MessageExt;
-import io.perigee.transport.thread.CompileBoundary;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -176,9 +175,7 @@ public final class ConcurrentDispatcher implements MessageDispatcher
         try
         {
             threads.onCall(messages);
-            final List<MessageExt> input = forListener(messages, threads.timeMs());
-            // The listener is compiled once, and not again with each of its callers.
-            return CompileBoundary.call((it) -> callListener(it, context), input);
+            return callListener(forListener(messages, threads.timeMs()), context);
         }
         catch (final Throwable ex)
         {
