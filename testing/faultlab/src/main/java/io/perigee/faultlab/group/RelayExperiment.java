@@ -82,7 +82,8 @@ final class RelayExperiment extends HostExperiment
         run.counts().add("faults with copies outstanding",
             ledger.copiedCount() < count * (injectedCount + 1L) / faultCount ? 1 : 0);
 
-        final int active = relays[0].errors().stripTrailing().endsWith(" active") ? 0 : 1;
+        source.await(() -> isActive(relays[0]) != isActive(relays[1]), "no single instance is active");
+        final int active = isActive(relays[0]) ? 0 : 1;
         switch (fault)
         {
             case KILL_RELAY ->
@@ -90,7 +91,7 @@ final class RelayExperiment extends HostExperiment
                 relays[active].kill();
                 relays[active] = startRelay(source);
             }
-            case PAUSE_RELAY -> pause(source, relays[active], TAKEOVER_MS, run.random());
+            case PAUSE_RELAY -> pause(source, relays[active], 2 * TAKEOVER_MS, run.random());
             case KILL_SOURCE, KILL_TARGET ->
             {
                 side.member(leaderId).kill();
@@ -100,6 +101,11 @@ final class RelayExperiment extends HostExperiment
                 pause(source, side.member(leaderId), 2 * GroupRig.ELECTION_TIMEOUT_MS, run.random());
         }
         run.counts().count("faults: " + fault.name().toLowerCase(Locale.ROOT).replace('_', ' '));
+    }
+
+    private static boolean isActive(final ChildProcess relay)
+    {
+        return relay.errors().lastIndexOf(" active\n") > relay.errors().lastIndexOf(" standby\n");
     }
 
     private ChildProcess startRelay(final GroupRig source)
