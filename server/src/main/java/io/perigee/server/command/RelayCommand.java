@@ -30,7 +30,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -136,12 +138,13 @@ final class RelayCommand implements Callable<Integer>
         try (PerigeeClient source = connect(nameServers, credentials);
             PerigeeClient target = connect(targetNameServers, targetCredentials))
         {
-            final RelaySetup setup = new RelaySetup(name,
-                source.context(), null != broker ? broker : soleBroker(source, copied.get(0).source(), "--broker"),
-                target.context(), null != targetBroker ? targetBroker : soleBroker(target, "", "--to-broker"),
-                copied, isArchive, takeover.toNanos());
-            run(setup, setup.sourceBroker() + " at " + nameServers + " to " + setup.targetBroker() + " at " +
-                targetNameServers);
+            final String to =
+                null != targetBroker ? targetBroker : soleBroker(() -> BrokerAdmins.names(target, ""), "--to-broker");
+            final String from = null != broker ? broker :
+                soleBroker(() -> sources(source, copied, nameServers.equals(targetNameServers) ? to : ""), "--broker");
+            final RelaySetup setup = new RelaySetup(
+                name, source.context(), from, target.context(), to, copied, isArchive, takeover.toNanos());
+            run(setup, from + " at " + nameServers + " to " + to + " at " + targetNameServers);
         }
         return ExitCode.OK;
     }
@@ -186,12 +189,25 @@ final class RelayCommand implements Callable<Integer>
             ClientOptions.context(nameServers, file).maxMessageLengthBytes(MAX_MESSAGE_LENGTH));
     }
 
-    private static String soleBroker(final PerigeeClient client, final String topic, final String option)
+    /** The brokers that have one of the topics. The target has them too once it has copies. */
+    private static Set<String> sources(
+        final PerigeeClient client, final List<RelaySetup.Topic> copied, final String target)
+    {
+        final Set<String> names = new TreeSet<>();
+        copied.forEach((topic) -> names.addAll(BrokerAdmins.names(client, topic.source())));
+        if (names.size() > 1)
+        {
+            names.remove(target);
+        }
+        return names;
+    }
+
+    private static String soleBroker(final Supplier<Set<String>> candidates, final String option)
     {
         final Set<String> names;
         try
         {
-            names = BrokerAdmins.names(client, topic);
+            names = candidates.get();
         }
         catch (final PerigeeException ex)
         {

@@ -8,6 +8,7 @@ import io.perigee.client.internal.relay.Relay;
 import io.perigee.client.internal.relay.RelayFault;
 import io.perigee.client.internal.relay.RelaySetup;
 import io.perigee.client.internal.relay.RelayStatus;
+import io.perigee.client.internal.relay.Reset;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;
@@ -117,6 +118,41 @@ class RelayTest extends ClientFixture
         assertEquals(List.of(RelayStatus.Role.STANDBY, RelayStatus.Role.ACTIVE), roles(first, second));
         assertNull(first.status().fault());
         assertCopies("a", "b", "c");
+    }
+
+    @Test
+    void shouldNotStandByForADifferentRelayOfTheSameName()
+    {
+        new Server(2);
+        broker.admin().createTopic("fills", 1);
+        start("orders");
+        final Relay otherSource = new Relay(new RelaySetup("b0", client.context(), "b2", client.context(), "b1",
+            List.of(RelaySetup.Topic.parse("orders")), false, MILLISECONDS.toNanos(TAKEOVER_MS)), null);
+        relays.add(otherSource);
+
+        assertWaits(start("fills"), ErrorCode.RELAY_RESET_NEEDED, "another --name");
+        assertWaits(otherSource, ErrorCode.BOOKMARK_OF_OTHER_LOG, "its own --name");
+        isArchive = true;
+        assertWaits(start("orders"), ErrorCode.RELAY_RESET_NEEDED, "or options");
+    }
+
+    @Test
+    void shouldWaitForARequiredSlaveOfTheTargetAndRefuseAReset()
+    {
+        final Relay relay = start("orders");
+        target.admin().requireSlaves(1);
+        broker.store(0, "a");
+        run(10_000);
+        assertWaits(relay, ErrorCode.SLAVE_NOT_AVAILABLE, "target b1");
+        final Relay reset = new Relay(setup("b0", "b1", "orders"), Reset.EARLIEST);
+        relays.add(reset);
+        run(10_000);
+        assertTrue(reset.isEnded() && null == reset.resetBookmark(), String.valueOf(reset.status().fault()));
+
+        target.admin().requireSlaves(0);
+        run(3_000);
+        assertCopies("a");
+        assertNull(relay.status().fault());
     }
 
     @Test
@@ -314,11 +350,13 @@ class RelayTest extends ClientFixture
     @Test
     void shouldSkipOnlyTheRefusedMessageOnOrder()
     {
+        broker.admin().keepLastValues("orders", 10, 200);
         target.admin().keepLastValues("orders", 10, 100);
         try (Publisher publisher = other.addPublisher("orders", "b0", 0))
         {
             publisher.awaitConnected(TIMEOUT);
-            Stream.of("a", "b", "x".repeat(100), "c").forEach((body) -> publisher.offer(value("k", body)));
+            Stream.of("a", "b", "x".repeat(100), "c")
+                .forEach((body) -> publisher.offer(value(body.substring(0, 1), body)));
             publisher.awaitAnswers(TIMEOUT);
         }
         final Relay relay = start("orders");
@@ -331,7 +369,9 @@ class RelayTest extends ClientFixture
     @Test
     void shouldWaitAtASmallerLimitAndAtADrainedTarget()
     {
-        broker.store(0, "a", "x".repeat(MAX_MESSAGE_LENGTH), "b");
+        broker.store(0, "a");
+        passMs(20_000);
+        broker.store(0, "x".repeat(MAX_MESSAGE_LENGTH), "b");
         target.admin().drainBroker();
         final Relay relay = start("orders");
         assertWaits(relay, ErrorCode.BROKER_DRAINED, "target b1");
@@ -339,6 +379,8 @@ class RelayTest extends ClientFixture
         target.admin().resumeBroker();
         assertWaits(relay, ErrorCode.MESSAGE_TOO_LARGE, "perigee.broker.max.message.length");
         assertCopies("a");
+        assertEquals(clock.time() - broker.stored("orders").get(1).record().storeTimestampMs(),
+            relay.status().lagMs(clock.time()), 100);
     }
 
     @Test

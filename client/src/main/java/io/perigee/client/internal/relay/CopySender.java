@@ -16,7 +16,7 @@ import org.agrona.collections.LongArrayQueue;
 import java.util.stream.Stream;
 
 /**
- * Sends the copies of one {@link Tenure} in steps, each with the bookmark after them. A step expects the term in which
+ * Sends the copies of one {@link Phase} in steps, each with the bookmark after them. A step expects the term in which
  * the bookmark was read, and the end of the bookmark's queue. The first failure ends the sender.
  * <p>
  * The messages of a step share their born time, so another born time starts a new step.
@@ -39,7 +39,6 @@ final class CopySender implements AckHandler, AutoCloseable
     private final BrokerPublisher publisher;
     private final PublishedTopic[] topics;
     private final PublishedTopic bookmarkTopic;
-    private final boolean isConditional;
 
     private Step open = new Step();
     private long openBornMs;
@@ -55,26 +54,24 @@ final class CopySender implements AckHandler, AutoCloseable
     private RelayFault failure;
     private boolean hasRefusedMessage;
 
-    /**
-     * @param bookmark      which the caller advances after each message.
-     * @param isConditional false to store a step whatever other instances have stored.
-     * @param isSuspicious  whether the target has refused a message of the last step.
+    /** @param end         of the bookmark's queue, which the first step expects.
+     * @param bookmark    which the caller advances after each message.
+     * @param sendsSingly whether the target has refused a message of the last step, which is to be found.
      */
     CopySender(
         final RelaySetup setup,
         final RelayStatus status,
         final TargetState target,
+        final long end,
         final BookmarkMessage bookmark,
-        final boolean isConditional,
-        final boolean isSuspicious)
+        final boolean sendsSingly)
     {
         this.setup = setup;
         this.status = status;
         this.target = target;
         this.bookmark = bookmark;
-        this.isConditional = isConditional;
-        singleCount = isSuspicious ? SINGLE_COUNT : 0;
-        nextEnd = target.end();
+        singleCount = sendsSingly ? SINGLE_COUNT : 0;
+        nextEnd = end;
         publisher = new BrokerPublisher(setup.target(), "", setup.targetBroker(), 0, false);
         publisher.ackHandler(this);
         topics = Stream.concat(setup.topics().stream().map(RelaySetup.Topic::target), Stream.of(setup.bookmarkTopic()))
@@ -157,10 +154,7 @@ final class CopySender implements AckHandler, AutoCloseable
         unanswered.offerLong(bookmark.completeMs);
         unanswered.offerLong(copies > 0 || isProgress ? copies : NO_PROGRESS);
         step.send(bookmarkTopic, 0, bookmark.encode()).expectTerm(target.logId(), target.term());
-        if (isConditional)
-        {
-            step.expectEnd(bookmarkTopic, 0, nextEnd++);
-        }
+        step.expectEnd(bookmarkTopic, 0, nextEnd++);
         open = sealed;
         sealed = step;
         sealedBornMs = copies > 0 ? openBornMs : setup.target().epochClock().time();
@@ -177,15 +171,15 @@ final class CopySender implements AckHandler, AutoCloseable
         final long position,
         final int recordLengthBytes)
     {
-        if (ErrorCode.OK.status() != result && ErrorCode.SLAVE_NOT_AVAILABLE.status() != result)
+        if (ErrorCode.OK.status() != result)
         {
-            // The position of a refusal is the id of the topic that has caused it.
-            onRefused(ErrorCode.of(result), Stream.of(topics).filter((it) -> position == publisher.topicId(it))
-                .map(PublishedTopic::name).findAny().orElse(""));
+            unanswered.clear();
+            onRefused(ErrorCode.of(result));
             return;
         }
 
-        for (int i = 0; i < count; i++)
+        // After a refusal the answers no longer match the queue, but those before a failed offer do.
+        for (int i = 0; i < count && !unanswered.isEmpty(); i++)
         {
             final long stepPosition = unanswered.pollLong();
             final long completeMs = unanswered.pollLong();
@@ -274,7 +268,7 @@ final class CopySender implements AckHandler, AutoCloseable
         }
         else if (Publisher.BACK_PRESSURED != result && Publisher.NOT_CONNECTED != result)
         {
-            onRefused(codeOf(result), "");
+            onRefused(codeOf(result));
         }
         return result > 0;
     }
@@ -292,7 +286,7 @@ final class CopySender implements AckHandler, AutoCloseable
         return Publisher.STEPS_UNSUPPORTED == result ? ErrorCode.VERSION_UNSUPPORTED : ErrorCode.BROKER_UNREACHABLE;
     }
 
-    private void onRefused(final ErrorCode code, final String topic)
+    private void onRefused(final ErrorCode code)
     {
         final String fix = switch (code)
         {
@@ -307,22 +301,21 @@ final class CopySender implements AckHandler, AutoCloseable
         hasRefusedMessage |= null == failure && null != fix;
         if (ErrorCode.CONDITION_FAILED == code)
         {
-            fail(RelayFault.atTarget(setup, code, "another instance or client has written to " + setup.bookmarkTopic())
-                .withFix("If this lasts, let no other client write there, and run this command once with --reset."));
+            fail(RelayFault.atTarget(setup, code, setup.bookmarkTopic() + " has a newer message").withFix(
+                "If this lasts, check whether the target lacks a required slave, and stop other clients that write " +
+                "to that topic. See docs/reference/relay.md#faults."));
         }
-        else if (null == fix)
+        else if (null == fix || null == singleMessage)
         {
-            fail(RelayFault.atTarget(setup, code, ErrorCode.ACCESS_DENIED == code && !topic.isEmpty() ?
-                publisher.addTopic(topic).explanation(code) : topic));
-        }
-        else if (null == singleMessage || BookmarkMessage.NO_VALUES != bookmark.valuesPosition)
-        {
-            fail(RelayFault.atTarget(setup, code, null == singleMessage ? topic : singleMessage).withFix(fix));
+            final RelayFault fault = RelayFault.atTarget(
+                setup, code, "it writes to " + Stream.of(topics).map(PublishedTopic::name).toList());
+            fail(null == fix ? fault : fault.withFix(fix));
         }
         else
         {
-            fail(RelayFault.atTarget(setup, code, singleMessage)
-                .orReset(fix, "skip this message", Reset.to(bookmark.bookmark())));
+            final boolean isOldValue = BookmarkMessage.NO_VALUES != bookmark.valuesPosition;
+            fail(RelayFault.atTarget(setup, code, singleMessage).orReset(fix,
+                isOldValue ? "skip the remaining old values" : "skip this message", Reset.to(bookmark.bookmark())));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.relay;
 
 import io.perigee.client.Bookmark;
+import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -11,7 +12,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * Belongs to one thread, and never waits.
  * <ol>
  * <li>A {@link Startup} reads the bookmark, which is a last value at the target, until no other instance advances it.
- * <li>A {@link Tenure} reads the source from that bookmark on. It sends the copies in steps, each with the bookmark
+ * <li>Without a bookmark, a {@link Placement} stores the first one, and another startup follows.
+ * <li>A {@link Tenure} reads the source from the bookmark on. It sends the copies in steps, each with the bookmark
  *     after them.
  * <li>Any failure ends the tenure, and the next startup follows after a pause. Only an operator's {@link Reset} moves
  *     the bookmark in another way.
@@ -21,7 +23,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * <li>The target has the copies of all messages up to its newest bookmark, and no others: a step is stored whole, and
  *     lost whole.
  * <li>A step is stored only directly after the bookmark that it continues, and in the term in which that was read. So
- *     the target decides between instances, and a wrong suspicion costs refused steps only.
+ *     the target decides between instances, and a needless takeover costs refused steps only.
  * </ul>
  */
 public final class Relay implements AutoCloseable
@@ -29,30 +31,33 @@ public final class Relay implements AutoCloseable
     private static final long MIN_PAUSE_NS = MILLISECONDS.toNanos(10);
     private static final long MAX_PAUSE_NS = SECONDS.toNanos(3);
     private static final long REVIEW_NS = MILLISECONDS.toNanos(50);
+    /** A reset that has lost against a running instance was not stored, so it can be repeated. */
+    private static final int RESET_ATTEMPTS = 5;
 
     private final RelayStatus status = new RelayStatus();
     private final RelaySetup setup;
     private final Reset reset;
     private final long instance;
+    /** Null for a reset. */
     private final SourceWatch watch;
-    /** At most one of the two exists. */
-    private Startup startup;
-    private Tenure tenure;
+    /** Null during a pause, and at the end. */
+    private Phase phase;
     private TargetState lastState;
-    private boolean isSuspicious;
+    private boolean sendsSingly;
+    private int failureCount;
     private long pauseNs = MIN_PAUSE_NS;
     private long resumeNs;
     private long reviewNs;
     private boolean isEnded;
     private Bookmark resetBookmark;
 
-    /** @param reset null to copy; otherwise the instance makes one attempt to store that bookmark, and ends. */
+    /** @param reset null to copy; otherwise the instance stores that bookmark, and ends. */
     public Relay(final RelaySetup setup, final Reset reset)
     {
         final long nowNs = setup.target().nanoClock().nanoTime();
         this.setup = setup;
         this.reset = reset;
-        instance = setup.target().random().nextLong(1, Long.MAX_VALUE);
+        instance = null == reset ? setup.target().random().nextLong(1, Long.MAX_VALUE) : BookmarkMessage.NO_INSTANCE;
         watch = null == reset ? new SourceWatch(setup, status, nowNs) : null;
         resumeNs = nowNs;
         reviewNs = nowNs;
@@ -66,15 +71,17 @@ public final class Relay implements AutoCloseable
         {
             review(nowNs);
         }
-        if (null != tenure)
+        if (null == phase && !isEnded && nowNs - resumeNs >= 0)
         {
-            return pollTenure(nowNs);
+            phase = new Startup(setup, status, reset, instance, lastState, nowNs);
         }
-        if (null == startup && !isEnded && nowNs - resumeNs >= 0)
+        final int workCount = null == phase ? 0 : phase.poll(nowNs);
+        if (null != phase && phase.isEnded())
         {
-            startup = new Startup(setup, status, reset, instance, lastState, nowNs);
+            phase.close();
+            phase = next(phase, nowNs);
         }
-        return null == startup ? 0 : pollStartup(nowNs);
+        return workCount;
     }
 
     public RelayStatus status()
@@ -99,74 +106,55 @@ public final class Relay implements AutoCloseable
     public void close()
     {
         isEnded = true;
-        CloseHelper.closeAll(startup, tenure, watch);
-        startup = null;
-        tenure = null;
+        CloseHelper.closeAll(phase, watch);
+        phase = null;
     }
 
     private void review(final long nowNs)
     {
         reviewNs = nowNs + REVIEW_NS;
+        RelayFault fault = null == phase ? null : phase.fault(nowNs);
         if (null != watch)
         {
             watch.poll(nowNs);
+            if (null == fault && RelayStatus.Role.STANDBY == status.role() && phase instanceof Startup standby &&
+                null != standby.state().bookmark())
+            {
+                fault = watch.faultOfStandby(setup, standby.state().bookmark().logId);
+            }
         }
-        if (null != tenure || null != startup)
-        {
-            status.onWaiting(null != tenure ? tenure.fault(nowNs) : startup.fault());
-        }
+        status.onWaiting(fault);
     }
 
-    private int pollStartup(final long nowNs)
+    /** Returns null if a startup follows, or nothing. */
+    private Phase next(final Phase ended, final long nowNs)
     {
-        final Startup polled = startup;
-        final int workCount = polled.poll(nowNs);
-        if (polled.isDone() || null != polled.failure())
+        lastState = ended instanceof Startup startup ? startup.state() : lastState;
+        sendsSingly = ended instanceof Tenure tenure ? tenure.hasRefusedMessage() : sendsSingly;
+        if (null != ended.failure())
         {
-            polled.close();
-            startup = null;
-            lastState = polled.state();
-            if (polled.isDone())
-            {
-                tenure = new Tenure(setup, status, polled, reset, instance, isSuspicious, nowNs);
-            }
-            else
-            {
-                onFailure(polled.failure(), nowNs);
-            }
+            onFailure(ended.failure(), nowNs);
         }
-        return workCount;
+        else if (ended instanceof Startup startup)
+        {
+            return null == reset && null != lastState.bookmark() ?
+                new Tenure(setup, status, startup, instance, sendsSingly, nowNs) :
+                new Placement(setup, status, startup, null == reset ? Reset.EARLIEST : reset, instance);
+        }
+        else if (null != reset)
+        {
+            resetBookmark = ((Placement)ended).place();
+            isEnded = true;
+        }
+        return null;
     }
 
-    private int pollTenure(final long nowNs)
-    {
-        final Tenure polled = tenure;
-        final int workCount = polled.poll(nowNs);
-        if (polled.isEnded())
-        {
-            final RelayFault failure = polled.failure();
-            polled.close();
-            tenure = null;
-            isSuspicious = polled.hasRefusedMessage();
-            if (null == failure)
-            {
-                resetBookmark = polled.bookmark();
-                isEnded = true;
-            }
-            else
-            {
-                onFailure(failure, nowNs);
-            }
-        }
-        return workCount;
-    }
-
-    /** A reset is not repeated: one that was stored after all would skip or repeat further messages. */
     private void onFailure(final RelayFault failure, final long nowNs)
     {
         pauseNs = status.hasFailed() ? Math.min(2 * pauseNs, Math.min(MAX_PAUSE_NS, setup.takeoverNs())) : MIN_PAUSE_NS;
         resumeNs = nowNs + pauseNs;
         status.onFailure(failure);
-        isEnded = null != reset;
+        // A reset with any other failure may be stored, and a second one would skip or repeat further messages.
+        isEnded = null != reset && (ErrorCode.CONDITION_FAILED != failure.code() || RESET_ATTEMPTS == ++failureCount);
     }
 }

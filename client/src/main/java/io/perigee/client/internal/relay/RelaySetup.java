@@ -75,10 +75,11 @@ public record RelaySetup(
         return name + BOOKMARK_SUFFIX;
     }
 
-    /** Equal for the same topics in any order. */
+    /** Equal for the same topics in any order, if their copies are alike. */
     int topicsHash()
     {
-        return topics.stream().map((topic) -> topic.source + '=' + topic.target).sorted().toList().hashCode();
+        return topics.stream().map((topic) -> topic.source + (isArchive ? '@' : '=') + topic.target)
+            .sorted().toList().hashCode();
     }
 
     /** All topics in log order, from the first stored message. */

@@ -1,5 +1,7 @@
 package io.perigee.client.internal.relay;
 
+import io.perigee.protocol.ErrorCode;
+
 /**
  * What an instance of a relay reports. The thread that polls the relay writes it, and any thread may read it.
  */
@@ -81,7 +83,7 @@ public final class RelayStatus
             return UNKNOWN;
         }
         long leftMs = log.retentionTimeMs > 0 ? log.retentionTimeMs - lagMs(nowMs) : Long.MAX_VALUE;
-        final long leftBytes = log.retentionLengthBytes - Math.max(0, log.endPosition - position);
+        final long leftBytes = log.retentionLengthBytes - lagBytes();
         if (log.retentionLengthBytes > 0 && (log.bytesPerSecond > 0 || leftBytes <= 0))
         {
             leftMs = Math.min(leftMs, (long)(1000.0 * leftBytes / Math.max(1, log.bytesPerSecond)));
@@ -94,6 +96,12 @@ public final class RelayStatus
         completeMs = newCompleteMs;
         position = newPosition;
         copiedCount += copies;
+    }
+
+    /** The oldest message that is not copied has this store time. */
+    void onWaitingMessage(final long storeTimeMs)
+    {
+        completeMs = storeTimeMs;
     }
 
     void onReturned()
@@ -114,8 +122,11 @@ public final class RelayStatus
     void onFailure(final RelayFault cause)
     {
         role = Role.WAITING;
-        failure = cause;
-        fault = cause;
+        // A step that a slave lacks is hidden from the next start, whose own step is then refused.
+        final boolean isConsequence = null != failure &&
+            ErrorCode.SLAVE_NOT_AVAILABLE == failure.code() && ErrorCode.CONDITION_FAILED == cause.code();
+        failure = isConsequence ? failure : cause;
+        fault = failure;
     }
 
     /** @param current why a connection waits; null if none does. */
@@ -129,7 +140,6 @@ public final class RelayStatus
         return null != failure;
     }
 
-    /** @param log null if the source does not report it. */
     void onSource(final SourceLog log)
     {
         source = log;

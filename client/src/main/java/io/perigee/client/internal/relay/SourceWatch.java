@@ -61,6 +61,19 @@ final class SourceWatch implements AutoCloseable
         }
     }
 
+    /** The reason why a standby could not continue a bookmark; null if there is none. */
+    RelayFault faultOfStandby(final RelaySetup setup, final long logId)
+    {
+        final Connection source = session.connection();
+        if (!source.session().isOpen())
+        {
+            return RelayFault.atSource(setup, source.fault(), source.explanation());
+        }
+        return logId == source.session().handshake().logId() ? null :
+            RelayFault.atSource(setup, ErrorCode.BOOKMARK_OF_OTHER_LOG, "the active instance reads another source")
+            .withFix("Give each source's relay its own --name.");
+    }
+
     @Override
     public void close()
     {

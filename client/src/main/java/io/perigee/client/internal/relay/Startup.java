@@ -18,7 +18,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
  * Reads the bookmark until this instance may copy: at once if the bookmark is its own or a reset's, and otherwise when
  * it has not changed for the takeover time. Sets the topics up for a new relay and for a reset.
  */
-final class Startup implements AutoCloseable
+final class Startup implements Phase
 {
     /** A standby reads the bookmark so many times in the takeover time. */
     private static final int READS = 6;
@@ -32,7 +32,7 @@ final class Startup implements AutoCloseable
     private PendingCall<?> call;
     private long nextReadNs;
     /** The time from which on this instance may copy. */
-    private long takeoverNs;
+    private long copyNs;
     private TargetState state;
     private TopicSetup topics;
     private RelayFault failure;
@@ -53,11 +53,12 @@ final class Startup implements AutoCloseable
         this.instance = instance;
         state = lastState;
         nextReadNs = nowNs;
-        takeoverNs = nowNs;
+        copyNs = nowNs;
         target = new CallSession(setup.target(), setup.targetBroker(), Connection.MASTER, () -> {}, (ended) -> {});
     }
 
-    int poll(final long nowNs)
+    @Override
+    public int poll(final long nowNs)
     {
         if (null == call && nowNs - nextReadNs >= 0)
         {
@@ -66,10 +67,10 @@ final class Startup implements AutoCloseable
         return target.poll(nowNs) + (null == source ? 0 : source.poll(nowNs));
     }
 
-    /** Whether the instance may copy from the {@link #state()} on. */
-    boolean isDone()
+    @Override
+    public boolean isEnded()
     {
-        return isDone;
+        return isDone || null != failure;
     }
 
     TargetState state()
@@ -83,14 +84,14 @@ final class Startup implements AutoCloseable
         return null == topics ? List.of() : topics.valueTopics;
     }
 
-    /** The reason why this start has ended without a result; null while it has not. */
-    RelayFault failure()
+    @Override
+    public RelayFault failure()
     {
         return failure;
     }
 
-    /** The reason why it waits for a broker; null if there is none. */
-    RelayFault fault()
+    @Override
+    public RelayFault fault(final long nowNs)
     {
         final boolean waitsForSource = null != source && !source.connection().session().isOpen();
         final Connection connection = (waitsForSource ? source : target).connection();
@@ -111,13 +112,19 @@ final class Startup implements AutoCloseable
     {
         final long nowNs = setup.target().nanoClock().nanoTime();
         final BookmarkMessage bookmark = read.bookmark();
+        if (null == reset && null != bookmark && setup.topicsHash() != bookmark.topicsHash)
+        {
+            failure = resetNeeded("the bookmark in " + setup.bookmarkTopic() + " is for other topics or options")
+                .orReset("Copy further topics with another --name.", "continue with these from there", Reset.CURRENT);
+            return;
+        }
         if (null == state || state.end() != read.end())
         {
             onChange(read, nowNs);
         }
         state = read;
 
-        if (null == reset && nowNs - takeoverNs < 0)
+        if (null == reset && nowNs - copyNs < 0)
         {
             nextReadNs = nowNs + setup.takeoverNs() / READS;
         }
@@ -138,7 +145,7 @@ final class Startup implements AutoCloseable
     private void onChange(final TargetState read, final long nowNs)
     {
         final BookmarkMessage bookmark = read.bookmark();
-        takeoverNs = nowNs;
+        copyNs = nowNs;
         if (null == bookmark)
         {
             return;
@@ -149,8 +156,8 @@ final class Startup implements AutoCloseable
         {
             // Only the age of the first bookmark counts as silence, so a wrong clock costs one takeover at most.
             final long ageMs = null != state ? 0 : Math.max(0, setup.target().epochClock().time() - read.storeTimeMs());
-            takeoverNs += Math.max(0, setup.takeoverNs() - MILLISECONDS.toNanos(ageMs));
-            if (takeoverNs != nowNs && null == reset)
+            copyNs += Math.max(0, setup.takeoverNs() - MILLISECONDS.toNanos(ageMs));
+            if (copyNs != nowNs && null == reset)
             {
                 status.onProgress(RelayStatus.Role.STANDBY);
             }
@@ -179,9 +186,7 @@ final class Startup implements AutoCloseable
         final String topic = setup.bookmarkTopic();
         if (null != state.bookmark())
         {
-            return setup.topicsHash() == state.bookmark().topicsHash ? null :
-                resetNeeded("the bookmark in " + topic + " is for other topics").orReset(
-                "Copy further topics with another --name.", "continue with these topics from there", Reset.CURRENT);
+            return null;
         }
         if (state.end() > 0)
         {

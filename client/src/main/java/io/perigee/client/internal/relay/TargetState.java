@@ -2,7 +2,9 @@ package io.perigee.client.internal.relay;
 
 import io.perigee.client.RecordList;
 import io.perigee.client.StoredMessage;
+import io.perigee.client.internal.admin.QueueCalls;
 import io.perigee.client.internal.admin.RecordCalls;
+import io.perigee.client.internal.admin.TopicCalls;
 import io.perigee.client.internal.session.Call;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.journal.record.RecordView;
@@ -19,32 +21,36 @@ import java.util.List;
  * @param logId       of the target.
  * @param term        of the target.
  * @param end         the queue offset after the bookmark; 0 if there is none.
+ * @param queueEnd    of the bookmark's queue; higher if that has a later message which is no bookmark.
  * @param storeTimeMs of the bookmark, at the target.
  * @param bookmark    null if there is none, or if it cannot be read.
  */
-record TargetState(long logId, long term, long end, long storeTimeMs, BookmarkMessage bookmark)
+record TargetState(long logId, long term, long end, long queueEnd, long storeTimeMs, BookmarkMessage bookmark)
 {
     /** A call starts again in each session, so all its answers belong to the term of the handshake. */
     static Call<TargetState> read(final RelaySetup setup, final Connection target)
     {
         final String topic = setup.bookmarkTopic();
         final RecordList none = new RecordList(List.of(), 0, 0);
-        return RecordCalls.search(RecordSearch.LAST_VALUE, topic, BookmarkMessage.KEY, 0,
+        return TopicCalls.describe(topic).then((info) -> QueueCalls.range(topic, info.topicId(), 0))
+            .then((range) -> RecordCalls.search(RecordSearch.LAST_VALUE, topic, BookmarkMessage.KEY, 0,
             (record) -> new StoredMessage(topic, target.broker(), record))
-            .recover(ErrorCode.TOPIC_NOT_FOUND, none)
             .recover(ErrorCode.LAST_VALUES_NOT_KEPT, none)
-            .handle((result) -> Call.done(result.ifDenied(target.needs(Right.READ, topic)).about(topic)))
-            .map((found) -> of(target.session().handshake(), found.rows()));
+            .map((found) -> of(target.session().handshake(), range.maxOffset(), found.rows())))
+            .handle((result) -> ErrorCode.TOPIC_NOT_FOUND == result.status() ?
+            Call.value(of(target.session().handshake(), 0, List.of())) :
+            Call.done(result.ifDenied(target.needs(Right.READ, topic)).about(topic)));
     }
 
-    private static TargetState of(final SessionHandshake broker, final List<RecordList.Row> rows)
+    private static TargetState of(final SessionHandshake broker, final long queueEnd, final List<RecordList.Row> rows)
     {
         if (rows.isEmpty())
         {
-            return new TargetState(broker.logId(), broker.term(), 0, 0, null);
+            return new TargetState(broker.logId(), broker.term(), 0, queueEnd, 0, null);
         }
         final RecordView record = rows.get(0).message().record();
-        return new TargetState(broker.logId(), broker.term(), record.queueOffset() + 1, record.storeTimestampMs(),
+        final long end = record.queueOffset() + 1;
+        return new TargetState(broker.logId(), broker.term(), end, Math.max(end, queueEnd), record.storeTimestampMs(),
             BookmarkMessage.decode(record));
     }
 }

@@ -55,7 +55,9 @@ public final class ArchiveReplay
     {
         final ServiceNames names = setup.names();
         final Map<Integer, ByteArrayOutputStream> chunks = new HashMap<>();
-        try (Reader reader = new Reader(inputs().topic(names.progress()).topic(names.snapshots()).decompress(false)))
+        // The inputs do not show where the archive starts, because their old last values precede that.
+        try (Reader reader = new Reader(new Subscription().broker(setup.inputs().broker())
+            .topic(names.progress()).topic(names.snapshots()).inLogOrder()))
         {
             long firstPosition = Long.MAX_VALUE;
             while (null == state && reader.next(Long.MAX_VALUE))
@@ -102,7 +104,9 @@ public final class ArchiveReplay
         final long countBefore = outputs.removedCount();
         final Subscription progressQueue = new Subscription().broker(setup.inputs().broker())
             .topic(setup.names().progress()).queue(ServiceNames.PROGRESS_QUEUE).inLogOrder();
-        try (Reader steps = new Reader(progressQueue); Reader inputs = new Reader(inputs().decompress(decompresses)))
+        final Subscription inputTopics =
+            setup.selection(setup.inputs().broker()).topic(setup.names().ticks()).decompress(decompresses);
+        try (Reader steps = new Reader(progressQueue); Reader inputs = new Reader(inputTopics))
         {
             Replay.Difference difference = null;
             while (null == difference && steps.next(Long.MAX_VALUE))
@@ -188,11 +192,6 @@ public final class ArchiveReplay
             inputPositions.get(sourcePosition), steps.position, distance,
             hasOwn ? outputs.topics().get(outputs.topicIndex(outputs.head())) : null,
             hasOwn ? outputs.message(outputs.head()) : null);
-    }
-
-    private Subscription inputs()
-    {
-        return setup.selection(setup.inputs().broker()).topic(setup.names().ticks());
     }
 
     /** Reads copies in log order, one at a time. */
