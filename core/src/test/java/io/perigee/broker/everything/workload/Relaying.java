@@ -67,8 +67,9 @@ final class Relaying extends Workload
     @Override
     void open()
     {
+        final boolean isArchive = 0 == world.simulation.seed() % 2;
         setup = new RelaySetup(RelayHistory.NAME, process.connect().context(), history.source.broker,
-            process.connect().context(), history.target.broker, RelayHistory.TOPICS, random.nextBoolean(), takeoverNs);
+            process.connect().context(), history.target.broker, RelayHistory.TOPICS, isArchive, takeoverNs);
         final Relay own = new Relay(setup, null);
         relay = own;
         reset = null;
