@@ -2,7 +2,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.perigee.protocol"
                    id="9876"
-                   version="14"
+                   version="15"
                    semanticVersion="0.11"
                    description="Frames between Perigee clients, brokers and NameServers"
                    byteOrder="littleEndian">
@@ -40,8 +40,10 @@
     <field name="standby" id="30" type="int32" sinceVersion="10" description="1: keep the session at a follower until it leads, and send LeaderNotice then"/>
     <field name="traces" id="40" type="int32" sinceVersion="11" description="1: the client answers Trace"/>
     <field name="patient" id="50" type="int32" sinceVersion="12" description="1: the broker may pause between its polls"/>
+    <field name="processId" id="60" type="int64" sinceVersion="15" description="Of the client; 0 if unknown"/>
     <data name="clientId" id="6" type="text"/>
     <data name="clientVersion" id="7" type="text"/>
+    <data name="hostName" id="61" type="text" sinceVersion="15" description="Of the client; may be empty"/>
   </sbe:message>
 
   <sbe:message name="ConnectReply" id="2" description="Broker accepts or rejects a session">
@@ -613,7 +615,7 @@
     <field name="position" id="5" type="int64" description="Of that message, or of a record before it"/>
   </sbe:message>
 
-  <sbe:message name="DirectReport" id="49" sinceVersion="12" description="Progress of a pull after DirectStart">
+  <sbe:message name="DirectReport" id="49" sinceVersion="12" description="Progress of a pull after DirectStart, or of a client that is behind">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="pullId" id="3" type="int64"/>
@@ -1012,6 +1014,50 @@
       <field name="isDefault" id="7" type="int32" description="1 or 0"/>
       <data name="settingName" id="8" type="text"/>
       <data name="settingValue" id="9" type="text" description="After 150 characters cut and marked with three dots; *** for a secret"/>
+    </group>
+  </sbe:message>
+
+  <sbe:message name="ClientQuery" id="155" sinceVersion="15" description="Requests a page of the connected clients; answered by ClientRows">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="afterKey" id="3" type="int64" description="0, or the nextKey of the last page"/>
+    <data name="topicName" id="4" type="text" description="Only connections that write or read it; empty for all"/>
+  </sbe:message>
+
+  <sbe:message name="ClientDisconnect" id="156" sinceVersion="15" description="Ends all connections of the client that these four fields name; answered by ClientRows">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="processId" id="3" type="int64"/>
+    <data name="clientId" id="4" type="text"/>
+    <data name="hostName" id="5" type="text"/>
+    <data name="user" id="6" type="text"/>
+  </sbe:message>
+
+  <sbe:message name="ClientRows" id="157" sinceVersion="15" description="Connections of clients. From a gateway: its changed rows, answered by the rows that it must disconnect">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="requestSequence" id="3" type="int64" description="0 from a gateway"/>
+    <field name="status" id="4" type="int32"/>
+    <field name="remaining" id="5" type="int32" description="Rows of this answer in further frames"/>
+    <field name="nextKey" id="6" type="int64" description="For the query of the next page; 0 after the last one"/>
+    <group name="rows" id="7" dimensionType="groupSizeEncoding">
+      <field name="key" id="8" type="int64" description="A gateway's row replaces its last one with this key"/>
+      <field name="processId" id="9" type="int64" description="0 if unknown"/>
+      <field name="connectedMs" id="10" type="int64"/>
+      <field name="written" id="11" type="int64" description="Messages since the connect"/>
+      <field name="writtenPerSecond" id="12" type="int64"/>
+      <field name="read" id="13" type="int64"/>
+      <field name="readPerSecond" id="14" type="int64"/>
+      <field name="lag" id="15" type="int64" description="Messages"/>
+      <field name="lagBytes" id="16" type="int64" description="Of the log, for a reader in log order"/>
+      <field name="connections" id="17" type="int32" description="1; 0 for a row with further names; -1 removes a gateway's row"/>
+      <data name="clientId" id="18" type="text" description="At most 255 bytes"/>
+      <data name="hostName" id="19" type="text" description="At most 128 bytes"/>
+      <data name="user" id="20" type="text" description="At most 140 bytes"/>
+      <data name="address" id="21" type="text" description="At most 56 bytes"/>
+      <data name="clientVersion" id="22" type="text" description="At most 48 bytes"/>
+      <data name="transport" id="23" type="text" description="ipc, udp, tls or gateway"/>
+      <data name="names" id="24" type="text" description="At most 240 bytes, separated by blanks. Each starts with w (writes), r (reads), g (group) or s (active instance of a service)"/>
     </group>
   </sbe:message>
 

@@ -141,7 +141,7 @@ class TestClient
         final ConnectEncoder connect = new ConnectEncoder().wrapAndApplyHeader(buffer, 0, header);
         connect.incarnation(42).protocolVersion(version).lane(lane.code()).maxInFlight(maxInFlight)
             .sessionTimeoutMs(sessionTimeoutMs).previousSessionId(previousSessionId)
-            .clientId("test").clientVersion("1");
+            .clientId("test").clientVersion("1").hostName("");
         deliver(connect.encodedLength());
     }
 

@@ -116,6 +116,8 @@ public enum ErrorCode
         "It has just started, or the topic is being created. Try again: brokers register within their " +
         "perigee.registration.beat.interval."),
     /** A SQL filter has an error. */
+    CLIENT_NOT_FOUND(1026, "no such client is connected", "Use a name or an id that 'perigee clients' lists."),
+
     FILTER_INVALID(1040, "the SQL filter is not valid", "Correct it at the position that the message names."),
     /** A SQL filter is too long, too deep or too slow. */
     FILTER_TOO_COMPLEX(1041, "the SQL filter exceeds a limit",
@@ -214,6 +216,9 @@ public enum ErrorCode
     /** A later epoch of the producer has sent messages. */
     PRODUCER_REPLACED(2014, "another instance of the producer has taken over", "Stop this one."),
     /** The properties of a half message are not valid. */
+    DISCONNECTED(2015, "an administrator has disconnected the client",
+        "It connects again by itself. The audit log of a secured broker names the administrator."),
+
     TRANSACTION_INVALID(2025, "the producer group or the immunity time of a transaction is not valid",
         "Use up to 120 characters of a-z A-Z 0-9 % | - _, and a CHECK_IMMUNITY_TIME_IN_SECONDS from 0 to 259200."),
     /** The half message is being read from the disk. Clients repeat their request by themselves. */

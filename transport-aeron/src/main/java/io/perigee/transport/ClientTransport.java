@@ -28,6 +28,12 @@ public interface ClientTransport extends AutoCloseable
         return true;
     }
 
+    /** The process in which the transport runs. */
+    default ClientProcess process()
+    {
+        return ClientProcess.UNKNOWN;
+    }
+
     /** False if all frames are known to arrive as datagrams. Any thread. */
     default boolean mayShareMemory()
     {

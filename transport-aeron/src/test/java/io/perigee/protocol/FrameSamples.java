@@ -102,7 +102,7 @@ final class FrameSamples
     private void addSessionFrames()
     {
         final ConnectEncoder connect = begin(new ConnectEncoder());
-        add(connect.clientId("client").clientVersion("0.1"), new ConnectDecoder());
+        add(connect.clientId("client").clientVersion("0.1").hostName("host"), new ConnectDecoder());
         final ConnectReplyEncoder reply = begin(new ConnectReplyEncoder());
         add(reply.brokerName("broker-a").explanation(""), new ConnectReplyDecoder());
         add(begin(new KeepAliveEncoder()), new KeepAliveDecoder());
@@ -221,6 +221,13 @@ final class FrameSamples
         final SettingsReplyEncoder settings = begin(new SettingsReplyEncoder());
         settings.rowsCount(1).next().settingName("perigee.port").settingValue("9876");
         add(settings, new SettingsReplyDecoder());
+        add(begin(new ClientQueryEncoder()).topicName("orders"), new ClientQueryDecoder());
+        add(begin(new ClientDisconnectEncoder()).clientId("risk").hostName("h").user(""),
+            new ClientDisconnectDecoder());
+        final ClientRowsEncoder clients = begin(new ClientRowsEncoder());
+        clients.rowsCount(1).next().clientId("risk").hostName("h").user("").address("10.0.0.1").clientVersion("1")
+            .transport("udp").names("rorders");
+        add(clients, new ClientRowsDecoder());
         add(begin(new LatencyQueryEncoder()), new LatencyQueryDecoder());
         final LatencyReplyEncoder latency = begin(new LatencyReplyEncoder());
         latency.bucketsCount(1).next();

@@ -2,6 +2,7 @@ package io.perigee.client.internal;
 
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
+import io.perigee.transport.ClientProcess;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.Lane;
 
@@ -18,6 +19,12 @@ public record BorrowedTransport(ClientTransport owner, Runnable onClose) impleme
     public ClientLink connect(final BrokerAddress address, final Lane lane)
     {
         return owner.connect(address, lane);
+    }
+
+    @Override
+    public ClientProcess process()
+    {
+        return owner.process();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.Bursts;
 import io.perigee.transport.ClientLink;
+import io.perigee.transport.ClientProcess;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
@@ -154,6 +155,12 @@ public final class AeronClientTransport implements ClientTransport
         {
             return failedLink(AeronVersions.unsupported(error));
         }
+    }
+
+    @Override
+    public ClientProcess process()
+    {
+        return OwnProcess.INSTANCE;
     }
 
     @Override

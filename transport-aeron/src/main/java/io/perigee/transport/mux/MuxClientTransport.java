@@ -3,6 +3,7 @@ package io.perigee.transport.mux;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
+import io.perigee.transport.ClientProcess;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
@@ -128,6 +129,12 @@ public final class MuxClientTransport implements ClientTransport
             workCount += trunk.poll();
         }
         return workCount;
+    }
+
+    @Override
+    public ClientProcess process()
+    {
+        return transport.process();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.perigee.transport.mux;
 
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
+import io.perigee.transport.ClientProcess;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.Lane;
 import io.perigee.transport.PortProbe;
@@ -56,6 +57,12 @@ public final class OverflowTransport implements ClientTransport
     public ClientLink connectForBulk(final BrokerAddress address, final Lane lane)
     {
         return transport.connectForBulk(address, lane);
+    }
+
+    @Override
+    public ClientProcess process()
+    {
+        return transport.process();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.ProtocolVersion;
 import io.perigee.transport.ClientLink;
+import io.perigee.transport.ClientProcess;
 import io.perigee.transport.Lane;
 import org.agrona.DirectBuffer;
 
@@ -21,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class SessionHandshake
 {
-    private static final String CLIENT_VERSION = "perigee-java/" + ProtocolVersion.toString(ProtocolVersion.CURRENT);
+    private static final String LIBRARY = "perigee-java";
 
     private final SessionOptions options;
     private final Lane lane;
@@ -70,9 +71,11 @@ public final class SessionHandshake
     /** Write Connect. Returns false if there is no room now. */
     boolean send(final ClientLink link, final MessageHeaderEncoder headerEncoder)
     {
-        final String version = options.isReplica() ? "" : CLIENT_VERSION;
-        final int maxLength = MessageHeaderEncoder.ENCODED_LENGTH + ConnectEncoder.BLOCK_LENGTH + 2 * Short.BYTES +
-            options.clientId().getBytes(StandardCharsets.UTF_8).length + version.length();
+        final ClientProcess process = options.transport().process();
+        final String version =
+            options.isReplica() ? "" : process.version().isEmpty() ? LIBRARY : LIBRARY + "/" + process.version();
+        final int maxLength = MessageHeaderEncoder.ENCODED_LENGTH + ConnectEncoder.BLOCK_LENGTH + 3 * Short.BYTES +
+            (options.clientId() + version + process.hostName()).getBytes(StandardCharsets.UTF_8).length;
         if (link.tryClaim(maxLength) < 0)
         {
             return false;
@@ -89,8 +92,10 @@ public final class SessionHandshake
             .standby(isStandby ? 1 : 0)
             .traces(options.isReplica() ? 0 : 1)
             .patient(options.isPatient() ? 1 : 0)
+            .processId(process.processId())
             .clientId(options.clientId())
-            .clientVersion(version);
+            .clientVersion(version)
+            .hostName(process.hostName());
         link.commit();
         return true;
     }

@@ -4,6 +4,7 @@ import io.perigee.client.LinkSharing;
 import io.perigee.client.internal.BorrowedTransport;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
+import io.perigee.transport.ClientProcess;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.Lane;
 import io.perigee.transport.TransportException;
@@ -158,6 +159,12 @@ public final class SharedTransport
         {
             bulkLease.compareAndSet(null, this);
             return this == bulkLease.get() ? add(transport.connectForBulk(address, lane)) : connect(address, lane);
+        }
+
+        @Override
+        public ClientProcess process()
+        {
+            return transport.process();
         }
 
         @Override
