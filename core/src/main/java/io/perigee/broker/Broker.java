@@ -460,7 +460,7 @@ public final class Broker implements AutoCloseable
         role = BrokerRole.of(ctx, commitLog, sequencer, flushGate, tables.members);
         monitor = new BrokerMonitor(ctx, role, tables, features, commitLog, space);
         final ReplyPool replyPool = new ReplyPool();
-        final Duty ingress = new Ingress(ctx, requestAcceptor, ring,
+        final Ingress ingress = new Ingress(ctx, requestAcceptor, ring,
             new SendAdapter(ctx, slab, largePayloads, features.sendKinds()), features.newRequests(role, sequencer),
             replyPool);
         lastValues = new LastValueFeed(tables.lastValues.restoredValues());
@@ -484,6 +484,8 @@ public final class Broker implements AutoCloseable
         final Duty evaluator = delivery.evaluator(threads::signalEvaluator);
         delivery.searcher(new LastValueSearcher(ctx, features.searches, lastValues));
 
+        ingress.listIn(features.connections.sessions());
+        delivery.listIn(features.connections.sessions());
         // Delivery comes before ack: a consumer gets the message first, its producer the answer.
         threads.startHot(role, commitLog.appender()::touch, features.timers, delivery,
             List.of(ingress, role.sequencer()), List.of(dispatcher, delivery, ack));

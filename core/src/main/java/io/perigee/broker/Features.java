@@ -7,6 +7,7 @@ import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.connection.ConnectionTable;
 import io.perigee.broker.delay.DelayCoordinator;
 import io.perigee.broker.group.GroupCoordinator;
 import io.perigee.broker.group.StepOffsets;
@@ -42,6 +43,7 @@ final class Features
     final TimerCoordinator timers;
     final TransactionCoordinator transactions;
     final StepInputs stepInputs;
+    final ConnectionTable connections;
     /** In the order in which they start a term. */
     final List<Feature> all;
     private final BrokerContext ctx;
@@ -80,7 +82,8 @@ final class Features
         transactions = new TransactionCoordinator(ctx, log, writer, tables.transactions, tables.topics, topics, loader);
         final DelayCoordinator delays = new DelayCoordinator(ctx, writer, tables.topics, tables.delayed, loader);
         Stream.of(delays, timers, transactions).forEach(writer.waiting()::add);
-        all = List.of(groups, topics, retries, delays, searches, timers, transactions);
+        connections = new ConnectionTable(tables.groups);
+        all = List.of(groups, topics, retries, delays, searches, timers, transactions, connections);
     }
 
     SendKind.All sendKinds()

@@ -117,7 +117,8 @@ public final class Housekeeping implements Duty
     {
         errorHandler.onError(new TransportException(
             ErrorCode.SESSION_TOO_SLOW, ErrorCode.SESSION_TOO_SLOW.label() + " " +
-            ErrorCode.SESSION_TOO_SLOW.sentence() + ", and its session was ended: " + clientId));
+            ErrorCode.SESSION_TOO_SLOW.sentence() + ", and its session was ended: " +
+            clientId.replaceAll("\\p{Cc}", "?")));
     }
 
     private void reportEarlyRemovals(final long nowNs)

@@ -4,7 +4,7 @@
  *   roles      member   slave
  *   stages     ingress ──► sequencer ──► ack          delivery          checkpoint
  *   features   retry   group   producer   delay   timer   transaction   topic   search   status   filter
- *              lastvalue   watch   access
+ *              lastvalue   watch   access   connection
  *   shared     request   replication   append   session   config   state   metadata   latency
  * </pre>
  * A message is received by {@link io.perigee.broker.ingress.Ingress}, appended by

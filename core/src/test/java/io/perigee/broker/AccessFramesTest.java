@@ -3,6 +3,8 @@ package io.perigee.broker;
 import io.perigee.broker.session.FrameRight;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.protocol.AccessQueryEncoder;
+import io.perigee.protocol.ClientDisconnectEncoder;
+import io.perigee.protocol.ClientQueryEncoder;
 import io.perigee.protocol.CreditEncoder;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.DirectReportEncoder;
@@ -84,6 +86,15 @@ class AccessFramesTest extends AccessFixture
             return deliveries().anyMatch((other) -> name.equals(other.name)) ? Lane.DELIVERY : Lane.REQUEST;
         }
 
+        ErrorCode allowedStatus()
+        {
+            if (name.startsWith("Member"))
+            {
+                return ErrorCode.MEMBER_CHANGE_INVALID;
+            }
+            return "ClientDisconnect".equals(name) ? ErrorCode.CLIENT_NOT_FOUND : OK;
+        }
+
         @Override
         public String toString()
         {
@@ -94,8 +105,8 @@ class AccessFramesTest extends AccessFixture
     @Test
     void shouldDeclareAndTestTheRightOfEveryFrame()
     {
-        // PeerAccessTest has the peer lane.
-        final Set<String> tested = new HashSet<>(Set.of("PeerHello", "PeerMessage"));
+        // PeerAccessTest has the peer lane, and GatewayRowsTest the reports of gateways.
+        final Set<String> tested = new HashSet<>(Set.of("PeerHello", "PeerMessage", "ClientRows"));
         cases().forEach((one) -> tested.add(one.name.split(" ")[0]));
 
         AccessClient.FRAMES.forEach((templateId, name) ->
@@ -136,7 +147,7 @@ class AccessFramesTest extends AccessFixture
         final AccessClient client = open(one, valid);
         one.frame.accept(this, client);
         assertEquals(OK, client.connectStatus);
-        assertEquals(one.name.startsWith("Member") ? ErrorCode.MEMBER_CHANGE_INVALID : OK, client.status());
+        assertEquals(one.allowedStatus(), client.status());
     }
 
     @ParameterizedTest
@@ -155,7 +166,7 @@ class AccessFramesTest extends AccessFixture
         final AccessClient client = open(one, gateway);
         one.frame.accept(this, client);
         assertEquals(OK, client.connectStatus);
-        assertEquals(one.name.startsWith("Member") ? ErrorCode.MEMBER_CHANGE_INVALID : OK, client.status());
+        assertEquals(one.allowedStatus(), client.status());
     }
 
     private void assertRefused(final Case one, final Identity identity, final ErrorCode expected)
@@ -292,6 +303,9 @@ class AccessFramesTest extends AccessFixture
         return Stream.of(
             new Case("LatencyQuery", "monitor", ONLY, (t, c) -> c.send(c.begin(new LatencyQueryEncoder()))),
             new Case("SettingsQuery", "monitor", ONLY, (t, c) -> c.send(c.begin(new SettingsQueryEncoder()))),
+            new Case("ClientQuery", "monitor", ONLY, (t, c) -> c.send(c.begin(new ClientQueryEncoder()))),
+            new Case("ClientDisconnect", "admin", ONLY, (t, c) ->
+                c.send(c.begin(new ClientDisconnectEncoder()).clientId("").hostName("").user(""))),
             new Case("AccessQuery", "monitor", ONLY, (t, c) -> c.send(c.begin(new AccessQueryEncoder()))),
             new Case("ReplicaRequest", "monitor", ONLY, (t, c) -> c.send(c.begin(new ReplicaRequestEncoder()))),
             new Case("MemberRequest", "monitor", ONLY, (t, c) -> c.send(c.begin(new MemberRequestEncoder()))),

@@ -299,7 +299,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
 
             case DirectReportDecoder.TEMPLATE_ID:
                 reportDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-                queuePulls.onDirectReport(session, reportDecoder, nowNs());
+                onReport(session);
                 break;
 
             case TraceDecoder.TEMPLATE_ID:
@@ -348,6 +348,16 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             end(session, status);
         }
         return FrameAction.CONTINUE;
+    }
+
+    private void onReport(final DeliverySession session)
+    {
+        queuePulls.onDirectReport(session, reportDecoder, nowNs());
+        final PullSession pull = session.pulls.get(reportDecoder.pullId());
+        if (null != pull)
+        {
+            pull.lag.onReport(pull, reportDecoder.nextQueueOffset(), nowNs());
+        }
     }
 
     private void endAll(final ErrorCode status)

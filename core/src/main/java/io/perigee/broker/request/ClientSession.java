@@ -71,6 +71,9 @@ public final class ClientSession extends Session
     /** Sequencer: the rights that its memberships and leases rest on. Ingress reads them after a new policy. */
     private final Set<Map.Entry<Right, String>> heldRights = ConcurrentHashMap.newKeySet();
 
+    /** Whether a page of the list of clients waits to be sent. Set by the sequencer, and cleared by the ack stage. */
+    public volatile boolean hasClientPage;
+
     /** Ack stage: answers that were not sent yet; made when the session connects. */
     public ReplyQueue replies;
     /** Ack stage: the last notice, null without one, and how many of its parts are still to be sent. */

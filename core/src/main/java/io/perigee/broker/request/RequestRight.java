@@ -24,6 +24,9 @@ public enum RequestRight
     /** Depends on the message that is found, so the searcher checks it. */
     SEARCH(false),
     MONITOR(false),
+
+    /** No user has it, but a gateway needs no token. */
+    GATEWAY(false),
     MANAGE_TOPIC(true),
     /** Manage for the group; the topic must be visible, if the request has one. */
     MANAGE_GROUP(true),
@@ -56,7 +59,7 @@ public enum RequestRight
             case MONITOR -> rights.mayMonitor();
             case MANAGE_TOPIC -> rights.allows(Right.MANAGE, topic);
             case MANAGE_GROUP -> rights.allows(Right.MANAGE, null == group ? "" : group) && isVisible(rights, topic);
-            case ADMIN -> false;
+            case GATEWAY, ADMIN -> false;
         };
     }
 

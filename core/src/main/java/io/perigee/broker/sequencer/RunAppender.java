@@ -141,6 +141,7 @@ final class RunAppender
                 {
                     return false;
                 }
+                run.session.activity.onTopic(topic.id());
             }
             queues[i] = queue;
             entry += BatchLayout.entryLength(entries, entry);

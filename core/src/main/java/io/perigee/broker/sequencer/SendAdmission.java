@@ -302,6 +302,10 @@ public final class SendAdmission
         target = null == topic ? null : topic.queue(event.queueId);
         targetKeys = lastValues.topic(event.topicId);
         event.status = (null == topic ? ErrorCode.TOPIC_NOT_FOUND : targetStatus()).status();
+        if (null != target)
+        {
+            event.session.activity.onTopic(event.topicId);
+        }
 
         return ErrorCode.OK.status() == event.status;
     }

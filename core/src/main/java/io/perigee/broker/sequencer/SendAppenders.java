@@ -82,6 +82,7 @@ public final class SendAppenders
         else
         {
             Invariant.check(!chain.isOpen(), "an answered send leaves no chain open");
+            send.session.activity.messages += send.messageCount;
         }
 
         return result;

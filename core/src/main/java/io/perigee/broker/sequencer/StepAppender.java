@@ -141,6 +141,10 @@ final class StepAppender
             sends.remember(step);
             inputs.onAppended(offsetsPosition);
             storedSteps.incrementRelease();
+            for (int i = 0; i < step.messageCount; i++)
+            {
+                admission.queue(i).stepSessionId = step.session.id;
+            }
         }
 
         return result;

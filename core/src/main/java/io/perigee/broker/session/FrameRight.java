@@ -3,6 +3,9 @@ package io.perigee.broker.session;
 import io.perigee.protocol.AccessQueryDecoder;
 import io.perigee.protocol.AuthorizeDecoder;
 import io.perigee.protocol.BrokerAlterDecoder;
+import io.perigee.protocol.ClientDisconnectDecoder;
+import io.perigee.protocol.ClientQueryDecoder;
+import io.perigee.protocol.ClientRowsDecoder;
 import io.perigee.protocol.CloseSessionDecoder;
 import io.perigee.protocol.ConnectDecoder;
 import io.perigee.protocol.CreditDecoder;
@@ -85,7 +88,8 @@ public enum FrameRight
         TransactionEndDecoder.TEMPLATE_ID, TransactionReadDecoder.TEMPLATE_ID, TransactionQueryDecoder.TEMPLATE_ID,
         LatencyQueryDecoder.TEMPLATE_ID, ReplicaRequestDecoder.TEMPLATE_ID, MemberRequestDecoder.TEMPLATE_ID,
         PolicyApplyDecoder.TEMPLATE_ID, PolicyReadDecoder.TEMPLATE_ID, AccessQueryDecoder.TEMPLATE_ID,
-        GroupLeaveDecoder.TEMPLATE_ID, SettingsQueryDecoder.TEMPLATE_ID),
+        GroupLeaveDecoder.TEMPLATE_ID, SettingsQueryDecoder.TEMPLATE_ID, ClientQueryDecoder.TEMPLATE_ID,
+        ClientDisconnectDecoder.TEMPLATE_ID, ClientRowsDecoder.TEMPLATE_ID),
     /** Needs the certificate of a broker with the name of this one. */
     PEER(LogFetchDecoder.TEMPLATE_ID, LogAckDecoder.TEMPLATE_ID, SnapshotFetchDecoder.TEMPLATE_ID,
         PeerHelloDecoder.TEMPLATE_ID, PeerMessageDecoder.TEMPLATE_ID);

@@ -27,6 +27,17 @@ public abstract class Session
     private AuditQueue audit;
     private Caller caller;
 
+    public final Activity activity = new Activity();
+
+    /** Set at Connect; null on a lane whose sessions are not listed. */
+    public ConnectInfo info;
+
+    /** Set with it: the place of the session among the {@link OpenSessions}, from 1. */
+    public long listKey;
+
+    /** Whether an administrator has disconnected the client. The receiver then ends the session. */
+    public volatile boolean isDisconnectDue;
+
     /** Set when the link opens; null for shared memory and plain UDP. */
     public Identity identity;
     /** Set with it; null unless the policy limits the session. */
@@ -159,6 +170,17 @@ public abstract class Session
     protected boolean hasLostRight()
     {
         return false;
+    }
+
+    /**
+     * Called by the receiver once a second, to update the lag of the {@link #activity}.
+     *
+     * @param silenceNs since the client's last frame.
+     * @return the amount of work done.
+     */
+    protected int sampleLag(final long nowNs, final long silenceNs)
+    {
+        return 0;
     }
 
     final void identify(final AuditQueue queue)

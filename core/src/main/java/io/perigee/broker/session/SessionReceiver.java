@@ -1,6 +1,7 @@
 package io.perigee.broker.session;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.protocol.ClientRow;
 import io.perigee.protocol.CloseSessionDecoder;
 import io.perigee.protocol.ConnectDecoder;
 import io.perigee.protocol.ErrorCode;
@@ -18,8 +19,8 @@ import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.ArrayList;
 
-import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
 import static io.perigee.broker.config.BrokerContext.HANDSHAKE_TIMEOUT_NS;
+import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
@@ -37,6 +38,9 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
         MessageHeaderDecoder.ENCODED_LENGTH + KeepAliveDecoder.sequenceEncodingOffset();
     private static final int MIN_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH + KeepAliveDecoder.BLOCK_LENGTH;
 
+    /** Pulls whose lag one check may sample. The remaining sessions follow in the next checks. */
+    private static final int SAMPLES_PER_CHECK = 4096;
+
     private final BrokerContext ctx;
     private final LinkAcceptor acceptor;
     private final Lane lane;
@@ -48,6 +52,9 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final ConnectDecoder connectDecoder = new ConnectDecoder();
     private long nowNs;
+
+    /** Null on a lane whose sessions are not listed. */
+    private OpenSessions listed;
 
     public SessionReceiver(final BrokerContext ctx, final LinkAcceptor acceptor, final Lane lane)
     {
@@ -79,6 +86,12 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
 
     /** A session is over. The status is OK if the client has closed it. */
     public abstract void onEnd(S session, ErrorCode status);
+
+    /** List the sessions while they are open. To be called before the first poll. */
+    public final void listIn(final OpenSessions openSessions)
+    {
+        listed = openSessions;
+    }
 
     public final int poll(final long newNowNs)
     {
@@ -177,6 +190,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
             if (session.isConnected)
             {
                 count(session, -1);
+                unlist(session);
             }
             session.isClosing = true;
             onEnd(session, status);
@@ -187,6 +201,10 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
     public final void checkSessions()
     {
         admission.review(this, nowNs);
+        if (null != listed)
+        {
+            checkListed();
+        }
         for (int i = sessions.size() - 1; i >= 0; i--)
         {
             final S session = sessions.get(i);
@@ -203,6 +221,33 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
                 }
             }
         }
+    }
+
+    private void checkListed()
+    {
+        int sampleCount = 0;
+        for (int i = sessions.size() - 1; i >= 0; i--)
+        {
+            final S session = sessions.get(i);
+            if (session.isOpen() && session.isDisconnectDue)
+            {
+                disconnect(session);
+            }
+            else if (session.isOpen() && sampleCount < SAMPLES_PER_CHECK &&
+                nowNs - session.activity.sampledNs >= Activity.SAMPLE_INTERVAL_NS)
+            {
+                session.activity.sample(nowNs);
+                sampleCount += session.sampleLag(nowNs, nowNs - session.lastReceivedNs);
+            }
+        }
+    }
+
+    /** An older client would report the new code as an invalid frame. */
+    private void disconnect(final S session)
+    {
+        final boolean isOld = session.info.schemaVersion() < ClientRow.SCHEMA_VERSION;
+        session.refusalDetail = isOld ? ": " + ErrorCode.DISCONNECTED.sentence() : "";
+        end(session, isOld ? ErrorCode.SESSION_UNKNOWN : ErrorCode.DISCONNECTED);
     }
 
     private FrameAction onFirstFrame(final S session, final DirectBuffer buffer, final int offset)
@@ -230,6 +275,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
         else
         {
             count(session, 1);
+            list(session, buffer, offset);
         }
 
         if (ErrorCode.OK != refusal)
@@ -237,6 +283,25 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
             session.onRefusal("connect", null, null, refusal);
         }
         return FrameAction.CONTINUE;
+    }
+
+    private void list(final S session, final DirectBuffer buffer, final int offset)
+    {
+        if (null != listed)
+        {
+            connectDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+            session.info = ConnectInfo.of(session, connectDecoder, ctx.epochClock().time());
+            session.activity.sampledNs = nowNs;
+            listed.add(session);
+        }
+    }
+
+    private void unlist(final S session)
+    {
+        if (null != listed)
+        {
+            listed.remove(session);
+        }
     }
 
     private void count(final S session, final int change)

@@ -14,6 +14,9 @@ public final class TopicQueue
 
     /** Offset of the next message that is appended. Written by the sequencer; delivery may read an older value. */
     public long nextAppendOffset;
+    /** The session whose step has last written to this queue; 0 for none. The sequencer only. */
+    public long stepSessionId;
+
     /** Last batch of records in which the dispatcher passed this queue. The dispatcher only. */
     public long dispatchBatch;
     /** Number of the list of pulls that wait for a message; 0 if none does. The delivery agent only. */

@@ -388,6 +388,11 @@ public final class LogOrderReader
         return publisher.hasRoom() && runCount < MAX_RUNS;
     }
 
+    long dispatchPosition()
+    {
+        return dispatch.get();
+    }
+
     private boolean sendFrame(final LogSource log, final long endPosition)
     {
         final boolean isSent = publisher.send(Math.min(log.next.position(), endPosition), endPosition);
@@ -401,6 +406,7 @@ public final class LogOrderReader
                 count += runLengths[i];
             }
             sentMessages.getAndAddRelease(count);
+            log.pull.session().activity.messages += count;
         }
         return isSent;
     }

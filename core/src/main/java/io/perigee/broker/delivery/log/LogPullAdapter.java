@@ -47,6 +47,10 @@ public final class LogPullAdapter
 
         ErrorCode status = addTopics(source, frame.topics());
         status = ErrorCode.OK == status ? start(source, frame) : status;
+        if (ErrorCode.OK == status)
+        {
+            source.listTopics();
+        }
         if (ErrorCode.OK != status)
         {
             pull.end(status);

@@ -78,6 +78,24 @@ final class LogSource implements PullSource
         return cursor.position();
     }
 
+    @Override
+    public long sentOffset()
+    {
+        return cursor.position();
+    }
+
+    @Override
+    public long endOffset()
+    {
+        return reader.dispatchPosition();
+    }
+
+    @Override
+    public boolean isInLogOrder()
+    {
+        return true;
+    }
+
     /** At the start, the first record is the one that holds the bookmark. */
     @Override
     public long prefetch(final long from, final Stretch stretch)
@@ -113,6 +131,12 @@ final class LogSource implements PullSource
         {
             rights.add(access);
         }
+    }
+
+    /** Record that the session reads the topics. */
+    void listTopics()
+    {
+        queues.forEach((queue) -> pull.session().activity.onTopic(queue.topicId()));
     }
 
     boolean wants(final int topicId)

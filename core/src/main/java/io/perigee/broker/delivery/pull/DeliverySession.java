@@ -65,6 +65,23 @@ public final class DeliverySession extends Session
         return isDenied(changedList) || lists.values().stream().anyMatch(this::isDenied);
     }
 
+    @Override
+    protected int sampleLag(final long nowNs, final long silenceNs)
+    {
+        long lag = 0;
+        long lagBytes = 0;
+        for (final PullSession pull : pulls.values())
+        {
+            final long ofPull = pull.isOver() ? 0 : pull.lag.sample(pull, nowNs, silenceNs);
+            lag += pull.source().isInLogOrder() ? 0 : ofPull;
+            lagBytes += pull.source().isInLogOrder() ? ofPull : 0;
+        }
+        activity.lag = lag;
+        activity.lagBytes = lagBytes;
+
+        return pulls.size();
+    }
+
     private boolean isDenied(final SessionList list)
     {
         return null != list && isDenied(topics.nameOf(list.topicId()));

@@ -148,6 +148,7 @@ public final class PullScheduler
             budget.cache().clear();
         }
         pull.lastActivityNs = nowNs;
+        pull.lag.onOpen(pull);
         pull.session().pulls.put(pull.id(), pull);
         pulls.add(pull);
         count(pull, 1);

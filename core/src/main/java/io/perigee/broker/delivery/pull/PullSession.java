@@ -32,6 +32,7 @@ public final class PullSession
     static final long NULL_POSITION = -1;
 
     public final Prefetch prefetch = new Prefetch();
+    public final PullLag lag = new PullLag();
     /** Record bytes that the client has room for, since the pull was opened or returned from direct read. */
     public long creditLimit;
     /** Record bytes that were sent since then. */

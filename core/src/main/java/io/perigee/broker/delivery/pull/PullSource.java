@@ -25,6 +25,18 @@ public interface PullSource
     /** A log position near the next message. It decides whether the pull is live or late. */
     long position();
 
+    /** Where a later pull resumes: a queue offset, or in log order a position. */
+    long sentOffset();
+
+    /** The end of the messages that can be read, in the same unit. */
+    long endOffset();
+
+    /** Whether offsets are positions of the log. */
+    default boolean isInLogOrder()
+    {
+        return false;
+    }
+
     /** Why the client may not read; OK if it may. */
     ErrorCode readStatus();
 

@@ -135,7 +135,13 @@ public abstract class CursorSource implements PullSource
         return 0 == cursor.pull.partOffset && 0 == cursor.longValueLength;
     }
 
-    /** Where a later pull resumes. */
+    @Override
+    public final long endOffset()
+    {
+        return cursor.entries().maxOffset();
+    }
+
+    @Override
     public long sentOffset()
     {
         return cursor.nextOffset;

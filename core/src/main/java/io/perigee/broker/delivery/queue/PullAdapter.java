@@ -105,6 +105,7 @@ public final class PullAdapter
         }
         else
         {
+            session.activity.onTopic(topic.id());
             final boolean hasRead = lastTerm > 0;
             final long passedTerm = hasRead ? lastTerm : passedTerm(positionTerm, lastSharedTerm);
             final boolean isPassed = !hasRead || SAME_LOG != lastSharedTerm;

@@ -137,6 +137,7 @@ public final class QueueCursor
         {
             nextOffset = endOffset;
             queue.sentMessages += publisher.count();
+            pull.session().activity.messages += publisher.count();
         }
         onReported(maxOffset);
         return true;

@@ -96,7 +96,9 @@ public final class QueuePulls
 
         final QueueCursor cursor = ((QueueSource)pull.source()).cursor;
         final long unreadCount = cursor.entries().maxOffset() - cursor.nextOffset;
-        cursor.queue.sentMessages += Math.max(0, Math.min(report.messageCount(), unreadCount));
+        final long readCount = Math.max(0, Math.min(report.messageCount(), unreadCount));
+        cursor.queue.sentMessages += readCount;
+        session.activity.messages += readCount;
         if (report.creditLimitBytes() >= 0)
         {
             takeBack(cursor, report.nextQueueOffset(), report.creditLimitBytes(), nowNs);

@@ -76,6 +76,7 @@ public final class LastValuePublisher
     {
         cursor.pull.sentBytes += totalLength;
         cursor.queue.sentMessages += values.size();
+        cursor.pull.session().activity.messages += values.size();
         if (!hasFrame())
         {
             return !values.isEmpty() && beginParts(values.get(0), endOffset);

@@ -64,6 +64,18 @@ class LatePullsTest
         }
 
         @Override
+        public long sentOffset()
+        {
+            return 0;
+        }
+
+        @Override
+        public long endOffset()
+        {
+            return 0;
+        }
+
+        @Override
         public ErrorCode readStatus()
         {
             return ErrorCode.OK;
