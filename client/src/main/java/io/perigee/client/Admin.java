@@ -292,6 +292,29 @@ public interface Admin extends AutoCloseable
         throw new UnsupportedOperationException("lastValue");
     }
 
+    /**
+     * List the clients of the connected replica, the slowest first, with those of its gateways. Each replica lists
+     * only its own: {@link ClientInfo#merge} combines the lists. The caller needs the right {@code monitor}.
+     *
+     * @param topic to list only the connections that write or read it; empty for all.
+     */
+    default List<ClientInfo> listClients(final String topic)
+    {
+        throw new UnsupportedOperationException("listClients");
+    }
+
+    /**
+     * End all connections of a client at the connected replica, within about a second. A running client then connects
+     * again. Only a client with admin rights may do this.
+     *
+     * @param client from {@link #listClients}.
+     * @return false if the client has no connection there.
+     */
+    default boolean disconnectClient(final ClientInfo client)
+    {
+        throw new UnsupportedOperationException("disconnectClient");
+    }
+
     /** List the settings with which the broker's process was started. */
     @Internal
     default List<SettingValue> listSettings()

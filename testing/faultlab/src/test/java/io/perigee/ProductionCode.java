@@ -59,7 +59,8 @@ final class ProductionCode
     static final DescribedPredicate<JavaClass> CLIENT_FOR_GATEWAY = topLevelNames("io.perigee.client.internal.", Set.of(
         "AccessRefusals", "KeyRoute", "Namespace", "TopicFilter", "TopicRoutes", "TransactionSession",
         "admin.AccessCalls", "admin.FailoverCalls", "admin.GroupCalls", "admin.QueueCalls", "admin.TopicCalls",
-        "admin.TransactionCalls", "session.Call", "session.Deadline", "session.RequestProxy", "session.Result",
+        "admin.ClientCalls", "admin.TransactionCalls",
+        "session.Call", "session.Deadline", "session.RequestProxy", "session.Result",
         "session.Sessions", "producer.HalfMessage", "producer.MessageAttributes",
         "producer.SendQueue", "publish.BrokerPublisher", "reply.ReplyInbox",
         "subscribe.delivery.QueueRead", "subscribe.delivery.QueueReads"))

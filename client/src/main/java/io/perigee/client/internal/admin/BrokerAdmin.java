@@ -5,6 +5,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.AdminRequest;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.ClientInfo;
 import io.perigee.client.FoundMessages;
 import io.perigee.client.LastValueInfo;
 import io.perigee.client.MessageLocation;
@@ -19,6 +20,7 @@ import io.perigee.client.TopicInfo;
 import io.perigee.client.TransactionInfo;
 import io.perigee.client.internal.CallGuard;
 import io.perigee.client.internal.Guard;
+import io.perigee.client.internal.Names;
 import io.perigee.client.internal.session.BrokerQuery;
 import io.perigee.client.internal.session.Call;
 import io.perigee.client.internal.session.Connection;
@@ -335,6 +337,18 @@ public final class BrokerAdmin implements Admin
     public List<StageLatency> stageLatencies()
     {
         return ReplicaCalls.latencies(calls);
+    }
+
+    @Override
+    public List<ClientInfo> listClients(final String topic)
+    {
+        return calls.get(ClientCalls.list(topic.isEmpty() ? "" : Names.checkTopic(topic)), "", NEEDS_MONITOR);
+    }
+
+    @Override
+    public boolean disconnectClient(final ClientInfo client)
+    {
+        return calls.get(ClientCalls.disconnect(client), "", NEEDS_ADMIN);
     }
 
     @Override

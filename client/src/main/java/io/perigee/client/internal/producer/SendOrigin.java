@@ -26,6 +26,7 @@ final class SendOrigin
         ErrorCode.SESSION_EXPIRED,
         ErrorCode.SEQUENCE_GAP,
         ErrorCode.SESSION_TOO_SLOW,
+        ErrorCode.DISCONNECTED,
         ErrorCode.NOT_MASTER,
         ErrorCode.SLAVES_BEHIND,
         ErrorCode.TOO_MANY_TRANSACTIONS,

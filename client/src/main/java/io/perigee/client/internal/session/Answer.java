@@ -2,6 +2,7 @@ package io.perigee.client.internal.session;
 
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.AccessReplyDecoder;
+import io.perigee.protocol.ClientRowsDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.GroupInfoDecoder;
@@ -180,6 +181,7 @@ public final class Answer
             case AccessReplyDecoder.TEMPLATE_ID -> AccessReplyDecoder.statusEncodingOffset();
             case PolicyPartDecoder.TEMPLATE_ID -> PolicyPartDecoder.statusEncodingOffset();
             case SettingsReplyDecoder.TEMPLATE_ID -> SettingsReplyDecoder.statusEncodingOffset();
+            case ClientRowsDecoder.TEMPLATE_ID -> ClientRowsDecoder.statusEncodingOffset();
             case ErrorReplyDecoder.TEMPLATE_ID -> ErrorReplyDecoder.statusEncodingOffset();
             case LatencyReplyDecoder.TEMPLATE_ID, RecordsReplyDecoder.TEMPLATE_ID -> NO_STATUS;
             default -> NO_ANSWER;

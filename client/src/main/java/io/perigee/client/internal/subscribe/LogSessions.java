@@ -111,6 +111,15 @@ final class LogSessions extends SessionPair
     }
 
     @Override
+    void reportProgress(final boolean isBehind)
+    {
+        if (isBehind)
+        {
+            delivery.reportProgress();
+        }
+    }
+
+    @Override
     int pollDelivery(final long nowNs, final MessageHandler handler, final int limit)
     {
         final int delivered = delivery.poll(nowNs, handler, limit);

@@ -36,6 +36,9 @@ abstract class SessionPair implements ConnectionHandler
     /** While messages flow, the request lane has nothing urgent, and is kept off the hot path. */
     private static final long REQUEST_POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(500);
 
+    /** A subscriber is behind if none of its polls in this time has run out of messages. */
+    private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
     final SubscriberTopics topics;
     final Connection connection;
     final BrokerSession session;
@@ -46,6 +49,8 @@ abstract class SessionPair implements ConnectionHandler
     private final SubscriptionListener listener;
     private final BoundCalls<TopicSubscription> describing;
     private boolean isConnected;
+    private boolean hasCaughtUp;
+    private long reportNs;
 
     /** @param brokerId the replica to connect to, or {@link Connection#ANY_REPLICA}. */
     SessionPair(final ClientContext context, final Subscription subscription, final int brokerId)
@@ -78,6 +83,9 @@ abstract class SessionPair implements ConnectionHandler
     /** The subscriber has started to read. The listener is called next. */
     abstract void onConnected();
 
+    /** Called once a second while the subscriber is connected, so that the broker can list its lag. */
+    abstract void reportProgress(boolean isBehind);
+
     /** Both sessions have ended. */
     abstract void onEnded(ErrorCode code);
 
@@ -89,6 +97,11 @@ abstract class SessionPair implements ConnectionHandler
         {
             requestPollNs = nowNs;
             pollRequests();
+            if (nowNs - sampleNs >= SAMPLE_INTERVAL_NS && counters.isWatched())
+            {
+                sampleNs = nowNs;
+                sample(levels);
+            }
         }
         else if (awaitsAnswers())
         {
@@ -193,6 +206,7 @@ abstract class SessionPair implements ConnectionHandler
         isConnected = !isConnected;
         if (isConnected)
         {
+            reportNs = requestPollNs;
             onConnected();
             explainSessionEnd(delivery().session());
             connection.clearFailures();

@@ -218,6 +218,12 @@ final class SubscriberSessions extends SessionPair
     }
 
     @Override
+    void reportProgress(final boolean isBehind)
+    {
+        delivery.pulls().reportProgress(isBehind);
+    }
+
+    @Override
     void onEnded(final ErrorCode code)
     {
         membership.onSessionEnded();

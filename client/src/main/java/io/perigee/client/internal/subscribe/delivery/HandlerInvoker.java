@@ -90,7 +90,7 @@ public final class HandlerInvoker
         return delivered;
     }
 
-    boolean isAtLimit()
+    public boolean isAtLimit()
     {
         return delivered >= limit || null != commits && commits.isFull();
     }

@@ -131,6 +131,15 @@ public final class LogStream extends PullStream<PullCursor>
         return isConfirmed;
     }
 
+    /** Report the bookmark to the broker, if there is room. */
+    public void reportProgress()
+    {
+        if (isConfirmed)
+        {
+            requests.reportProgress(log.pull().id(), progress.position());
+        }
+    }
+
     public long lagBytes()
     {
         return lagBytes;

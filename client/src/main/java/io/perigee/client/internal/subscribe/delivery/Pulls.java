@@ -1,6 +1,7 @@
 package io.perigee.client.internal.subscribe.delivery;
 
 import io.perigee.client.Subscriber;
+import io.perigee.client.internal.subscribe.queue.DirectPull;
 import io.perigee.client.internal.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.subscribe.queue.Pull;
 import io.perigee.client.internal.subscribe.queue.PullCursor;
@@ -232,6 +233,20 @@ public final class Pulls
             pull.onCreditSent(limitBytes);
         }
         return true;
+    }
+
+    /** Report the queues whose messages wait in the link or in the application, as far as there is room. */
+    public void reportProgress(final boolean isBehind)
+    {
+        for (final QueueSubscription queue : queues)
+        {
+            final Pull pull = queue.pull();
+            if (0 != pull.id() && (isBehind || pull.keptBytes() > 0) && !queue.readsLastValues() &&
+                DirectPull.State.OFF == pull.direct().state())
+            {
+                requests(queue).reportProgress(pull.id(), queue.position().nextOffset() - pull.keptMessages());
+            }
+        }
     }
 
     /** Send the pulls and credits that are due, as far as there is room. */

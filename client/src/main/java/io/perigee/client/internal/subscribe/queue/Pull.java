@@ -14,6 +14,8 @@ public final class Pull
     private long creditLimitBytes;
     private long consumedBytes;
     private long keptBytes;
+    private long totalKeptBytes;
+    private long totalKeptCount;
     private boolean isCreditDue;
     private boolean isAtSlave;
     private UnsafeBuffer record = new UnsafeBuffer(new byte[0]);
@@ -113,6 +115,14 @@ public final class Pull
     public void onKept(final int recordLength)
     {
         keptBytes += recordLength;
+        totalKeptBytes += recordLength;
+        totalKeptCount += recordLength > 0 ? 1 : 0;
+    }
+
+    /** The messages that the application keeps, estimated from their bytes and the average length. */
+    public long keptMessages()
+    {
+        return keptBytes <= 0 ? 0 : Math.round((double)keptBytes * totalKeptCount / totalKeptBytes);
     }
 
     public void onReturned(final int recordLength)

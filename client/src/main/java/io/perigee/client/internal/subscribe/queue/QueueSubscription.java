@@ -316,6 +316,11 @@ public final class QueueSubscription extends PullCursor
         return null != lastValues && lastValues.isActive() ? lastValues : null;
     }
 
+    public boolean readsLastValues()
+    {
+        return null != lastValues();
+    }
+
     public boolean awaitsSnapshot()
     {
         return null != lastValues && !lastValues.isSnapshotComplete() && State.NOT_OWNED != state;

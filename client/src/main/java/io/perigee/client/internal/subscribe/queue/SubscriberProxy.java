@@ -4,6 +4,7 @@ import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.TopicFilter;
 import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.client.internal.start.StartPoint;
+import io.perigee.protocol.ClientRow;
 import io.perigee.protocol.CreditEncoder;
 import io.perigee.protocol.DirectReportEncoder;
 import io.perigee.protocol.GroupPollEncoder;
@@ -14,8 +15,8 @@ import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.PullLastValuesEncoder;
 import io.perigee.protocol.PullLogEncoder;
 import io.perigee.protocol.PullStopEncoder;
-import io.perigee.protocol.WindowRequestEncoder;
 import io.perigee.protocol.PullWatchEncoder;
+import io.perigee.protocol.WindowRequestEncoder;
 import io.perigee.transport.session.BrokerSession;
 
 /**
@@ -240,5 +241,15 @@ public final class SubscriberProxy extends RequestProxy
             .messageCount(queue.pull().direct().messageCount)
             .creditLimitBytes(creditLimitBytes);
         return write(directReportEncoder.encodedLength());
+    }
+
+    /** Report how far the application has handled the messages of a pull. An older broker has no use for it. */
+    public void reportProgress(final long pullId, final long handledOffset)
+    {
+        if (session().handshake().schemaVersion() >= ClientRow.SCHEMA_VERSION)
+        {
+            write(directReportEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+                .pullId(pullId).nextQueueOffset(handledOffset).messageCount(0).creditLimitBytes(-1).encodedLength());
+        }
     }
 }
