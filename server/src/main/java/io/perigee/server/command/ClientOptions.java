@@ -81,6 +81,27 @@ final class ClientOptions
     }
 
     /**
+     * Print the result of requests to each replica of each broker.
+     *
+     * @param topic that must exist, unless it is empty.
+     * @return the exit code.
+     */
+    int requestReplicas(final Terminal terminal, final String topic, final Function<BrokerAdmins, String> requests)
+    {
+        return request(terminal, topic, (perigee) ->
+        {
+            if (!topic.isEmpty())
+            {
+                try (BrokerAdmins brokers = BrokerAdmins.find(perigee, topic))
+                {
+                    brokers.request((admin) -> admin.describeTopic(topic));
+                }
+            }
+            return BrokerAdmins.findReplicas(perigee);
+        }, requests);
+    }
+
+    /**
      * Print the result of requests to all brokers, again and again if the user wants that.
      *
      * @return the exit code.

@@ -2,8 +2,10 @@ package io.perigee.server.terminal;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * Rows of values, printed as aligned columns or as a JSON array of objects.
@@ -12,6 +14,8 @@ public final class Table
 {
     private static final String GAP = "  ";
     private static final String NONE = "-";
+    private static final Pattern UNPRINTABLE =
+        Pattern.compile("[\\p{Cc}\\u061c\\u200e\\u200f\\u2028-\\u202e\\u2066-\\u2069&&[^\\t]]");
 
     private final List<Object[]> rows = new ArrayList<>();
     private final String[] heads;
@@ -67,6 +71,16 @@ public final class Table
         return json.endArray();
     }
 
+    /** Escapes the characters that could control the terminal, end the line, or reorder the text around them. */
+    public static String printable(final String text)
+    {
+        return UNPRINTABLE.matcher(text).replaceAll((found) ->
+        {
+            final char c = found.group().charAt(0);
+            return c <= 0xFF ? "\\\\x" + HexFormat.of().toHexDigits((byte)c) : "\\\\u" + HexFormat.of().toHexDigits(c);
+        });
+    }
+
     @Override
     public String toString()
     {
@@ -95,7 +109,7 @@ public final class Table
     private void append(final StringBuilder[] lines, final int column)
     {
         final List<String> cells = new ArrayList<>(List.of(heads[column]));
-        rows.forEach((row) -> cells.add(null == row[column] ? NONE : row[column].toString()));
+        rows.forEach((row) -> cells.add(null == row[column] ? NONE : printable(row[column].toString())));
         final int width = cells.stream().mapToInt(String::length).max().orElse(0);
         final boolean isNumber = !rows.isEmpty() && cells.stream().skip(1).allMatch(Table::isNumber);
         for (int i = 0; i < lines.length; i++)

@@ -12,8 +12,10 @@ import io.perigee.server.terminal.SimilarNames;
 import io.perigee.server.terminal.Terminal;
 import org.agrona.CloseHelper;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,9 @@ public final class BrokerAdmins implements AutoCloseable
 {
     private static final long QUERY_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** A stopped follower stays registered for minutes, and must not delay each request by the usual timeout. */
+    private static final Duration FOLLOWER_TIMEOUT = Duration.ofSeconds(2);
+
     private final Map<String, Admin> admins = new TreeMap<>();
     private final Set<String> silent = new TreeSet<>();
     private final TreeMap<String, PerigeeException> failed = new TreeMap<>();
@@ -52,6 +57,20 @@ public final class BrokerAdmins implements AutoCloseable
     public static BrokerAdmins find(final PerigeeClient client, final String topic)
     {
         return new BrokerAdmins(names(client, topic), client::admin);
+    }
+
+    /** Find all replicas of all brokers. Nothing is sent to them yet. */
+    public static BrokerAdmins findReplicas(final PerigeeClient client)
+    {
+        final Map<String, BrokerInfo> replicas = new HashMap<>();
+        try (Admin admin = client.admin())
+        {
+            brokers(admin, "");
+            admin.replicas("").forEach((replica) ->
+                replicas.put(replica.name() + (replica.isMaster() ? "" : "/" + replica.replicaId()), replica));
+        }
+        return new BrokerAdmins(replicas.keySet(), (name) -> client.admin(replicas.get(name))
+            .timeout(replicas.get(name).isMaster() ? Admin.TIMEOUT_DEFAULT : FOLLOWER_TIMEOUT));
     }
 
     /**

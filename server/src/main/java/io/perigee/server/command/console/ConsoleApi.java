@@ -6,6 +6,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.SystemTopics;
 import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.admin.ClientList;
 import io.perigee.server.command.admin.DeadLetterResend;
 import io.perigee.server.command.admin.GroupReport;
 import io.perigee.server.command.admin.LastValueReport;
@@ -26,6 +27,8 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The resources below {@code /api/v1/}, as JSON. Called by the threads of the HTTP server.
@@ -79,6 +82,9 @@ final class ConsoleApi implements AutoCloseable
             case BROKERS -> snapshot.brokers();
             case TRANSACTIONS -> snapshot.transactions();
             case SERVICES -> snapshot.services();
+            case CLIENTS -> requestReplicas((replicas) -> clients(replicas, query));
+            case DISCONNECT ->
+                requestReplicas((replicas) -> ClientList.nameAsJson(ClientList.disconnect(replicas, query.text("id"))));
             case HISTORY -> sampler.history(query.text("group", null), rangeS(query));
             case LATENCY -> sampler.latency(query.text("broker", null))
                 .json((int)query.number("window", 10, 0, LatencyHistory.MAX_WINDOW_S), rangeS(query));
@@ -170,6 +176,15 @@ final class ConsoleApi implements AutoCloseable
         return table.text(true);
     }
 
+    private static String clients(final BrokerAdmins replicas, final Query query)
+    {
+        final ClientList list = ClientList.read(replicas, query.text("topic", ""));
+        final List<String> columns = Stream.of(ClientList.columns()).map((column) -> column.substring(1)).toList();
+        return new Listing(columns, list.clients().stream()
+            .filter((client) -> !query.has("id") || query.text("id").equals(client.id())).map(list::cells).toList())
+            .page("-backlog", query);
+    }
+
     private static int rangeS(final Query query)
     {
         return (int)query.number("seconds", RANGE_DEFAULT_S, 1, History.MAX_ROWS);
@@ -184,8 +199,19 @@ final class ConsoleApi implements AutoCloseable
     /** Send requests to the brokers of a topic. The result names the brokers that failed or did not answer. */
     private String request(final int permits, final String topic, final Function<BrokerAdmins, String> json)
     {
+        return request(permits, () -> BrokerAdmins.find(client, topic), json);
+    }
+
+    private String requestReplicas(final Function<BrokerAdmins, String> json)
+    {
+        return request(1, () -> BrokerAdmins.findReplicas(client), json);
+    }
+
+    private String request(
+        final int permits, final Supplier<BrokerAdmins> finder, final Function<BrokerAdmins, String> json)
+    {
         acquire(permits);
-        try (BrokerAdmins brokers = BrokerAdmins.find(client, topic))
+        try (BrokerAdmins brokers = finder.get())
         {
             final String result = json.apply(brokers);
 

@@ -11,7 +11,7 @@ import java.util.Locale;
  * A list that the server searches, sorts and divides into pages.
  *
  * @param columns names of the cells; the first is the name of a row.
- * @param rows    with a number, a text or null in each cell.
+ * @param rows    with a number, a text, a list or null in each cell.
  */
 record Listing(List<String> columns, List<Object[]> rows)
 {
@@ -20,7 +20,12 @@ record Listing(List<String> columns, List<Object[]> rows)
 
     String page(final Query query)
     {
-        final String sort = query.text("sort", columns.get(0));
+        return page(columns.get(0), query);
+    }
+
+    String page(final String defaultSort, final Query query)
+    {
+        final String sort = query.text("sort", defaultSort);
         final boolean isDescending = sort.startsWith("-");
         final int column = columns.indexOf(sort.substring(isDescending ? 1 : 0));
         if (column < 0)

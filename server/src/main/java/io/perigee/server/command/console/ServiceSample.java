@@ -1,6 +1,7 @@
 package io.perigee.server.command.console;
 
 import io.perigee.client.Admin;
+import io.perigee.client.ClientInfo;
 import io.perigee.client.MessageLocation;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.QueueOffsets;
@@ -19,6 +20,7 @@ import java.util.function.Supplier;
  *
  * @param name             of the service.
  * @param instances        the clients that are ready.
+ * @param active           the client that has stored the last step, while it is connected.
  * @param progressAgeMs    of its last step.
  * @param snapshotAgeMs    of its newest snapshot.
  * @param manifestPosition of that snapshot.
@@ -30,6 +32,7 @@ import java.util.function.Supplier;
 record ServiceSample(
     String name,
     List<String> instances,
+    ClientInfo active,
     Long progressAgeMs,
     Long snapshotAgeMs,
     Long manifestPosition,
@@ -66,13 +69,15 @@ record ServiceSample(
         final List<String> instances,
         final ServiceSample before)
     {
+        final ClientInfo active = active(admin, topic, name);
         final Long progressAgeMs = ageMs(orNull(() -> last(admin, topic, ServiceNames.PROGRESS_QUEUE)));
         final MessageLocation manifest = orNull(() -> last(admin, topic, ServiceNames.MANIFEST_QUEUE));
         if (null == manifest)
         {
             final QueueOffsets range = orNull(() -> admin.queueOffsets(topic.name(), ServiceNames.MANIFEST_QUEUE));
             final boolean isRemoved = null != range && range.maxOffset() > 0 && range.minOffset() == range.maxOffset();
-            return new ServiceSample(name, instances, progressAgeMs, null, null, null, null, isRemoved ? 100L : null);
+            return new ServiceSample(
+                name, instances, active, progressAgeMs, null, null, null, null, isRemoved ? 100L : null);
         }
 
         // Reading a message takes a subscriber, so each manifest is read once.
@@ -84,7 +89,13 @@ record ServiceSample(
         final Long percent = null == storage ? null : usedPercent(storage, ageMs(manifest), bytes);
 
         return new ServiceSample(
-            name, instances, progressAgeMs, ageMs(manifest), manifest.position(), position, bytes, percent);
+            name, instances, active, progressAgeMs, ageMs(manifest), manifest.position(), position, bytes, percent);
+    }
+
+    private static ClientInfo active(final Admin admin, final TopicInfo progress, final String name)
+    {
+        return orNull(() -> admin.listClients(progress.name()).stream()
+            .filter((client) -> client.activeServices().contains(name)).findAny().orElse(null));
     }
 
     private static MessageLocation last(final Admin admin, final TopicInfo topic, final int queueId)
@@ -128,8 +139,8 @@ record ServiceSample(
         {
             return switch (ex.code())
             {
-                case ACCESS_DENIED, MESSAGE_NOT_FOUND, TOPIC_NOT_FOUND, TOPIC_NOT_READABLE, QUEUE_NOT_FOUND, CORRUPT ->
-                    null;
+                case ACCESS_DENIED, MESSAGE_NOT_FOUND, TOPIC_NOT_FOUND, TOPIC_NOT_READABLE, QUEUE_NOT_FOUND, CORRUPT,
+                    VERSION_UNSUPPORTED -> null;
                 default -> throw ex;
             };
         }

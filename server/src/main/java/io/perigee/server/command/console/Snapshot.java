@@ -130,10 +130,12 @@ final class Snapshot
     String services()
     {
         final Table table = new Table("=broker", "=name", "=instances", "=clients", "=progressAgeMs", "=snapshotAgeMs",
-            "=replayBytes", "=retentionPercent");
+            "=replayBytes", "=retentionPercent", "=active", "=activeId");
         brokers.forEach((broker) -> broker.content().services().values().forEach((service) -> table.row(
             broker.name(), service.name(), service.instances().size(), String.join(", ", service.instances()),
-            service.progressAgeMs(), service.snapshotAgeMs(), service.replayBytes(), service.retentionPercent())));
+            service.progressAgeMs(), service.snapshotAgeMs(), service.replayBytes(), service.retentionPercent(),
+            null == service.active() ? null : service.active().name(),
+            null == service.active() ? null : service.active().id())));
         return table.text(true);
     }
 

@@ -1,6 +1,7 @@
 // Shows the view that the address names, and keeps it and the status current.
 
 import {api, href, hrefWith, logOut, route, takeToken} from './api.js';
+import {client, clients, disconnect} from './clients.js';
 import {brokers, group, groups, overview, reset, topic, topics} from './cluster.js';
 import {badge, failure, h, patch} from './dom.js';
 import * as format from './format.js';
@@ -23,7 +24,8 @@ const VIEWS = new Map([
   ['groups', [groups, 'groups', 1]], ['group', [group, 'groups', 3]], ['reset', [reset, 'groups', Infinity]],
   ['resend', [resend, 'groups', Infinity]], ['values', [values, 'topics', 2]], ['delayed', [delayed, 'topics', 2]],
   ['create', [create, 'topics', Infinity]], ['send', [send, 'topics', Infinity]],
-  ['settings', [settings, 'brokers', 10]],
+  ['settings', [settings, 'brokers', 10]], ['clients', [clients, 'clients', 3]], ['client', [client, 'clients', 3]],
+  ['disconnect', [disconnect, 'clients', Infinity]],
 ]);
 
 const main = document.querySelector('main');

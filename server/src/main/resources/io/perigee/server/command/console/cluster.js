@@ -1,6 +1,7 @@
 // The overview, topics, groups and brokers.
 
 import {api, href} from './api.js';
+import {clientLink, topicClients} from './clients.js';
 import {
   PAGE_LENGTH, badge, brokerColumn, card, column, failure, field, figure, h, heading, link, note, numbers, pagedTable,
   pager, rangeChoice, silence, table, wide,
@@ -36,7 +37,8 @@ const SERVICE_COLUMNS = [
   column('Service', 'name'),
   column('Instances', 'instances', (count) =>
     count > 1 ? badge('good', `${count} ready`) : count > 0 ? badge('warn', 'no standby') : badge('bad', 'none')),
-  wide(column('Clients', 'clients')), numbers('Last step', 'progressAgeMs', format.millis),
+  column('Active', 'active', (name, {activeId}) => activeId ? clientLink(name, activeId) : format.text(null)),
+  wide(column('Clients', 'clients', format.printable)), numbers('Last step', 'progressAgeMs', format.millis),
   wide(numbers('Snapshot age', 'snapshotAgeMs', format.millis)),
   wide(numbers('To replay', 'replayBytes', format.bytes)),
   numbers('Retention used', 'retentionPercent', (percent) => percent === undefined ? format.count(percent) :
@@ -97,8 +99,9 @@ export const groups = listView('groups', 'Groups', GROUP_COLUMNS);
 const asOf = ({asOfMs}) => note(`as of ${format.clock(asOfMs)} UTC`);
 
 export async function topic({name}) {
-  const [answer, {rows: [sum = {}]}, consumers, lastValues] = await Promise.all([
+  const [answer, {rows: [sum = {}]}, consumers, clients, lastValues] = await Promise.all([
     api('topic', {name}), api('topics', {name}), api('groups', {topic: name, sort: '-lag', limit: PAGE_LENGTH}),
+    topicClients(name),
     // A broker of version 0.2 refuses this request.
     api('last-values', {name}).then(({result}) => result.filter(({maxKeys}) => maxKeys > 0), () => []),
   ]);
@@ -124,6 +127,7 @@ export async function topic({name}) {
       brokerColumn(lastValues), numbers('Keys', 'keys'), numbers('Limit of keys', 'maxKeys'),
       numbers('Limit of length', 'maxLength', format.bytes),
     ], lastValues, '')),
+    clients,
     card('Groups, with all their topics', firstOf('groups', consumers),
       table(GROUP_COLUMNS, consumers.rows, 'No group consumes this topic.')),
   ];

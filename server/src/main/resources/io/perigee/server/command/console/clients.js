@@ -1,0 +1,106 @@
+// The connected clients. A client chooses its own texts, so each of them passes through format.printable.
+
+import {api, href} from './api.js';
+import {
+  PAGE_LENGTH, badge, card, column, failure, figure, h, heading, link, note, numbers, pager, silence, table, wide,
+} from './dom.js';
+import * as format from './format.js';
+
+const SHOWN_NAMES = 3;
+
+const text = (value) => value ? format.printable(value) : format.text(null);
+const joined = (items) => items.length === 0 ? format.text(null) : items.map((item, i) => [i > 0 && ', ', item]);
+const links = (view) => (names) => joined(names.map((name) => link(href(view, {name}), text(name))));
+const firstTopics = (names) =>
+  [links('topic')(names.slice(0, SHOWN_NAMES)), names.length > SHOWN_NAMES && ` +${names.length - SHOWN_NAMES}`];
+const lagText = ({lag, lagBytes}) =>
+  lagBytes === 0 ? format.count(lag) : (lag === 0 ? '' : format.count(lag) + ' + ') + format.bytes(lagBytes);
+const activeBadges = (services) => services.map((name) => [' ', badge('good', 'active ' + text(name))]);
+
+export const clientLink = (name, id) => h('a.clipped', {href: href('client', {id})}, text(name));
+
+const COLUMNS = [
+  column('Client', 'name', (name, {id, activeServices}) => [clientLink(name, id), activeBadges(activeServices)]),
+  wide(column('Host', 'host', text)), wide(column('User', 'user', text)),
+  wide(column('Transport', 'transports', joined)), wide(column('Writes', 'writes', firstTopics)),
+  column('Reads', 'reads', firstTopics), wide(numbers('Written/s', 'writtenPerSecond')),
+  wide(numbers('Read/s', 'readPerSecond')), numbers('Lag', 'backlog', (_, row) => lagText(row)),
+];
+
+export async function clients({search = '', sort = '-backlog', skip, topic}) {
+  const answer = await api('clients', {search, sort, skip, topic, limit: PAGE_LENGTH});
+  const page = answer.result;
+  return [
+    heading([topic ? 'Clients of ' + topic : 'Clients',
+      h('small', (search && format.count(page.found) + ' of ') + format.count(page.total))],
+    h('input', {type: 'search', name: 'search', value: search, placeholder: 'Search  /', 'aria-label': 'Search'})),
+    silence(answer),
+    h('section.card', table(COLUMNS, page.rows, page.total === 0 ? 'There are none.' : 'No name matches.', sort),
+      pager(page.skip, page.rows.length, page.found)),
+  ];
+}
+
+/** The writers and readers of a topic. A failure stays within the card: a broker of 0.4 lists no clients. */
+export async function topicClients(topic) {
+  const title = 'Clients that write or read it';
+  try {
+    const answer = await api('clients', {topic, limit: PAGE_LENGTH});
+    const {rows, total} = answer.result;
+    return card(title, link(href('clients', {topic}), `${rows.length} of ${format.count(total)}`), silence(answer),
+      table(COLUMNS, rows, 'No connected client has written or read this topic.'));
+  } catch (error) {
+    return card(title, null, note(`They cannot be listed: ${error.message}.`));
+  }
+}
+
+const title = (...parts) => [link(href('clients'), 'Clients'), parts.map((part) => [' / ', part])];
+const gone = (id, answer) =>
+  [heading(title(id)), silence(answer), h('section.card', h('p.empty', 'The client is not connected.'))];
+
+export async function client({id}) {
+  const answer = await api('clients', {id});
+  const shown = answer.result.rows.find((row) => row.id === id);
+  if (!shown) {
+    return gone(id, answer);
+  }
+  const facts = [
+    ['Id', id], ['Host', text(shown.host)], ['Process', format.text(shown.processId)],
+    ['Addresses', joined(shown.addresses.map(text))], ['User', text(shown.user)], ['Version', text(shown.version)],
+    ['Transport', joined(shown.transports)], ['Brokers', joined(shown.brokers)],
+    ['Connections', format.count(shown.connections)], ['Connected since', format.instant(shown.connectedMs)],
+    ['Writes', links('topic')(shown.writes)], ['Reads', links('topic')(shown.reads)],
+    ['Groups', links('group')(shown.groups)], ['Messages written', format.count(shown.written)],
+    ['Messages read', format.count(shown.read)],
+  ];
+  return [
+    heading([title(text(shown.name)), activeBadges(shown.activeServices)],
+      h('a.button', {href: href('disconnect', {id})}, 'Disconnect')),
+    silence(answer),
+    h('div.grid.figures', figure('Lag', lagText(shown)),
+      figure('Written per second', format.count(shown.writtenPerSecond)),
+      figure('Read per second', format.count(shown.readPerSecond))),
+    h('section.card', h('table.facts',
+      h('tbody', facts.map(([label, value]) => h('tr', h('th', label), h('td', value)))))),
+  ];
+}
+
+export async function disconnect({id}, status) {
+  const answer = await api('clients', {id});
+  const shown = answer.result.rows.find((row) => row.id === id);
+  if (!shown) {
+    return gone(id, answer);
+  }
+  const apply = h('button.danger', {disabled: !status.mayWrite}, 'Disconnect now');
+  const offer = card(`End ${format.plural(shown.connections, 'connection')} from ${text(shown.host)}`, null,
+    h('div.bar.pager', note(status.mayWrite ?
+      'A running client connects again by itself. The outcome of its unanswered sends can be unknown.' :
+      'Read-only. To disconnect, start the console with --allow-writes, and open the link that it prints.'), apply));
+  apply.addEventListener('click', () => {
+    apply.disabled = true;
+    api('disconnect', {id}, 'POST').then(
+      (done) => offer.replaceWith(silence(done),
+        card('Disconnected ' + text(shown.name), link(href('clients'), 'Back to the clients'))),
+      (error) => offer.after(failure(error)));
+  });
+  return [heading(title(link(href('client', {id}), text(shown.name)), 'Disconnect')), silence(answer), offer];
+}
