@@ -25,6 +25,7 @@ import io.perigee.gateway.session.ReadAhead;
 import io.perigee.gateway.standby.GatewayMode;
 import io.perigee.gateway.standby.Standby;
 import io.perigee.gateway.stats.BrokerStatus;
+import io.perigee.gateway.stats.ClientReporter;
 import io.perigee.gateway.stats.Traffic;
 
 /**
@@ -60,6 +61,7 @@ final class Features
 
         final Traffic traffic = new Traffic(loop, cluster);
         traffic.addRequests(requests);
+        ClientReporter.start(loop, cluster, clients, requests, (broker) -> consuming.at(broker).session());
         new BrokerStatus(loop, traffic).addRequests(requests);
 
         final BrokerCalls brokerCalls = new BrokerCalls(cluster, access);

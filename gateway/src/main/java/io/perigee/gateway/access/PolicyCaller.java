@@ -37,7 +37,7 @@ final class PolicyCaller implements Caller
     @Override
     public String name()
     {
-        return Objects.toString(login.principal(), "anonymous");
+        return Objects.toString(login.principal(), ANONYMOUS);
     }
 
     @Override

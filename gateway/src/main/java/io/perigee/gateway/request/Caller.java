@@ -9,6 +9,9 @@ import io.perigee.protocol.access.Right;
  */
 public interface Caller
 {
+    /** The name of a client that has not proved one. */
+    String ANONYMOUS = "anonymous";
+
     String name();
 
     /**

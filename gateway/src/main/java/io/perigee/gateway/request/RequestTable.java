@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * The handler of each request code, and the rights that it needs. No handler runs before they are checked.
@@ -35,6 +36,7 @@ public final class RequestTable
     private final RefusalLog refusalLog;
     private Need commonNeed = Need.USER;
     private BiConsumer<Request, Command> observer = (request, response) -> {};
+    private Consumer<Request> startObserver = (request) -> {};
     private long requestCount;
 
     public RequestTable(final Loop loop, final Cluster cluster, final Access access)
@@ -56,6 +58,14 @@ public final class RequestTable
     public void observe(final BiConsumer<Request, Command> newObserver)
     {
         observer = observer.andThen(newObserver);
+    }
+
+    /**
+     * Report each request before it reaches its handler.
+     */
+    public void observeStarts(final Consumer<Request> newObserver)
+    {
+        startObserver = startObserver.andThen(newObserver);
     }
 
     public void atNameServer(final int code, final Need need, final Handler handler)
@@ -127,6 +137,7 @@ public final class RequestTable
             checkBrokerName(request);
         }
         request.observe(observer);
+        startObserver.accept(request);
         entry.handler.handle(request);
     }
 

@@ -5,6 +5,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.MessageLocation;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
+import io.perigee.client.internal.admin.ClientCalls;
 import io.perigee.client.internal.admin.FailoverCalls;
 import io.perigee.client.internal.admin.GroupCalls;
 import io.perigee.client.internal.admin.GroupCalls.Membership;
@@ -12,10 +13,12 @@ import io.perigee.client.internal.admin.QueueCalls;
 import io.perigee.client.internal.admin.TopicCalls;
 import io.perigee.client.internal.admin.TransactionCalls;
 import io.perigee.client.internal.session.Call;
+import io.perigee.protocol.ClientRow;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.BrokerSession;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -156,6 +159,18 @@ public final class GroupSession
     {
         return run(requests, () -> TransactionCalls.topicId(id).recover(ErrorCode.TRANSACTION_ENDED, 0))
             .thenCompose((topicId) -> 0 == topicId ? completedFuture(null) : topicName(topicId));
+    }
+
+    /** Report the changed rows of the gateway's clients that fit one frame. They last as long as the session. */
+    public CompletableFuture<ClientCalls.Orders> report(final List<ClientRow> changes)
+    {
+        return run(requests, () -> ClientCalls.report(changes));
+    }
+
+    /** Changes with each session; 0 without one. */
+    public long sessionId()
+    {
+        return isOpen() ? session.sessionId() : 0;
     }
 
     /** The replica that the session is open with; null if there is none. */

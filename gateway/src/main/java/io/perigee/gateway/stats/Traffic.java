@@ -78,25 +78,51 @@ public final class Traffic
         }
     }
 
+    static boolean isSend(final int code)
+    {
+        return RequestCode.SEND_MESSAGE == code || RequestCode.SEND_MESSAGE_V2 == code ||
+            RequestCode.SEND_BATCH_MESSAGE == code;
+    }
+
     /** The response to a stored send has an id for each message, separated by commas. */
-    private void onSend(final Request request, final Command response)
+    static int storedCount(final Command response)
     {
         final String ids = response.text("msgId", null);
         if (null == ids)
+        {
+            return 0;
+        }
+        final int comma = ids.indexOf(',');
+        return comma < 0 ? 1 : (ids.length() + 1) / (comma + 1);
+    }
+
+    /** Each message in the body of a successful pull or pop starts with its length. */
+    static int deliveredCount(final Command response)
+    {
+        final ByteBuffer body = ByteBuffer.wrap(response.body());
+        int count = 0;
+        for (int offset = 0; ResultCode.SUCCESS == response.code() && offset < body.limit(); count++)
+        {
+            offset += body.getInt(offset);
+        }
+        return count;
+    }
+
+    private void onSend(final Request request, final Command response)
+    {
+        final int count = storedCount(response);
+        if (0 == count)
         {
             at(request.broker()).onFailedSend();
             return;
         }
 
-        final int comma = ids.indexOf(',');
-        final int count = comma < 0 ? 1 : (ids.length() + 1) / (comma + 1);
         at(request.broker()).onSend(
             count, request.bodyLengthBytes(), TimeUnit.NANOSECONDS.toMillis(loop.nowNs() - request.startNs()));
         meter(new Key(request.broker(), Kind.SENT, IncomingMessage.topicOf(request.command()), ""))
             .add(count, request.bodyLengthBytes());
     }
 
-    /** Each message of the body starts with its length. */
     private void onPull(final Request request, final Command response)
     {
         if (ResultCode.SUCCESS != response.code())
@@ -105,16 +131,11 @@ public final class Traffic
             return;
         }
 
-        final ByteBuffer body = ByteBuffer.wrap(response.body());
-        int count = 0;
-        for (int offset = 0; offset < body.limit(); offset += body.getInt(offset))
-        {
-            count++;
-        }
+        final int count = deliveredCount(response);
         final Command pull = request.command();
-        at(request.broker()).foundPulls.add(count, body.limit());
+        at(request.broker()).foundPulls.add(count, response.body().length);
         meter(new Key(request.broker(), Kind.DELIVERED, pull.text("topic"), pull.text("consumerGroup")))
-            .add(count, body.limit());
+            .add(count, response.body().length);
     }
 
     /** The topic is unchecked text of the client, so it counts only if the group has got messages of it. */
