@@ -424,6 +424,15 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
+     * The counters of this client, for an application's own metrics. Each call returns the same object. Subscribers
+     * measure their lag only after the first call.
+     */
+    public ClientCounters counters()
+    {
+        return context.monitor().counters().watch();
+    }
+
+    /**
      * The settings with which this client was connected.
      *
      * @param <C> the class of the context that this client was connected with.

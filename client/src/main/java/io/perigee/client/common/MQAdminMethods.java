@@ -4,6 +4,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientConfig;
 import io.perigee.client.ClientContext;
+import io.perigee.client.ClientCounters;
 import io.perigee.client.MQAdmin;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
@@ -12,6 +13,7 @@ import io.perigee.client.StoredMessage;
 import io.perigee.client.Validators;
 import io.perigee.client.annotation.Internal;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.CounterTable;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.hook.MessageTrace;
 import io.perigee.client.internal.message.MessageReader;
@@ -49,6 +51,22 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     private static final int MAX_NAMESPACE_LENGTH = 100;
     private static final long MIN_ROUTE_INTERVAL_MS = 10;
     private static final long MAX_ROUTE_INTERVAL_MS = TimeUnit.DAYS.toMillis(1);
+
+    private volatile CounterTable counters;
+
+    /**
+     * The counters of the client that this producer or consumer uses. RocketMQ has no such method.
+     *
+     * @throws IllegalStateException before the start.
+     */
+    public ClientCounters getCounters()
+    {
+        if (null == counters)
+        {
+            throw new IllegalStateException("there are no counters before start()");
+        }
+        return counters.watch();
+    }
 
     @Override
     public void createTopic(
@@ -319,6 +337,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     /** Notify the registered {@link ClientObserver}s of this process that this producer or consumer has started. */
     protected final void onConnected(final PerigeeClient client)
     {
+        counters = client.context().monitor().counters();
         ClientObserver.ALL.forEach((observer) -> observer.onStarted(this, client.context(), this::isRunning));
     }
 

@@ -31,6 +31,7 @@ public final class ClientMonitor
 
     private final Queue<Line> lines = new ArrayBlockingQueue<>(MAX_QUEUED_LINES);
     private final AtomicInteger droppedLines = new AtomicInteger();
+    private final CounterTable counters = new CounterTable();
     private volatile CallGuard[] guards = {};
     private volatile int checkCount;
     private volatile boolean isClosed;
@@ -49,6 +50,11 @@ public final class ClientMonitor
             guard.check();
         }
         flush();
+    }
+
+    public CounterTable counters()
+    {
+        return counters;
     }
 
     public boolean isClosed()

@@ -10,6 +10,7 @@ import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.Step;
 import io.perigee.client.internal.CallGuard;
+import io.perigee.client.internal.CounterTable;
 import io.perigee.client.internal.FaultReporter;
 import io.perigee.client.internal.Names;
 import io.perigee.client.internal.session.Connection;
@@ -33,6 +34,8 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
 
     private final ClientContext context;
     private final CallGuard guard;
+    private final CounterTable counters;
+    private final CounterTable.Levels levels;
     private final PublisherSessions sessions;
     private final Connection connection;
     private final BrokerSession session;
@@ -63,6 +66,8 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     {
         this.context = context;
         this.guard = new CallGuard(context.monitor());
+        this.counters = context.monitor().counters();
+        this.levels = counters.addLevels();
         this.copies = isIdempotent ? new SendCopies() : null;
         this.sessions = new PublisherSessions(context, topicName, brokerName, copies);
         this.connection = sessions.connection;
@@ -115,7 +120,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         final long outer = guard.enter();
         try
         {
-            return send(bodyOnly.queueId(toQueueId).body(buffer, offset, length));
+            return counted(send(bodyOnly.queueId(toQueueId).body(buffer, offset, length)));
         }
         finally
         {
@@ -133,7 +138,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
             {
                 warnOfDefaultQueue(message);
             }
-            return send(message);
+            return counted(send(message));
         }
         finally
         {
@@ -163,7 +168,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         final long outer = guard.enter();
         try
         {
-            return send(step);
+            return counted(send(step));
         }
         finally
         {
@@ -218,7 +223,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
                 return isClosed() ? CLOSED : connection.isRefused() ? REFUSED : NOT_CONNECTED;
             }
 
-            return offerDelayed(topicId, recall.delay(Delay.RECALL, dueTime).tagHash(position));
+            return counted(offerDelayed(topicId, recall.delay(Delay.RECALL, dueTime).tagHash(position)));
         }
         finally
         {
@@ -239,7 +244,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
             final TopicLookup known = own(target);
             final long result = check(known, toQueueId, batch.lengthBytes(), batch.longestAttributesLength());
 
-            return SENDABLE == result ? onSent(sends.sendBatch(known.topicId(), toQueueId, batch)) : result;
+            return counted(SENDABLE == result ? onSent(sends.sendBatch(known.topicId(), toQueueId, batch)) : result);
         }
         finally
         {
@@ -253,7 +258,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         final long outer = guard.enter();
         try
         {
-            return claim(toQueueId, length, claim);
+            return counted(claim(toQueueId, length, claim));
         }
         finally
         {
@@ -307,7 +312,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
             }
 
             sends.commitClaim();
-            return onSent(sequence);
+            return counted(onSent(sequence));
         }
         finally
         {
@@ -411,6 +416,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         finally
         {
             isPolling = false;
+            levels.inFlight(inFlight.size());
             if (isClosed())
             {
                 closeSessions();
@@ -556,6 +562,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
             if (!connection.isClosed())
             {
                 sessions.stopRepeating();
+                levels.close();
                 sessions.close();
                 guard.close();
             }
@@ -654,6 +661,24 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     {
         return inFlight.hasRoom() && !sends.isClaimed() && !sends.hasParts() &&
             (null == copies || copies.hasRoom(SendProxy.SEND_OVERHEAD + payloadLength));
+    }
+
+    /** Returns the result of an offer or claim. */
+    private long counted(final long result)
+    {
+        if (result > 0)
+        {
+            levels.inFlight(inFlight.size());
+        }
+        else if (BACK_PRESSURED == result)
+        {
+            counters.onBackPressure();
+        }
+        else if (NOT_CONNECTED != result && CLOSED != result)
+        {
+            counters.onRefusals(1);
+        }
+        return result;
     }
 
     private long onSent(final long sequence)

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.publish;
 
 import io.perigee.client.AckHandler;
+import io.perigee.client.internal.CounterTable;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.SendAckDecoder;
 import org.agrona.BitUtil;
@@ -34,6 +35,7 @@ final class InFlightSends
     private static final int INITIAL_SLOTS = 4096;
 
     private final SendCopies copies;
+    private final CounterTable counters;
     private final StepEpoch stepEpoch = new StepEpoch();
     private final int capacity;
     private long[] sequences;
@@ -55,8 +57,9 @@ final class InFlightSends
     /**
      * @param copies of an idempotent publisher, else null.
      */
-    InFlightSends(final int capacity, final SendCopies copies)
+    InFlightSends(final int capacity, final SendCopies copies, final CounterTable counters)
     {
+        this.counters = counters;
         this.copies = copies;
         this.capacity = capacity;
         sequences = new long[BitUtil.findNextPositivePowerOfTwo(Math.min(capacity, INITIAL_SLOTS))];
@@ -438,6 +441,10 @@ final class InFlightSends
         final int recordLengthBytes)
     {
         stepEpoch.onAnswer(publicSequence, count, isStored(status));
+        if (!isStored(status) && ErrorCode.OUTCOME_UNKNOWN.status() != status)
+        {
+            counters.onRefusals(count);
+        }
         try
         {
             ackHandler.onAck(publicSequence, count, status, queueId, queueOffset, position, recordLengthBytes);

@@ -50,7 +50,8 @@ final class PublisherSessions implements ConnectionHandler
         sends = new SendProxy(context, session, copies);
         isIdempotent = null != copies;
         inFlight = new InFlightSends(isIdempotent ?
-            Math.min(context.get(MAX_IN_FLIGHT), ProducerSequence.MAX_GRANTED) : context.get(MAX_IN_FLIGHT), copies);
+            Math.min(context.get(MAX_IN_FLIGHT), ProducerSequence.MAX_GRANTED) : context.get(MAX_IN_FLIGHT), copies,
+            context.monitor().counters());
     }
 
     int poll(final long nowNs)

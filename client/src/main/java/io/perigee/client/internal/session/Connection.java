@@ -55,6 +55,7 @@ public final class Connection
     private State state = State.PAUSING;
     private BrokerInfo broker;
     private boolean hasStarted;
+    private boolean hadSession;
     private long pauseEndNs;
     private long pollTimeNs;
     private int failures;
@@ -328,6 +329,7 @@ public final class Connection
         final boolean isRefused = 0 == session.handshake().sessionId() && AccessRefusals.contains(session.endCode());
         refusal = isRefused ? session.endCode() : ErrorCode.OK;
         refusalExplanation = session.endExplanation();
+        context.monitor().counters().onRefusals(isRefused ? 1 : 0);
         if (isRefused && null != standbys)
         {
             // The other members would refuse too, each after a handshake.
@@ -343,6 +345,11 @@ public final class Connection
             clearFault();
         }
         choice.onConnected(broker);
+        if (hadSession)
+        {
+            context.monitor().counters().onReconnect();
+        }
+        hadSession = true;
         if (null != standbys)
         {
             leaderTerm = broker.isMaster() ? broker.term() : leaderTerm;

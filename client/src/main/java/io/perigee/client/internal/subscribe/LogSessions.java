@@ -5,6 +5,7 @@ import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.CounterTable;
 import io.perigee.client.internal.session.Answer;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.subscribe.delivery.LogProgress;
@@ -117,6 +118,12 @@ final class LogSessions extends SessionPair
         {
             delivery.reportProgress();
         }
+    }
+
+    @Override
+    void sample(final CounterTable.Levels out)
+    {
+        out.lagBytes(Math.max(0, delivery.lagBytes()));
     }
 
     @Override

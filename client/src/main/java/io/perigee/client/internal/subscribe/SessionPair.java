@@ -4,6 +4,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.CounterTable;
 import io.perigee.client.internal.session.Answer;
 import io.perigee.client.internal.session.BoundCalls;
 import io.perigee.client.internal.session.Connection;
@@ -39,6 +40,9 @@ abstract class SessionPair implements ConnectionHandler
     /** A subscriber is behind if none of its polls in this time has run out of messages. */
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long SAMPLE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    final CounterTable counters;
     final SubscriberTopics topics;
     final Connection connection;
     final BrokerSession session;
@@ -47,21 +51,26 @@ abstract class SessionPair implements ConnectionHandler
     long requestPollNs;
 
     private final SubscriptionListener listener;
+    private final CounterTable.Levels levels;
     private final BoundCalls<TopicSubscription> describing;
     private boolean isConnected;
     private boolean hasCaughtUp;
     private long reportNs;
+    private long sampleNs;
 
     /** @param brokerId the replica to connect to, or {@link Connection#ANY_REPLICA}. */
     SessionPair(final ClientContext context, final Subscription subscription, final int brokerId)
     {
         clock = context.nanoClock();
+        counters = context.monitor().counters();
+        levels = counters.addLevels();
         listener = subscription.listener();
         topics = new SubscriberTopics(subscription.topics());
         connection = new Connection(context, topics.topics()[0].name(), subscription.broker(), brokerId, this);
         session = connection.session();
         describing = connection.calls().bind(this::onDescription);
         requestPollNs = clock.nanoTime();
+        sampleNs = requestPollNs;
     }
 
     abstract PullStream<?> delivery();
@@ -85,6 +94,9 @@ abstract class SessionPair implements ConnectionHandler
 
     /** Called once a second while the subscriber is connected, so that the broker can list its lag. */
     abstract void reportProgress(boolean isBehind);
+
+    /** Write the levels that the application watches. */
+    abstract void sample(CounterTable.Levels out);
 
     /** Both sessions have ended. */
     abstract void onEnded(ErrorCode code);
@@ -115,6 +127,13 @@ abstract class SessionPair implements ConnectionHandler
         if (isConnected != isReading())
         {
             onReadingChanged();
+        }
+        hasCaughtUp |= 0 == delivered && !delivery().invoker().isAtLimit();
+        if (isConnected && nowNs - reportNs >= REPORT_INTERVAL_NS)
+        {
+            reportNs = nowNs;
+            reportProgress(!hasCaughtUp);
+            hasCaughtUp = false;
         }
         followDelivery();
         delivery().invoker().rethrowFailure();
@@ -176,6 +195,7 @@ abstract class SessionPair implements ConnectionHandler
 
     void close()
     {
+        levels.close();
         connection.close();
         end(ErrorCode.SHUTTING_DOWN);
     }

@@ -5,6 +5,7 @@ import io.perigee.client.FailedInput;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.ProcessorListener;
 import io.perigee.client.Step;
+import io.perigee.client.internal.CounterTable;
 import io.perigee.client.internal.publish.StepChannel;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.subscribe.delivery.Pulls;
@@ -56,6 +57,7 @@ final class StepCommits implements OffsetCommits
     private final SubscriberTopics topics;
     private final ProcessorListener listener;
     private final NanoClock clock;
+    private final CounterTable counters;
     private final StepChannel channel;
     private final FailedInputs failures;
     private final Step step = Step.ofProcessor();
@@ -111,6 +113,7 @@ final class StepCommits implements OffsetCommits
         this.topics = topics;
         this.listener = listener;
         this.clock = context.nanoClock();
+        this.counters = context.monitor().counters();
         this.channel = new StepChannel(context, connection);
         this.failures = new FailedInputs(connection.calls(), membership, pulls, clock);
         membership.useSteps();
@@ -133,7 +136,8 @@ final class StepCommits implements OffsetCommits
         return membership.isSlow();
     }
 
-    int inFlight()
+    @Override
+    public int inFlight()
     {
         return inFlight.size() + (rows.isEmpty() ? 0 : 1);
     }
@@ -547,12 +551,17 @@ final class StepCommits implements OffsetCommits
             case OUTCOME_UNKNOWN, NOT_LEADER -> session.end(status, "");
             case KEY_MISSING, VALUE_TOO_LARGE, TOO_MANY_KEYS, MESSAGE_TOO_LARGE, TOPIC_NOT_WRITABLE, ACCESS_DENIED,
                 CONDITION_FAILED, TERM_CHANGED, LOG_CHANGED -> onOutputRefused(result, status);
-            default -> refuseAll(status, describe(result));
+            default ->
+            {
+                counters.onRefusals(1);
+                refuseAll(status, describe(result));
+            }
         }
     }
 
     private void onOutputRefused(final SendAckDecoder.ResultsDecoder result, final ErrorCode status)
     {
+        counters.onRefusals(1);
         final boolean wasTrial = isTrial && 1 == inFlight();
         inFlight.onRefused(result.requestSequence());
         rewind(status);

@@ -5,15 +5,19 @@ import io.perigee.client.GroupAssignment;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.ProcessorListener;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.CounterTable;
 import io.perigee.client.internal.session.Answer;
+import io.perigee.client.internal.session.BoundCalls;
 import io.perigee.client.internal.session.Calls;
 import io.perigee.client.internal.session.Connection;
+import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.client.internal.subscribe.delivery.DeliverySession;
 import io.perigee.client.internal.subscribe.delivery.Pulls;
 import io.perigee.client.internal.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.subscribe.queue.OffsetCommits;
 import io.perigee.client.internal.subscribe.queue.PlainCommits;
 import io.perigee.client.internal.subscribe.queue.QueueRefusals;
+import io.perigee.client.internal.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.subscribe.queue.TopicSubscription;
 import io.perigee.protocol.ErrorCode;
@@ -41,6 +45,7 @@ final class SubscriberSessions extends SessionPair
     private final SubscriptionSetup setup;
     private final QueueLeases leases;
     private final SubscriberStarts starts;
+    private final BoundCalls<QueueSubscription> endQueries;
     /** Whether the application's code runs within the polls of a group member. The classic API only copies there. */
     private final boolean isPaced;
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
@@ -54,6 +59,8 @@ final class SubscriberSessions extends SessionPair
         this.membership = new GroupMembership(null != subscription.assignment() ? subscription.assignment() :
             new GroupAssignment("one broker", subscription, GroupAssignment::averagely, context.random()));
         final Calls calls = connection.calls();
+        this.endQueries =
+            calls.bind((queue, answer) -> queue.queriedEnd(ErrorCode.OK == answer.status() ? answer.queueOffset() : 0));
         this.commits = null != steps ? new StepCommits(context, connection, membership, topics, this::pulls, steps) :
             new PlainCommits(calls, membership, topics, context.get(COMMIT_INTERVAL), requestPollNs);
         this.refusals = new QueueRefusals(topics, subscription.listener(), connection.namespace());
@@ -221,6 +228,39 @@ final class SubscriberSessions extends SessionPair
     void reportProgress(final boolean isBehind)
     {
         delivery.pulls().reportProgress(isBehind);
+        if (counters.isWatched() && endQueries.isEmpty())
+        {
+            queryEnds(isBehind);
+        }
+    }
+
+    @Override
+    void sample(final CounterTable.Levels out)
+    {
+        long lag = 0;
+        for (final QueueSubscription queue : topics.queues())
+        {
+            lag += queue.lag();
+        }
+        out.lag(lag);
+        out.inFlight(commits.inFlight());
+    }
+
+    /** Each frame names the end of its queue, but a slow reader gets old frames, and a full cache none. */
+    private void queryEnds(final boolean isBehind)
+    {
+        for (final QueueSubscription queue : topics.queues())
+        {
+            if (0 != queue.pull().id() && (isBehind || queue.pull().keptBytes() > 0))
+            {
+                endQueries.add(queue, connection.calls().requests()
+                    .offsetQuery(queue.topic().topicId(), queue.queueId(), 0, RequestProxy.OFFSET_MAX));
+            }
+            else
+            {
+                queue.queriedEnd(0);
+            }
+        }
     }
 
     @Override

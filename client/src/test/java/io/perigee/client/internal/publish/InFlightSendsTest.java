@@ -1,5 +1,6 @@
 package io.perigee.client.internal.publish;
 
+import io.perigee.client.internal.CounterTable;
 import io.perigee.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class InFlightSendsTest
 {
-    private final InFlightSends sends = new InFlightSends(4, null);
+    private final InFlightSends sends = new InFlightSends(4, null, new CounterTable());
 
     @Test
     void shouldForgetAnsweredRuns()

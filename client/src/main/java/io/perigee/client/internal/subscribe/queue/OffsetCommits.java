@@ -63,6 +63,12 @@ public interface OffsetCommits
         return false;
     }
 
+    /** The steps that wait for the broker. */
+    default int inFlight()
+    {
+        return 0;
+    }
+
     /** Whether no commit waits for the broker. */
     boolean areStored();
 

@@ -51,6 +51,7 @@ public final class QueueSubscription extends PullCursor
     private long resetEpochLogId;
     private boolean isSought;
     private long missedMessages;
+    private long queriedEnd;
     private ErrorCode refusal = ErrorCode.OK;
     private String refusalDetail = "";
     private boolean isPaused;
@@ -159,6 +160,19 @@ public final class QueueSubscription extends PullCursor
         return resetEpoch;
     }
 
+    /** @param queueOffset at which the queue ends, as the broker has answered; 0 to rely on its frames. */
+    public void queriedEnd(final long queueOffset)
+    {
+        queriedEnd = queueOffset;
+    }
+
+    /** The messages that the application has yet to handle, as far as the end of the queue is known. */
+    public long lag()
+    {
+        return State.NOT_OWNED == state || !position.isKnown() ?
+            0 : Math.max(0, Math.max(maxOffset, queriedEnd) - resumeOffset()) + pull.keptMessages();
+    }
+
     public long missedMessages()
     {
         return missedMessages;
@@ -176,6 +190,7 @@ public final class QueueSubscription extends PullCursor
         pull.end();
         isLocating = false;
         groupOffset = UNKNOWN;
+        queriedEnd = 0;
         isPaused = false;
         wasPulled = false;
         if (null != watch)
