@@ -289,6 +289,20 @@ class AllocationTest extends ClientFixture
         });
     }
 
+    @Test
+    void shouldReadTheCountersWithoutAllocating()
+    {
+        final PerigeeClient client = client();
+        final ClientCounters counters = client.counters();
+        final Publisher publisher = client.addPublisher("orders", 0);
+        client.addSubscriber(new Subscription().topic("orders"));
+        publisher.awaitConnected(TIMEOUT);
+        publisher.offer(body, 0, 100);
+
+        assertNoAllocation(() -> allocatedByWindow(() -> handled += counters.inFlight() + counters.backPressured() +
+            counters.refusals() + counters.reconnects() + counters.lag() + counters.lagBytes()));
+    }
+
     private long allocatedByWindow(final Runnable call)
     {
         return allocatedBy(() ->

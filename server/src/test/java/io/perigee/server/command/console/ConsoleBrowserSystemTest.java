@@ -2,12 +2,17 @@ package io.perigee.server.command.console;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Admin;
+import io.perigee.client.ClientContext;
+import io.perigee.client.ClientCounters;
+import io.perigee.client.PerigeeClient;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.common.message.Message;
 import io.perigee.journal.JournalContext;
 import io.perigee.server.PerigeeServerContext;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import static io.perigee.server.command.console.ConsoleFixture.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -78,6 +85,7 @@ class ConsoleBrowserSystemTest
         shouldFollowAndSearchDelayedMessages();
         shouldCreateATopicAndSendToIt();
         shouldShowTheSubscriptionOfMembers();
+        shouldShowAndDisconnectASlowSubscriberWithoutAGroup();
         shouldSearchSettingsAndHideSecrets();
         shouldDrawLatencies();
         shouldFitNarrowScreens();
@@ -113,6 +121,53 @@ class ConsoleBrowserSystemTest
             member.awaitConnected(Duration.ofSeconds(20));
             browser.show("group?name=desk", "quotes (tags bid, " + MARKUP + "); orders");
         }
+    }
+
+    private void shouldShowAndDisconnectASlowSubscriberWithoutAGroup()
+    {
+        try (PerigeeClient client = PerigeeClient.connect(
+            new ClientContext().nameServers(fixture.server.nameServer()).clientId(MARKUP + '\u202e'));
+            Subscriber slow = client.addSubscriber(new Subscription().topic("fills").fromEarliest()))
+        {
+            final AtomicBoolean isPolled = new AtomicBoolean(true);
+            final CompletableFuture<?> polls = CompletableFuture.runAsync(() ->
+            {
+                final IdleStrategy idle = new BackoffIdleStrategy();
+                while (isPolled.get())
+                {
+                    idle.idle(slow.poll((message) -> {}, 0));
+                }
+            }, (task) -> new Thread(task).start());
+            try
+            {
+                shouldShowAndDisconnect(client.counters());
+            }
+            finally
+            {
+                isPolled.set(false);
+                polls.join();
+            }
+        }
+    }
+
+    private void shouldShowAndDisconnect(final ClientCounters counters)
+    {
+        final String name = MARKUP + "\\u202e";
+        browser.show("topic?name=fills", "Clients that write or read it", name, "No group consumes");
+        browser.click("Clients");
+        browser.awaitText("tbody tr", name, "ipc", "fills", "\t1");
+        browser.click("<script>");
+        browser.awaitText("main", name, "Lag\n1", "Process\t" + ProcessHandle.current().pid(), "Reads\tfills");
+        browser.click("Disconnect");
+        browser.awaitText("main", "End 2 connections");
+        assertEquals(0, counters.reconnects());
+        browser.click("Disconnect now");
+        browser.awaitText("main", "Disconnected " + name);
+        ConsoleFixture.await(counters::reconnects, (count) -> 1 == count);
+        assertEquals(0, browser.run("return document.querySelectorAll('main img, main script').length").asInt());
+        assertEquals("Perigee", browser.run("return document.title").asString());
+
+        browser.show("client?id=0000000000", "The client is not connected");
     }
 
     private void shouldSearchSettingsAndHideSecrets()
@@ -276,7 +331,7 @@ class ConsoleBrowserSystemTest
         for (final String view : List.of("", "latency", "topics", "topic?name=orders", "messages?topic=orders&count=1",
             "groups", "group?name=risk", "reset?group=risk&topic=orders&to=0", "resend?group=risk",
             "messages?topic=orders&live=1", "topic?name=prices", "values?topic=prices", "delayed?topic=quotes",
-            "brokers"))
+            "clients", "brokers"))
         {
             browser.show(view);
             browser.awaitText("h1");

@@ -1,11 +1,16 @@
 package io.perigee.server.command.console;
 
 import io.perigee.client.Admin;
+import io.perigee.client.ClientContext;
 import io.perigee.client.MessageBatch;
 import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
 import io.perigee.client.producer.SendResult;
 import io.perigee.common.message.Message;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.command.console.ConsoleFixture.Response;
 import io.perigee.transport.tcp.TcpListener;
@@ -82,6 +87,32 @@ class ConsoleSystemTest
         assertEquals(8, fixture.get("group?name=audit").at("/result/lag").asInt());
         await(() -> fixture.get("history?group=audit").at("/series/0/points").toString(),
             (points) -> points.endsWith(",8]]"));
+    }
+
+    @Test
+    void shouldListClientsAndDisconnectOneOnlyWithTheToken()
+    {
+        try (PerigeeClient client =
+            PerigeeClient.connect(new ClientContext().nameServers(fixture.server.nameServer()).clientId("screen"));
+            Subscriber screen = client.addSubscriber(new Subscription().topic("orders")))
+        {
+            screen.awaitConnected(ConsoleFixture.TIMEOUT);
+            final JsonNode row = await(() ->
+            {
+                screen.poll((message) -> {}, 100);
+                return fixture.get("clients?topic=orders&search=SCREEN").at("/result/rows/0");
+            }, (found) -> found.has("id"));
+            assertEquals("[\"orders\"]", row.get("reads").toString());
+            assertEquals("[\"b0\"]", row.get("brokers").toString());
+
+            final String resource = "disconnect?id=" + row.get("id").asString();
+            assertEquals(403, fixture.request("POST /api/v1/" + resource, HOST).status());
+            assertPosted(200, "\"name\":\"screen\"", resource);
+            assertPosted(404, "PG-1026", "disconnect?id=0000000000");
+            assertPosted(400, "'id' is missing", "disconnect");
+            await(() -> screen.poll((message) -> {}, 100),
+                (count) -> ErrorCode.DISCONNECTED == screen.lastSessionEnd());
+        }
     }
 
     @Test

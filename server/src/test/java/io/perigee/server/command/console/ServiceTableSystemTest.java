@@ -41,8 +41,10 @@ class ServiceTableSystemTest implements Service
             {
                 instance.poll();
                 return fixture.get("services").path(0);
-            }, (service) -> service.has("progressAgeMs") && 1 == service.get("instances").asInt());
+            }, (service) -> service.has("progressAgeMs") && service.has("active") &&
+                1 == service.get("instances").asInt());
             assertTrue(row.get("replayBytes").asLong() > 1_000 && row.has("retentionPercent"), row.toString());
+            assertEquals(fixture.client.context().clientId(), row.get("active").asString());
 
             final URI metrics = URI.create("http://" + fixture.server.httpAddress() + "/metrics");
             try (InputStream page = metrics.toURL().openStream())
