@@ -32,6 +32,7 @@
     <module>examples</module>
     <module>examples/spring-boot</module>
     <module>examples/own-aeron</module>
+    <module>examples/micrometer</module>
     <module>testing/faultlab</module>
     <module>perf</module>
     <module>dist</module>
