@@ -12,8 +12,15 @@ import io.perigee.client.producer.selector.SelectMessageQueueByHash;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
+import io.perigee.example.trading.codec.BuyOrderDecoder;
+import io.perigee.example.trading.codec.BuyOrderEncoder;
+import io.perigee.example.trading.codec.EndOrderDecoder;
+import io.perigee.example.trading.codec.EndOrderEncoder;
+import io.perigee.example.trading.codec.EndReason;
+import io.perigee.example.trading.codec.MessageHeaderDecoder;
+import io.perigee.example.trading.codec.MessageHeaderEncoder;
+import org.agrona.concurrent.UnsafeBuffer;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,12 +59,15 @@ final class Exchange implements MessageListenerOrderly, AutoCloseable
 
     void buy(final String orderId, final String instrument, final long limit) throws Exception
     {
-        send(message("buy", orderId, instrument + " " + limit));
+        final UnsafeBuffer body = newBody(BuyOrderEncoder.BLOCK_LENGTH);
+        new BuyOrderEncoder().wrapAndApplyHeader(body, 0, new MessageHeaderEncoder())
+            .limitCents(limit).orderId(orderId).instrument(instrument);
+        send(new Message(TOPIC, "", orderId, body.byteArray()));
     }
 
     void cancel(final String orderId) throws Exception
     {
-        send(message("cancel", orderId, orderId));
+        send(end(orderId, EndReason.CANCELLED));
     }
 
     void awaitOutcomes(final int count) throws InterruptedException, TimeoutException
@@ -75,14 +85,7 @@ final class Exchange implements MessageListenerOrderly, AutoCloseable
         {
             for (final MessageExt message : messages)
             {
-                if ("buy".equals(message.getTags()))
-                {
-                    onOrder(message.getKeys(), new String(message.getBody(), StandardCharsets.UTF_8).split(" "));
-                }
-                else
-                {
-                    onEnd(message.getKeys(), "cancel".equals(message.getTags()));
-                }
+                onMessage(new UnsafeBuffer(message.getBody()));
             }
             return ConsumeOrderlyStatus.SUCCESS;
         }
@@ -99,18 +102,34 @@ final class Exchange implements MessageListenerOrderly, AutoCloseable
         consumer.shutdown();
     }
 
-    private void onOrder(final String orderId, final String[] instrumentAndLimit) throws Exception
+    /** The header of an SBE message names its type. A type of a newer schema is left out. */
+    private void onMessage(final UnsafeBuffer body) throws Exception
     {
-        final long price = prices.get(instrumentAndLimit[0]);
-        if (Long.parseLong(instrumentAndLimit[1]) >= price)
+        final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(body, 0);
+        if (BuyOrderDecoder.TEMPLATE_ID == header.templateId())
+        {
+            onOrder(new BuyOrderDecoder().wrapAndApplyHeader(body, 0, header));
+        }
+        else if (EndOrderDecoder.TEMPLATE_ID == header.templateId())
+        {
+            final EndOrderDecoder end = new EndOrderDecoder().wrapAndApplyHeader(body, 0, header);
+            onEnd(end.orderId(), EndReason.CANCELLED == end.reason());
+        }
+    }
+
+    private void onOrder(final BuyOrderDecoder order) throws Exception
+    {
+        final String orderId = order.orderId();
+        final long price = prices.get(order.instrument());
+        if (order.limitCents() >= price)
         {
             report(orderId, "is filled at " + price);
             return;
         }
-        final Message timeout = message("timeout", orderId, orderId);
+        final Message timeout = end(orderId, EndReason.EXPIRED);
         timeout.setDelayTimeMs(TIME_IN_FORCE_MS);
         resting.put(orderId, send(timeout).getRecallHandle());
-        System.out.printf("  %s rests: %s at %s%n", orderId, instrumentAndLimit[0], instrumentAndLimit[1]);
+        System.out.printf("  %s rests: %s at %s%n", orderId, order.instrument(), order.limitCents());
     }
 
     /** A time-out that was due before its recall finds no order, and does nothing. */
@@ -147,8 +166,15 @@ final class Exchange implements MessageListenerOrderly, AutoCloseable
         return producer.send(message, new SelectMessageQueueByHash(), message.getKeys());
     }
 
-    private static Message message(final String tag, final String orderId, final String text)
+    private static Message end(final String orderId, final EndReason reason)
     {
-        return new Message(TOPIC, tag, orderId, text.getBytes(StandardCharsets.UTF_8));
+        final UnsafeBuffer body = newBody(EndOrderEncoder.BLOCK_LENGTH);
+        new EndOrderEncoder().wrapAndApplyHeader(body, 0, new MessageHeaderEncoder()).orderId(orderId).reason(reason);
+        return new Message(TOPIC, "", orderId, body.byteArray());
+    }
+
+    private static UnsafeBuffer newBody(final int blockLength)
+    {
+        return new UnsafeBuffer(new byte[MessageHeaderEncoder.ENCODED_LENGTH + blockLength]);
     }
 }

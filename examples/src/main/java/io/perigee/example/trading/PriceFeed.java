@@ -3,10 +3,11 @@ package io.perigee.example.trading;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
+import io.perigee.example.trading.codec.MessageHeaderEncoder;
+import io.perigee.example.trading.codec.PriceEncoder;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Publishes a random walk of prices in cents, with the instrument as the key. A price allocates nothing.
+ * Publishes a random walk of prices as SBE messages, with the instrument as the key. A price allocates nothing.
  */
 final class PriceFeed implements AutoCloseable
 {
@@ -29,7 +30,9 @@ final class PriceFeed implements AutoCloseable
     private final SplittableRandom random = new SplittableRandom(1);
     private final OutgoingMessage message = new OutgoingMessage();
     private final UnsafeBuffer key = new UnsafeBuffer(new byte[16]);
-    private final UnsafeBuffer body = new UnsafeBuffer(new byte[Long.BYTES]);
+    private final UnsafeBuffer body =
+        new UnsafeBuffer(new byte[MessageHeaderEncoder.ENCODED_LENGTH + PriceEncoder.BLOCK_LENGTH]);
+    private final PriceEncoder price = new PriceEncoder().wrapAndApplyHeader(body, 0, new MessageHeaderEncoder());
     private final Publisher publisher;
     private long count;
 
@@ -48,9 +51,9 @@ final class PriceFeed implements AutoCloseable
         {
             final int instrument = random.nextInt(prices.length);
             prices[instrument] += random.nextBoolean() ? 1 : -1;
-            body.putLong(0, prices[instrument], ByteOrder.LITTLE_ENDIAN);
+            price.cents(prices[instrument]).instrument(INSTRUMENTS.get(instrument));
             final int keyLength = key.putStringWithoutLengthAscii(0, INSTRUMENTS.get(instrument));
-            message.clear().queueId(0).keys(key, 0, keyLength).body(body, 0, Long.BYTES);
+            message.clear().queueId(0).keys(key, 0, keyLength).body(body, 0, body.capacity());
             while (publisher.offer(message) < 0)
             {
                 publisher.awaitConnected(TIMEOUT);

@@ -5,11 +5,12 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
+import io.perigee.example.trading.codec.MessageHeaderDecoder;
+import io.perigee.example.trading.codec.PriceDecoder;
 import io.perigee.journal.record.RecordView;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
-import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,6 +26,8 @@ final class PriceScreen implements MessageHandler, SubscriptionListener, AutoClo
 
     private final Map<String, Long> prices = new TreeMap<>();
     private final IdleStrategy idleStrategy = new BackoffIdleStrategy();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final PriceDecoder decoder = new PriceDecoder();
     private final Subscriber subscriber;
     private long count;
 
@@ -53,7 +56,8 @@ final class PriceScreen implements MessageHandler, SubscriptionListener, AutoClo
         }
         else
         {
-            prices.put(instrument, price.buffer().getLong(price.bodyOffset(), ByteOrder.LITTLE_ENDIAN));
+            // The decoder reads the message in place.
+            prices.put(instrument, decoder.wrapAndApplyHeader(price.buffer(), price.bodyOffset(), header).cents());
         }
     }
 
