@@ -51,7 +51,7 @@ class ServiceTableSystemTest implements Service
             {
                 final List<String> lines = new String(page.readAllBytes(), UTF_8).lines()
                     .filter((line) -> line.contains("service=\"idle\"")).toList();
-                assertEquals(4, lines.size(), lines.toString());
+                assertEquals(5, lines.size(), lines.toString());
                 assertTrue(lines.get(0).endsWith(" 1") && lines.get(3).matches(".* \\d{4}"), lines.toString());
             }
         }
