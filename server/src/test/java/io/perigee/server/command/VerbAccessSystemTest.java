@@ -110,6 +110,9 @@ class VerbAccessSystemTest implements TransactionListener
         groups describe         | risk                                  | reader    | member
         groups reset-offset     | risk --topic orders --to earliest     | worker    | manager
         groups delete           | risk                                  | worker    | manager
+        clients                 |                                       | reader    | monitor
+        clients list            | --topic orders                        | reader    | monitor
+        clients disconnect      | nobody                                | reader    | admin | CLIENT_NOT_FOUND
         transactions            |                                       | stranger  | monitor
         transactions list       | --group shop                          | reader    | manager
         transactions show       | TRANSACTION                           | monitor   | mute
