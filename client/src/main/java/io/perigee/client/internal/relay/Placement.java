@@ -2,6 +2,7 @@ package io.perigee.client.internal.relay;
 
 import io.perigee.client.Bookmark;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.Subscription;
 import io.perigee.client.internal.subscribe.LogSubscriber;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
@@ -43,13 +44,14 @@ final class Placement implements Phase
         bookmark.lastTargetTopicId = 0;
         bookmark.topicsHash = setup.topicsHash();
         bookmark.addTargetLogId(target.logId());
-        source = new LogSubscriber(setup.source(), switch (order.kind())
+        final Subscription subscription = switch (order.kind())
         {
             case EARLIEST, TIME -> setup.subscription();
             case LATEST -> setup.subscription().fromLatest();
             case CURRENT -> setup.subscription().from(before.forAnyTopics());
             case BOOKMARK -> setup.subscription().from(order.bookmark().forAnyTopics());
-        });
+        };
+        source = new LogSubscriber(setup.source(), subscription);
         // Only a choice of place may pass a message that is no readable bookmark.
         final boolean passesOthers = bookmark.isReset() && Reset.Kind.CURRENT != order.kind();
         sender =

@@ -90,7 +90,6 @@ public record RelaySetup(
         return subscription.inLogOrder();
     }
 
-
     private static void require(final boolean isValid, final String rule)
     {
         if (!isValid)

@@ -25,11 +25,11 @@ public final class RelayStatus
     private volatile long completeMs = UNKNOWN;
     private volatile long copiedCount;
     private volatile long returnedCount;
+    /** From the last answer of the source. */
     private volatile SourceLog source;
     /** Of the last attempt. It remains through further attempts, until one makes progress. */
     private RelayFault failure;
 
-    /** The last answer of the source. */
     record SourceLog(long endPosition, long bytesPerSecond, long retentionTimeMs, long retentionLengthBytes)
     {
     }

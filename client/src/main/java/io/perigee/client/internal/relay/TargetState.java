@@ -14,6 +14,7 @@ import io.perigee.protocol.access.Right;
 import io.perigee.transport.session.SessionHandshake;
 
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * The bookmark of a relay, as the target's master or leader has reported it in one term.
@@ -31,12 +32,12 @@ record TargetState(long logId, long term, long end, long queueEnd, long storeTim
     static Call<TargetState> read(final RelaySetup setup, final Connection target)
     {
         final String topic = setup.bookmarkTopic();
-        final RecordList none = new RecordList(List.of(), 0, 0);
+        final Function<RecordView, StoredMessage> copier = (it) -> new StoredMessage(topic, target.broker(), it);
+        final Call<RecordList> value =
+            RecordCalls.search(RecordSearch.LAST_VALUE, topic, BookmarkMessage.KEY, 0, copier)
+            .recover(ErrorCode.LAST_VALUES_NOT_KEPT, new RecordList(List.of(), 0, 0));
         return TopicCalls.describe(topic).then((info) -> QueueCalls.range(topic, info.topicId(), 0))
-            .then((range) -> RecordCalls.search(RecordSearch.LAST_VALUE, topic, BookmarkMessage.KEY, 0,
-            (record) -> new StoredMessage(topic, target.broker(), record))
-            .recover(ErrorCode.LAST_VALUES_NOT_KEPT, none)
-            .map((found) -> of(target.session().handshake(), range.maxOffset(), found.rows())))
+            .then((range) -> value.map((found) -> of(target.session().handshake(), range.maxOffset(), found.rows())))
             .handle((result) -> ErrorCode.TOPIC_NOT_FOUND == result.status() ?
             Call.value(of(target.session().handshake(), 0, List.of())) :
             Call.done(result.ifDenied(target.needs(Right.READ, topic)).about(topic)));
