@@ -37,7 +37,7 @@ final class ProductionCode
     /** The machinery of the low-latency client, which only {@code PerigeeClient} creates. */
     static final DescribedPredicate<JavaClass> CLIENT_LAYERS = resideInAnyPackage(
         "io.perigee.client.internal.session..", "io.perigee.client.internal.publish..",
-        "io.perigee.client.internal.service",
+        "io.perigee.client.internal.service", "io.perigee.client.internal.relay",
         "io.perigee.client.internal.subscribe..", "io.perigee.client.internal.admin..",
         "io.perigee.client.internal.request", "io.perigee.client.internal.transaction")
         .as("layers of the client");
@@ -52,7 +52,8 @@ final class ProductionCode
     static final DescribedPredicate<JavaClass> CLIENT_SHARED = topLevelNames("io.perigee.client.internal.", Set.of(
         "NameServerAddresses", "Names", "TagFilter", "BodyCompression", "testing.ClientObserver",
         "testing.SimulatedProcess", "testing.SimulatorThread", "thread.ClientRuntime", "reply.Replies",
-        "producer.RecallHandle", "service.Replay", "service.ServiceSetup"))
+        "producer.RecallHandle", "service.ArchiveReplay", "service.Replay", "service.ServiceSetup",
+        "relay.OriginMark", "relay.Relay", "relay.RelayFault", "relay.RelaySetup", "relay.RelayStatus", "relay.Reset"))
         .as("shared types of the client");
 
     /** Further ones for the gateway: the client's calls, send queue, pull stream and message formats. */

@@ -89,11 +89,14 @@ final class Relaying extends Workload
         lastFault = fault;
         reset = null == fault && null != reset && reset.isEnded() ? null : reset;
         world.note(() -> process.name + " is " + relay.status().role() + " with " + fault);
-        if (!isLasting || !isOperator || null != reset && !reset.isEnded())
+        if (isLasting && isOperator && (null == reset || reset.isEnded()))
         {
-            return;
+            follow(fault);
         }
+    }
 
+    private void follow(final RelayFault fault)
+    {
         // A reset can meet a second obstacle.
         final RelayFault failed = null == reset || null != reset.resetBookmark() ? null : reset.status().fault();
         final RelayFault advice = null == failed || null == failed.reset() ? fault : failed;

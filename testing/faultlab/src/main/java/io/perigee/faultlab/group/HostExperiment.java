@@ -67,7 +67,8 @@ abstract class HostExperiment implements Experiment, GroupFault
     abstract void run(GroupRig rig, ExperimentRun run);
 
     /** @param role of the process, in errors and in the name of its output file. */
-    final ChildProcess startHost(final GroupRig rig, final String role, final Class<?> main, final String... arguments)
+    final ChildProcess startHost(
+        final GroupRig rig, final String role, final String mainClass, final String... arguments)
     {
         final List<String> flags =
             new ArrayList<>(List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"));
@@ -79,7 +80,7 @@ abstract class HostExperiment implements Experiment, GroupFault
 
         final String name = role + "-" + started.size();
         final ChildProcess host = new ChildProcess(name,
-            Shell.inOwnSession(JavaCommand.of(flags, main.getName(), List.of(arguments))), rig.file(name + ".out"));
+            Shell.inOwnSession(JavaCommand.of(flags, mainClass, List.of(arguments))), rig.file(name + ".out"));
         started.add(host);
         return host;
     }

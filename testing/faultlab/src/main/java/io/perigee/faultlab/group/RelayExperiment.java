@@ -3,7 +3,7 @@ package io.perigee.faultlab.group;
 import io.perigee.client.Admin;
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.ExperimentRun;
-import io.perigee.server.command.PerigeeCommand;
+import io.perigee.perf.process.Topology;
 import io.perigee.testkit.process.ChildProcess;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
@@ -110,7 +110,7 @@ final class RelayExperiment extends HostExperiment
 
     private ChildProcess startRelay(final GroupRig source)
     {
-        return startHost(source, "relay", PerigeeCommand.class, "relay", String.join(",", RelayLedger.TOPICS),
+        return startHost(source, "relay", Topology.MAIN_CLASS, "relay", String.join(",", RelayLedger.TOPICS),
             "--nameserver", source.nameServers(), "--broker", GroupRig.NAME, "--to-nameserver", target.nameServers(),
             "--to-broker", GroupRig.NAME, "--takeover", TAKEOVER_MS + "ms");
     }

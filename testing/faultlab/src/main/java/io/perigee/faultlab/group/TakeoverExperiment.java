@@ -104,7 +104,7 @@ final class TakeoverExperiment extends HostExperiment
 
     private ChildProcess startInstance(final GroupRig rig)
     {
-        return startHost(rig, "instance", TakeoverHost.class, rig.nameServers());
+        return startHost(rig, "instance", TakeoverHost.class.getName(), rig.nameServers());
     }
 
     private void report(final Counts counts)

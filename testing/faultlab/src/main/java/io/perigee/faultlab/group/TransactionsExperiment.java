@@ -80,7 +80,8 @@ final class TransactionsExperiment extends HostExperiment
 
     private ChildProcess startProducer(final GroupRig rig)
     {
-        return startHost(rig, "producer", TransactionHost.class, rig.nameServers(), rig.file("ledger").toString(),
+        return startHost(rig, "producer", TransactionHost.class.getName(), rig.nameServers(),
+            rig.file("ledger").toString(),
             Long.toString(PRODUCERS * TimeUnit.SECONDS.toNanos(1) / perSecond));
     }
 

@@ -115,7 +115,7 @@ final class TransfersExperiment extends HostExperiment
 
     private ChildProcess startProcessor(final GroupRig rig)
     {
-        return startHost(rig, "processor", TransferHost.class, rig.nameServers(), Boolean.toString(hasSteps));
+        return startHost(rig, "processor", TransferHost.class.getName(), rig.nameServers(), Boolean.toString(hasSteps));
     }
 
     private void awaitPostings(final GroupRig rig, final int postingCount)
