@@ -1,7 +1,6 @@
 package io.perigee.perf;
 
 import io.perigee.perf.process.JvmFlags;
-import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LatencySummary;
 import io.perigee.perf.scenario.LoadResult;
@@ -49,12 +48,12 @@ final class FeatureOptions
     /** Do some runs, each against a new broker. */
     RunSeries measure(final UseCase useCase, final int runs, final UnaryOperator<LoadSettings> load)
     {
-        try (Workspace workspace = new Workspace())
+        try (Rig rig = new Rig(new JvmFlags(jvmOptions), null, null))
         {
             final RunSeries series = new RunSeries(load.apply(new LoadSettings().workload(Workload.E2E)
                 .carrier(Carrier.IPC).flush("async").threading("shared").idle(null).useCase(useCase)
                 .warmupNs(warmUpNs).durationNs(durationNs)), useCase.label());
-            new Rig(workspace, new JvmFlags(jvmOptions), null, null).fill(List.of(series), runs);
+            rig.fill(List.of(series), runs);
             if (series.isFailed())
             {
                 throw new RunException(series.results().get(series.results().size() - 1).failure());

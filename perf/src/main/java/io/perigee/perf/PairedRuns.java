@@ -5,7 +5,6 @@ import io.perigee.perf.compare.Method;
 import io.perigee.perf.compare.Row;
 import io.perigee.perf.compare.Side;
 import io.perigee.perf.process.JvmFlags;
-import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.RateSearch;
@@ -222,10 +221,9 @@ final class PairedRuns
 
     private LoadResult run(final Side side, final LoadSettings settings, final JvmFlags baselineFlags)
     {
-        final JvmFlags jvmFlags = side.isBaseline() ? baselineFlags : new JvmFlags("");
-        try (Workspace workspace = new Workspace())
+        try (Rig rig = new Rig(side.isBaseline() ? baselineFlags : new JvmFlags(""), dataParent, null))
         {
-            final LoadResult result = new Rig(workspace, jvmFlags, dataParent, null).run(settings);
+            final LoadResult result = rig.run(settings);
             final PrintWriter progress = spec.commandLine().getErr();
             final List<String> lines = null == RateSearch.of(settings) ?
                 result.steps().stream().map(RigTable::oneLine).toList() : List.of(RigTable.searchLine(result));

@@ -33,16 +33,17 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Runs load processes, each against a fresh broker, peer or echo, and collects their results.
+ * Runs load processes, each against a fresh broker, peer or echo, and collects their results. Closing it
+ * deletes the directories of all runs.
  */
-final class Rig
+final class Rig implements AutoCloseable
 {
     private static final int AERON_PORTS = 2;
     /** Now and then a member of a new Aeron Cluster does not become ready. */
     private static final int MAX_CLUSTER_STARTS = 3;
     private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(2);
 
-    private final Workspace workspace;
+    private final Workspace workspace = new Workspace();
     private final JvmFlags commonFlags;
     private final Path dataParent;
     private final Path outDirectory;
@@ -55,15 +56,12 @@ final class Rig
 
     /**
      * Create a rig.
-     *
-     * @param workspace    for directories.
      * @param jvmFlags     of all processes.
      * @param dataParent   parent of the data directories; null for a temporary one.
      * @param outDirectory for the latency files; null for none.
      */
-    Rig(final Workspace workspace, final JvmFlags jvmFlags, final Path dataParent, final Path outDirectory)
+    Rig(final JvmFlags jvmFlags, final Path dataParent, final Path outDirectory)
     {
-        this.workspace = workspace;
         this.commonFlags = jvmFlags;
         this.dataParent = dataParent;
         this.outDirectory = outDirectory;
@@ -98,6 +96,8 @@ final class Rig
     /** Add so many runs to each series, in turn, and print a line for each run. */
     void fill(final List<RunSeries> all, final int runs)
     {
+        makeOutDirectory();
+
         // A run that has failed before its measurement would fail again, and so ends all.
         Runner.run(all, 0, runs, (series) ->
         {
@@ -113,6 +113,20 @@ final class Rig
             {
                 IntervalLog.writePercentiles(series.merged(), outDirectory.resolve(series.name() + ".hgrm"));
             }
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        workspace.close();
+    }
+
+    private void makeOutDirectory()
+    {
+        if (null != outDirectory && !outDirectory.toFile().mkdirs() && !Files.isDirectory(outDirectory))
+        {
+            throw new RunException(outDirectory + " cannot be a directory: it is a file, or may not be written");
         }
     }
 

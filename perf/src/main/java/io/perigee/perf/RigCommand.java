@@ -1,17 +1,12 @@
 package io.perigee.perf;
 
 import io.perigee.perf.process.JvmFlags;
-import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.Workload;
-import io.perigee.testkit.process.RunException;
 import picocli.CommandLine.Mixin;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -31,11 +26,9 @@ abstract class RigCommand implements Callable<Integer>
         final RigReport report = new RigReport();
         final JvmFlags jvmFlags = new JvmFlags(options.jvmOptions());
         prepare(options);
-        try (Workspace workspace = new Workspace())
+        try (Rig rig = new Rig(jvmFlags, options.dataDirectory(), options.outDirectory()))
         {
-            makeDirectory(options.outDirectory());
-            measure(
-                new Rig(workspace, jvmFlags, options.dataDirectory(), options.outDirectory()), options, report);
+            measure(rig, options, report);
 
             return report.finish(
                 Environment.describe(jvmFlags.common(), options.dataDirectory()),
@@ -126,21 +119,5 @@ abstract class RigCommand implements Callable<Integer>
     static void say(final List<String> lines)
     {
         lines.forEach(System.err::println);
-    }
-
-    static void makeDirectory(final Path directory)
-    {
-        try
-        {
-            if (null != directory)
-            {
-                Files.createDirectories(directory);
-            }
-        }
-        catch (final IOException exception)
-        {
-            throw new RunException(
-                directory + " cannot be a directory: it is a file, or may not be written", exception);
-        }
     }
 }

@@ -5,7 +5,6 @@ import io.perigee.perf.gate.Load;
 import io.perigee.perf.gate.Metric;
 import io.perigee.perf.gate.Sample;
 import io.perigee.perf.process.JvmFlags;
-import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Workload;
@@ -84,10 +83,9 @@ final class RigLoad implements Load
     {
         final JvmFlags jvmFlags = new JvmFlags(
             options.jvmOptions(), isControl ? System.getProperty("java.class.path") : classPath(directory), launcher);
-        try (Workspace workspace = new Workspace())
+        try (Rig rig = new Rig(jvmFlags, options.dataDirectory(), null))
         {
-            final LoadResult result = new Rig(workspace, jvmFlags, options.dataDirectory(), null)
-                .run(settings.copy().delayNs(delayNs));
+            final LoadResult result = rig.run(settings.copy().delayNs(delayNs));
             // Latencies include the lateness of the publisher. To drop late runs would hide a slow candidate.
             if (result.isFailed() && !result.isOnlyLate())
             {

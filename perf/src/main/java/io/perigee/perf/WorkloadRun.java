@@ -4,7 +4,6 @@ import io.perigee.perf.compare.Method;
 import io.perigee.perf.load.Hosts;
 import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.TextFiles;
-import io.perigee.perf.process.Workspace;
 import io.perigee.perf.report.Report;
 import io.perigee.perf.report.Results;
 import io.perigee.perf.scenario.LoadCount;
@@ -165,12 +164,11 @@ final class WorkloadRun
         {
             throw new ParameterException(spec.commandLine(), "both settings need the same number of rates");
         }
-        prepareOut();
+        warnOfReplacement();
         final long startMs = System.currentTimeMillis();
         final JvmFlags jvmFlags = new JvmFlags(options.jvmOptions());
-        try (Workspace workspace = new Workspace())
+        try (Rig rig = new Rig(jvmFlags, options.dataDirectory(), options.outDirectory()))
         {
-            final Rig rig = new Rig(workspace, jvmFlags, options.dataDirectory(), options.outDirectory());
             for (int i = 0; i < sides.get(0).size(); i++)
             {
                 final int step = i;
@@ -249,10 +247,9 @@ final class WorkloadRun
             freeBytes / 1e9));
     }
 
-    private void prepareOut()
+    private void warnOfReplacement()
     {
         final Path out = options.outDirectory();
-        RigCommand.makeDirectory(out);
         if (null != out && Files.exists(out.resolve(Report.PAGE)))
         {
             spec.commandLine().getErr().printf("replacing the result in %s; to keep it, press Ctrl-C now%n", out)
