@@ -4,6 +4,7 @@ import io.perigee.perf.compare.Comparison;
 import io.perigee.perf.compare.Row;
 import io.perigee.perf.compare.Rows;
 import io.perigee.perf.process.JvmFlags;
+import io.perigee.perf.process.PeerJars;
 import io.perigee.testkit.process.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -103,10 +104,7 @@ final class CompareCommand implements Callable<Integer>
     private void check()
     {
         runs.check();
-        if (!rocketMqLib.isEmpty())
-        {
-            RigOptions.checkRocketMqLib(spec, rocketMqLib);
-        }
+        runs.checkJar("--rocketmq-lib", rocketMqLib, PeerJars.ROCKETMQ);
         runs.checkTime("--silence", silenceNs, TimeUnit.SECONDS.toMillis(1));
         baselineFlags = runs.baselineFlags(baseline);
     }

@@ -45,7 +45,7 @@ final class DiffCommand implements Callable<Integer>
     private WorkloadOptions workloadOptions;
 
     @Mixin
-    private RigOptions options;
+    private RunOptions options;
 
     @Spec
     private CommandSpec spec;
@@ -66,8 +66,9 @@ final class DiffCommand implements Callable<Integer>
         }
         options.checkReport();
         final Report report =
-            PerfCommand.checked(spec, () -> Report.ofSaved(Results.read(paths.get(0)), Results.read(paths.get(1))));
-        WorkloadRun.show(spec, options, report, report.json());
+            options.checked(() -> Report.ofSaved(Results.read(paths.get(0)), Results.read(paths.get(1))));
+        options.print(report.text(), report.json());
+        options.save(report);
         return 0;
     }
 }

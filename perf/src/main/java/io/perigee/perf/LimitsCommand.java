@@ -37,7 +37,7 @@ final class LimitsCommand extends RigCommand
     {
         for (final Carrier carrier : Carrier.values())
         {
-            if (!options.hasTransport() || carrier == options.carrierOr(carrier))
+            if (!options.isGiven("--transport") || carrier == echo.carrier())
             {
                 measureCarrier(rig, carrier, options, report);
             }

@@ -5,6 +5,7 @@ import io.perigee.perf.compare.Method;
 import io.perigee.perf.compare.Row;
 import io.perigee.perf.compare.Side;
 import io.perigee.perf.process.JvmFlags;
+import io.perigee.perf.process.PeerJars;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.RateSearch;
@@ -120,10 +121,7 @@ final class PairedRuns
     /** @param directory empty if the option is absent. */
     void checkJar(final String option, final String directory, final String prefix)
     {
-        if (!directory.isEmpty() && !hasJar(new File(directory), prefix))
-        {
-            throw invalid(option + " " + directory + " has no " + prefix + "*.jar; see docs/reference/perf.md");
-        }
+        PerfCommand.checked(spec, () -> PeerJars.check(option, directory, prefix));
     }
 
     /** Give a side of a peer the jars that an option names. Without the option, Maven fetches them. */
@@ -193,18 +191,12 @@ final class PairedRuns
     private static Path libraries(final Path build)
     {
         final Path libraries = RigLoad.home(build).resolve("lib");
-        if (!hasJar(libraries.toFile(), "perigee-settings"))
+        if (!PeerJars.has(libraries.toFile(), "perigee-settings"))
         {
             throw new RunException(build + " is older than version 0.2, whose API the load needs");
         }
 
         return libraries;
-    }
-
-    private static boolean hasJar(final File directory, final String prefix)
-    {
-        final String[] jars = directory.list((parent, name) -> name.startsWith(prefix));
-        return null != jars && jars.length > 0;
     }
 
     private void checkCores(final Row row)

@@ -1,6 +1,5 @@
 package io.perigee.perf;
 
-import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
@@ -24,18 +23,12 @@ abstract class RigCommand implements Callable<Integer>
     public Integer call()
     {
         final RigReport report = new RigReport();
-        final JvmFlags jvmFlags = new JvmFlags(options.jvmOptions());
         prepare(options);
-        try (Rig rig = new Rig(jvmFlags, options.dataDirectory(), options.outDirectory()))
+        try (Rig rig = options.newRig())
         {
             measure(rig, options, report);
-
-            return report.finish(
-                Environment.describe(jvmFlags.common(), options.dataDirectory()),
-                options.isJson(),
-                options.outDirectory(),
-                System.out);
         }
+        return report.finish(options);
     }
 
     final RigOptions options()

@@ -1,14 +1,10 @@
 package io.perigee.perf;
 
-import io.perigee.perf.process.TextFiles;
 import io.perigee.perf.report.Report;
 import io.perigee.perf.report.Results;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.io.PrintStream;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,8 +13,6 @@ import java.util.List;
  */
 final class RigReport
 {
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
-
     private final ObjectNode json = JsonNodeFactory.instance.objectNode();
     private final List<String> lines = new ArrayList<>();
     private boolean isFailed;
@@ -69,36 +63,15 @@ final class RigReport
         isFailed |= hasFailed;
     }
 
-    /**
-     * Print the report and write it to a file.
-     *
-     * @param environment  of the measurement.
-     * @param isJson       whether to print JSON.
-     * @param outDirectory for {@code result.json}; null for none.
-     * @param out          to print to.
-     * @return the exit code.
-     */
-    int finish(
-        final ObjectNode environment, final boolean isJson, final Path outDirectory, final PrintStream out)
+    /** Print the report, save it, and return the exit code. */
+    int finish(final RunOptions options)
     {
-        json.set("environment", environment);
-        final String text = MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(json);
-        if (null != outDirectory)
+        json.set("environment", options.environment());
+        options.print(String.join(System.lineSeparator(), lines), json);
+        options.save(Results.FILE, json);
+        if (json.has("runs"))
         {
-            TextFiles.replace(outDirectory.resolve(Results.FILE), text + "\n");
-            if (json.has("runs"))
-            {
-                TextFiles.replace(outDirectory.resolve(Report.PAGE), new Report(sides(), true).html());
-            }
-            lines.add("files: " + outDirectory.toAbsolutePath());
-        }
-        if (isJson)
-        {
-            out.println(text);
-        }
-        else
-        {
-            lines.forEach(out::println);
+            options.save(new Report(sides(), true));
         }
         return isFailed ? 1 : 0;
     }

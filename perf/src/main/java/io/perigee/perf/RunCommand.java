@@ -9,7 +9,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -33,8 +32,8 @@ import java.util.Map;
 final class RunCommand extends RigCommand
 {
     private static final int DEFAULT_RUNS = 5;
-    private static final List<String> DISTURBANCES =
-        List.of("roll", "retention", "replay", "topics", "connects", "polls", "copy", "scrapes");
+    private static final List<String> OPTIONS_WITHOUT_FILE = List.of("--load", "--force-bytes", "--single-jvm",
+        "--scaled", "--limits", "--peer", "--api", "--rocketmq-lib", "--secure", "--during", "--replay-bytes");
     private static final String BOUNDED = "p999";
     private static final double MAX_RATIO = 1.5;
     private static final double MAX_RATIO_OF_SCRAPES = 1.2;
@@ -72,12 +71,11 @@ final class RunCommand extends RigCommand
         workload = Map.of("e2e", Workload.E2E, "ack", Workload.ACK).get(file.toString());
         if (null == workload)
         {
+            OPTIONS_WITHOUT_FILE.forEach((name) -> options().require(!options().isGiven(name), name +
+                " is an option of 'run e2e' and 'run ack': with a workload file use --target, --set or 'perf diff'"));
             return new WorkloadRun(spec, options(), workloadOptions, file).runAlone();
         }
-        if (workloadOptions.isUsed())
-        {
-            throw new ParameterException(spec.commandLine(), "--target, --set, --row and --role need a workload file");
-        }
+        options().require(!workloadOptions.isUsed(), "--target, --set, --row and --role need a workload file");
         return super.call();
     }
 
@@ -85,18 +83,8 @@ final class RunCommand extends RigCommand
     void prepare(final RigOptions options)
     {
         settings = options.toSettings(workload);
-        if (null != during && !DISTURBANCES.contains(during))
-        {
-            throw new ParameterException(spec.commandLine(),
-                "--during must be one of " + String.join(", ", DISTURBANCES) + ", not '" + during + "'");
-        }
-        final boolean isCompared = options.isWithLimits() || null != options.peer();
-        if (null != during && (isCompared || settings.isSingleJvm() || !settings.nameserver().isEmpty()))
-        {
-            throw new ParameterException(spec.commandLine(),
-                "--during cannot be combined with --limits, --peer, --api, --slaves, --secure, --single-jvm or " +
-                "--nameserver");
-        }
+        options.checkName(
+            "--during", during, "roll", "retention", "replay", "topics", "connects", "polls", "copy", "scrapes");
     }
 
     @Override

@@ -2,8 +2,6 @@ package io.perigee.perf;
 
 import io.perigee.perf.compare.Method;
 import io.perigee.perf.load.Hosts;
-import io.perigee.perf.process.JvmFlags;
-import io.perigee.perf.process.TextFiles;
 import io.perigee.perf.report.Report;
 import io.perigee.perf.report.Results;
 import io.perigee.perf.scenario.LoadCount;
@@ -16,24 +14,17 @@ import io.perigee.server.terminal.BuildVersion;
 import io.perigee.testkit.process.RunException;
 import io.perigee.testkit.process.Shutdown;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParameterException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.File;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -45,11 +36,6 @@ final class WorkloadRun
     private static final int DEFAULT_PAIRS = 5;
     private static final long DEFAULT_DURATION_NS = TimeUnit.SECONDS.toNanos(20);
     private static final long DEFAULT_WARMUP_NS = TimeUnit.SECONDS.toNanos(10);
-    /** Options that replace a key. */
-    private static final Map<String, String> KEY_BY_OPTION = new HashMap<>(Map.of("--rate", "producerRate",
-        "--size", "messageSize", "--subscribers", "subscriptionsPerTopic", "--round-trip", "roundTrip"));
-    private static final Set<String> OTHER_OPTIONS = Set.of("--target", "--set", "--row", "--role", "--runs", "--data",
-        "--nameserver", "--jvm-options", "--quick", "--out", "--output");
     /** The settings that all hosts must share, besides those of the load. */
     private static final List<String> SHARED_KEYS =
         List.of("rate", "window", "messages", "durationSeconds", "warmupSeconds", "api", "payloadFile");
@@ -57,25 +43,20 @@ final class WorkloadRun
     /** That of {@code perigee dev}. */
     private static final String HEAP = "-Xmx1g";
 
-    static
-    {
-        Stream.of("duration", "warmup", "window", "transport", "flush", "threading", "idle", "retention", "direct",
-            "placed", "slaves", "replicas", "level", "loss").forEach((key) -> KEY_BY_OPTION.put("--" + key, key));
-    }
-
     private final CommandSpec spec;
-    private final RigOptions options;
+    private final RunOptions options;
     private final WorkloadOptions workloadOptions;
     private final Definition workload;
 
     WorkloadRun(
-        final CommandSpec spec, final RigOptions options, final WorkloadOptions workloadOptions, final Path file)
+        final CommandSpec spec, final RunOptions options, final WorkloadOptions workloadOptions, final Path file)
     {
         this.spec = spec;
         this.options = options;
         this.workloadOptions = workloadOptions;
         options.checkReport();
-        workload = checked(() -> withOptions(workloadOptions.read(file)));
+        final Definition read = options.checked(() -> workloadOptions.read(file));
+        workload = options.withOptions(options.isQuick() ? read.with(RunOptions.QUICK) : read);
     }
 
     int runAlone()
@@ -87,40 +68,27 @@ final class WorkloadRun
             spec.commandLine().getOut().println("The run is over; the first host has the report.");
             return 0;
         }
-        save(Results.FILE, results.json());
+        options.save(Results.FILE, results.json());
         return end(new Report(List.of(results), false), results.json());
     }
 
     /** @param variants changes of keys, as in {@code flush=sync}. */
     int runInTurn(final List<String> variants)
     {
-        final List<Results> results = run(
-            checked(() -> variants.stream().map(workload::with).toList()), variants, options.runsOr(DEFAULT_PAIRS));
-        save("first.json", results.get(0).json());
-        save("second.json", results.get(1).json());
+        final List<Definition> sides = options.checked(() -> variants.stream().map(workload::with).toList());
+        final List<Results> results = run(sides, variants, options.runsOr(DEFAULT_PAIRS));
+        options.save("first.json", results.get(0).json());
+        options.save("second.json", results.get(1).json());
         final Report report = new Report(results, true);
         return end(report, report.json());
-    }
-
-    /** Print a report, and write its page. */
-    static void show(final CommandSpec spec, final RigOptions options, final Report report, final JsonNode json)
-    {
-        final PrintWriter out = spec.commandLine().getOut();
-        out.println(options.isJson() ? json.toPrettyString() : report.text());
-        out.flush();
-        if (null != options.outDirectory())
-        {
-            final Path page = options.outDirectory().resolve(Report.PAGE);
-            TextFiles.replace(page, report.html());
-            spec.commandLine().getErr().println("report: " + page);
-        }
     }
 
     private int end(final Report report, final JsonNode json)
     {
         if (null != options.outDirectory() || options.isJson() || report.hasFigures())
         {
-            show(spec, options, report, json);
+            options.print(report.text(), json);
+            options.save(report);
         }
         return checkFailures(report);
     }
@@ -135,39 +103,16 @@ final class WorkloadRun
         return 0;
     }
 
-    private Definition withOptions(final Definition read)
-    {
-        Definition changed = options.isQuick() ? read.with("warmup=2s,duration=3s") : read;
-        for (final OptionSpec option : spec.commandLine().getParseResult().matchedOptions())
-        {
-            final String name = option.longestName();
-            if (KEY_BY_OPTION.containsKey(name))
-            {
-                changed = changed.with(KEY_BY_OPTION.get(name), 0 == option.arity().max() ? "true" :
-                    String.join(";", option.originalStringValues()), name);
-            }
-            else if (!OTHER_OPTIONS.contains(name))
-            {
-                throw new IllegalArgumentException(name + " is an option of 'run e2e' and 'run ack': with a workload " +
-                    "file use --target, --set or 'perf diff'");
-            }
-        }
-        return changed;
-    }
-
     private List<Results> run(final List<Definition> variants, final List<String> titles, final int runs)
     {
         final List<String> names = 1 == variants.size() ? List.of("run") : List.of("first", "second");
-        final List<List<RunSeries>> sides = checked(
+        final List<List<RunSeries>> sides = options.checked(
             () -> IntStream.range(0, variants.size()).mapToObj((i) -> series(variants.get(i), names.get(i))).toList());
-        if (sides.get(0).size() != sides.get(sides.size() - 1).size())
-        {
-            throw new ParameterException(spec.commandLine(), "both settings need the same number of rates");
-        }
+        options.require(
+            sides.get(0).size() == sides.get(sides.size() - 1).size(), "both settings need the same number of rates");
         warnOfReplacement();
         final long startMs = System.currentTimeMillis();
-        final JvmFlags jvmFlags = new JvmFlags(options.jvmOptions());
-        try (Rig rig = new Rig(jvmFlags, options.dataDirectory(), options.outDirectory()))
+        try (Rig rig = options.newRig())
         {
             for (int i = 0; i < sides.get(0).size(); i++)
             {
@@ -190,7 +135,7 @@ final class WorkloadRun
             Stream.of(options.outDirectory().toFile().listFiles((parent, name) -> name.matches(LOG_NAME)))
                 .filter((file) -> file.lastModified() < startMs).forEach(File::delete);
         }
-        final ObjectNode environment = Environment.describe(jvmFlags.common(), options.dataDirectory());
+        final ObjectNode environment = options.environment();
         return IntStream.range(0, sides.size()).mapToObj((i) ->
         {
             final ObjectNode json = JsonNodeFactory.instance.objectNode().set("workload", variants.get(i).toJson());
@@ -230,21 +175,20 @@ final class WorkloadRun
     private void check(final LoadSettings settings)
     {
         final String role = workloadOptions.role();
-        require(role.isEmpty() || Hosts.PUBLISHER.equals(role) && settings.get(LoadCount.PUBLISHER_HOSTS) > 1 ||
+        options.require(role.isEmpty() || Hosts.PUBLISHER.equals(role) && settings.get(LoadCount.PUBLISHER_HOSTS) > 1 ||
             Hosts.SUBSCRIBER.equals(role) && settings.get(LoadCount.SUBSCRIBER_HOSTS) > 0,
             "--role must be publisher with publisherHosts above 1, or subscriber with subscriberHosts above 0");
-        require(!settings.useCase().isMeasuredAlone(), "the useCase " + settings.useCase().label() +
+        options.require(!settings.useCase().isMeasuredAlone(), "the useCase " + settings.useCase().label() +
             " has a command of its own: see 'perigee perf --help'");
         final boolean isOwnBroker = settings.nameserver().isEmpty();
-        require(isOwnBroker || Stream.of("--flush", "--threading")
-            .noneMatch(spec.commandLine().getParseResult()::hasMatchedOption),
+        options.require(isOwnBroker || Stream.of("--flush", "--threading").noneMatch(options::isGiven),
             "a running broker keeps its own --flush and --threading: leave them out");
         final long freeBytes = Environment.dataPlace(options.dataDirectory()).toFile().getUsableSpace();
         final long backlogBytes = (long)settings.get(LoadCount.BACKLOG) * settings.sizeBytes() *
             Math.max(settings.replicas(), 1 + settings.slaves());
-        require(!isOwnBroker || backlogBytes <= freeBytes, String.format(Locale.ROOT, "the backlog needs %,.1f GB, " +
-            "and the disk has %,.1f GB free: lower it, or choose a larger disk with --data", backlogBytes / 1e9,
-            freeBytes / 1e9));
+        options.require(!isOwnBroker || backlogBytes <= freeBytes, String.format(Locale.ROOT,
+            "the backlog needs %,.1f GB, and the disk has %,.1f GB free: lower it, or choose a larger disk with --data",
+            backlogBytes / 1e9, freeBytes / 1e9));
     }
 
     private void warnOfReplacement()
@@ -263,26 +207,5 @@ final class WorkloadRun
             String.join(" and ", titles),
             load.isOpenLoop() ? String.format(Locale.ROOT, "%,d/s", load.rate()) : "full load",
             runs * titles.size(), load.warmupNs() / 1e9, load.durationNs() / 1e9).flush();
-    }
-
-    private void save(final String name, final JsonNode json)
-    {
-        if (null != options.outDirectory())
-        {
-            TextFiles.replace(options.outDirectory().resolve(name), json.toPrettyString() + "\n");
-        }
-    }
-
-    private <T> T checked(final Supplier<T> reader)
-    {
-        return PerfCommand.checked(spec, reader);
-    }
-
-    private static void require(final boolean isValid, final String sentence)
-    {
-        if (!isValid)
-        {
-            throw new IllegalArgumentException(sentence);
-        }
     }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -147,6 +148,16 @@ class PerfCommandTest
 
         assertEquals("error PG-0003: unknown verb 'rnu'.  Did you mean 'run'?" + System.lineSeparator() +
             "  See 'perigee perf --help'." + System.lineSeparator(), err.toString());
+    }
+
+    @Test
+    void shouldListOnlyOptionsOfAWorkloadInTheHelpOfDiff()
+    {
+        final String help = commandLine.getSubcommands().get("diff").getUsageMessage();
+
+        assertTrue(help.contains("--rate") && help.contains("--target"), help);
+        assertEquals(List.of(), Stream.of("--load", "--force-bytes", "--single-jvm", "--scaled", "--limits", "--peer",
+            "--api", "--rocketmq-lib", "--secure").filter(help::contains).toList());
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.perigee.perf.process;
 import io.perigee.testkit.process.RunException;
 import io.perigee.testkit.process.Shell;
 
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +16,9 @@ public final class PeerJars
 {
     /** In the place of a directory of jars. */
     public static final String FETCH = "maven";
+
+    /** The start of the name of a jar that only RocketMQ 5 has. */
+    public static final String ROCKETMQ = "rocketmq-broker-5";
 
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
@@ -52,5 +56,27 @@ public final class PeerJars
             TextFiles.replace(home.resolve("complete"), "");
         }
         return home.resolve("target").resolve("lib").toString();
+    }
+
+    /**
+     * Check that the directory of an option has a jar, and return it.
+     *
+     * @param directory empty if the option is absent.
+     * @throws IllegalArgumentException if no name there has the prefix.
+     */
+    public static String check(final String option, final String directory, final String prefix)
+    {
+        if (!directory.isEmpty() && !has(new File(directory), prefix))
+        {
+            throw new IllegalArgumentException(
+                option + " " + directory + " has no " + prefix + "*.jar; see docs/reference/perf.md");
+        }
+        return directory;
+    }
+
+    public static boolean has(final File directory, final String prefix)
+    {
+        final String[] jars = directory.list((parent, name) -> name.startsWith(prefix));
+        return null != jars && jars.length > 0;
     }
 }

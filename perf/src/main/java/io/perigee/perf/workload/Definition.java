@@ -48,7 +48,8 @@ public final class Definition
     {
     }
 
-    Definition(final Path file)
+    /** A workload without keys, which has the name of its file. */
+    public Definition(final Path file)
     {
         this(file, Map.of(), null);
     }

@@ -35,9 +35,10 @@ import static io.perigee.perf.scenario.LoadCount.KEYS;
  */
 public final class WorkloadKeys
 {
+    public static final int MAX_SIZE_BYTES = 4 << 20;
+
     /** A key with this start is a setting of Perigee's broker or client. */
     static final String SETTING_PREFIX = "perigee.";
-    static final int MAX_SIZE_BYTES = 4 << 20;
     static final int MAX_WINDOW = 1 << 16;
 
     private static final int MAX_CLIENTS = 1_000;
@@ -214,7 +215,8 @@ public final class WorkloadKeys
 
     private static void level(final LoadSettings settings, final String text)
     {
-        require(settings.replicas() + settings.slaves() > 0, "it needs replicas or slaves");
+        require(settings.replicas() + settings.slaves() > 0 || "master".equalsIgnoreCase(text),
+            "it needs replicas or slaves");
         if (settings.replicas() > 0)
         {
             final String level = word(text, "durable", "replicated", "leader");
