@@ -3,7 +3,6 @@ package io.perigee.perf;
 import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LatencySummary;
-import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.UseCase;
 import io.perigee.perf.scenario.Workload;
@@ -62,12 +61,6 @@ final class FeatureOptions
         }
     }
 
-    /** @param latency name of a {@link LatencySummary} in the result. */
-    static double p50(final LoadResult result, final String latency)
-    {
-        return result.json().path(latency).path("p50").asDouble();
-    }
-
     /** @param latencies names of a {@link LatencySummary} in the results. */
     static void printLatencies(final String title, final RunSeries series, final String... latencies)
     {
@@ -77,7 +70,7 @@ final class FeatureOptions
         {
             System.out.printf("%n%-10s", latency.replaceAll("(?=[A-Z])", " ").toLowerCase(Locale.ROOT));
             LatencySummary.NAMES.forEach((name) -> System.out.printf(Locale.ROOT, "%10.1f",
-                series.spread((result) -> result.json().path(latency).path(name).asDouble()).median()));
+                series.spread("/" + latency + "/" + name).median()));
         }
         System.out.println();
     }

@@ -1,7 +1,6 @@
 package io.perigee.perf;
 
 import io.perigee.perf.load.FilterLoad;
-import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.Spread;
 import io.perigee.perf.scenario.UseCase;
 import picocli.CommandLine.Command;
@@ -14,7 +13,6 @@ import picocli.CommandLine.Spec;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 
-import static io.perigee.perf.FeatureOptions.p50;
 import static io.perigee.perf.FeatureOptions.verdict;
 
 /**
@@ -72,8 +70,8 @@ final class FilterCommand implements Callable<Integer>
         FeatureOptions.printLatencies(
             String.format(Locale.ROOT, "filter  backlog %,d  tail %,d/s  ipc", backlog, rate),
             series, "alone", "beside");
-        final Spread examined = series.spread(FilterCommand::examined);
-        final Spread ratio = series.spread((result) -> p50(result, "beside") / p50(result, "alone"));
+        final Spread examined = series.spread("/examinedPerSecond");
+        final Spread ratio = series.spread((result) -> result.number("/beside/p50") / result.number("/alone/p50"));
         final boolean isFast = examined.median() >= MIN_EXAMINED_PER_SECOND;
         final boolean isFair = ratio.median() <= MAX_RATIO;
         System.out.printf(Locale.ROOT,
@@ -82,10 +80,5 @@ final class FilterCommand implements Callable<Integer>
             examined.median(), examined.min(), examined.max(), MIN_EXAMINED_PER_SECOND, verdict(isFast),
             ratio.median(), ratio.min(), ratio.max(), MAX_RATIO, verdict(isFair));
         return isFast && isFair ? 0 : 1;
-    }
-
-    private static double examined(final LoadResult result)
-    {
-        return result.json().path("examinedPerSecond").asDouble();
     }
 }

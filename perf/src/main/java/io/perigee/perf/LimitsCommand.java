@@ -20,50 +20,37 @@ import java.util.List;
         "Processes, threads, idle strategies and histograms are those of Perigee, so the results are comparable."})
 final class LimitsCommand extends RigCommand
 {
-    private static final int DEFAULT_RUNS = 1;
-
-    private LoadSettings echo;
-    private LoadSettings throughput;
+    private final MachineLimits limits = new MachineLimits(report);
 
     @Override
-    void prepare(final RigOptions options)
+    void measure(final Rig rig)
     {
-        echo = options.toSettings(Workload.ECHO);
-        throughput = ThroughputCommand.atLeastMinimum(options.toSettings(Workload.ECHO_THROUGHPUT), options);
-    }
-
-    @Override
-    void measure(final Rig rig, final RigOptions options, final RigReport report)
-    {
-        for (final Carrier carrier : Carrier.values())
+        final LoadSettings echo = options.toSettings(Workload.ECHO);
+        final LoadSettings throughput =
+            ThroughputCommand.atLeastMinimum(echo.copy().workload(Workload.ECHO_THROUGHPUT), options);
+        final Carrier[] carriers = options.isGiven("--transport") ? new Carrier[]{ echo.carrier() } : Carrier.values();
+        for (final Carrier carrier : carriers)
         {
-            if (!options.isGiven("--transport") || carrier == echo.carrier())
-            {
-                measureCarrier(rig, carrier, options, report);
-            }
+            measureCarrier(rig, echo.copy().carrier(carrier), throughput.copy().carrier(carrier));
         }
         for (final Workload workload : List.of(Workload.FORCE, Workload.PAGE_CACHE, Workload.HANDOFF, Workload.COPY))
         {
-            MachineLimits.addOther(report, rig.run(echo.copy().workload(workload), 1));
+            limits.addOther(rig.run(echo.copy().workload(workload), 1));
         }
     }
 
-    private void measureCarrier(
-        final Rig rig, final Carrier carrier, final RigOptions options, final RigReport report)
+    private void measureCarrier(final Rig rig, final LoadSettings openLoop, final LoadSettings closedLoop)
     {
-        final LoadSettings openLoop = echo.copy().carrier(carrier);
-        final LoadSettings closedLoop = throughput.copy().carrier(carrier);
         final List<LoadSettings> loads = new ArrayList<>(List.of(openLoop, closedLoop));
         if (null != options.peer())
         {
             loads.add(openLoop.copy().workload(Workload.E2E).peer(options.peer()));
             loads.add(closedLoop.copy().workload(Workload.THROUGHPUT).peer(options.peer()));
         }
-        say(loads.stream().map(RigCommand::title).toList());
-        final List<RunSeries> series = rig.runAlternately(loads, options.runsOr(DEFAULT_RUNS));
+        final List<RunSeries> series = run(rig, loads, 1);
         for (int i = 0; i < series.size(); i += 2)
         {
-            MachineLimits.addAeron(report, series.get(i), series.get(i + 1));
+            limits.addAeron(series.get(i), series.get(i + 1));
         }
     }
 }

@@ -3,184 +3,118 @@ package io.perigee.perf;
 import io.perigee.perf.scenario.LatencySummary;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.Spread;
 import io.perigee.perf.scenario.Workload;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
- * Reports the limits of the machine, and compares Perigee with them.
+ * Reports the limits of the machine, and compares Perigee with them, median with median.
  */
 final class MachineLimits
 {
-    private MachineLimits()
+    private final RigReport report;
+
+    MachineLimits(final RigReport report)
     {
+        this.report = report;
     }
 
     /**
      * Report an echo of raw Aeron, or Aeron Archive.
      *
-     * @param report    to add to.
      * @param latencies at a rate; null if they were not measured.
      * @param rates     as fast as the window allows; null if they were not measured.
      */
-    static void addAeron(final RigReport report, final RunSeries latencies, final RunSeries rates)
+    void addAeron(final RunSeries latencies, final RunSeries rates)
     {
-        final LoadSettings settings = (null == latencies ? rates : latencies).settings();
-        final ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.set("settings", settings.toJson());
-        final boolean isEcho = null == settings.peer();
-        final String titlePrefix = isEcho ? "raw Aeron " : "";
-        boolean isFailed = false;
+        final List<RunSeries> measured = Stream.of(latencies, rates).filter(Objects::nonNull).toList();
+        final LoadSettings settings = measured.get(0).settings();
+        final ObjectNode node = JsonNodeFactory.instance.objectNode().set("settings", settings.toJson());
         if (null != latencies)
         {
-            isFailed = latencies.isFailed();
             if (latencies.hasLatency() && settings.isOpenLoop())
             {
-                node.put("targetRate", settings.rate());
-                node.put("achievedRate",
-                    latencies.spread((result) -> result.json().path("achievedRate").asDouble()).median());
+                node.put("targetRate", settings.rate()).put("achievedRate", latencies.spread("/achievedRate").median());
             }
             node.set("latencyUs", latencies.medianLatencyJson());
             node.set("openLoop", latencies.summaryJson());
-            node.withArray("/runs").addAll(latencies.resultsJson());
-            report.addLines(RigTable.table(titlePrefix + RigCommand.title(settings), latencies));
         }
         if (null != rates)
         {
-            isFailed |= rates.isFailed();
             if (!rates.passed().isEmpty())
             {
-                node.put("throughput", rates.throughputSpread().median());
+                node.put("throughput", rates.spread("/throughput").median());
             }
             node.set("closedLoop", rates.summaryJson());
-            node.withArray("/runs").addAll(rates.resultsJson());
-            report.addLines(RigTable.table(titlePrefix + RigCommand.title(rates.settings()), rates));
         }
-        node.put("failed", isFailed);
-        report.addLimit(settings.carrier().name().toLowerCase(Locale.ROOT) + (isEcho ? "Echo" : "Archive"), node);
-        report.addVerdict(isFailed);
+        measured.forEach((series) -> node.withArray("/runs").addAll(series.resultsJson()));
+        measured.forEach(report::addTable);
+        report.addLimit(
+            settings.carrier().name().toLowerCase(Locale.ROOT) + (null == settings.peer() ? "Echo" : "Archive"),
+            node.put("failed", measured.stream().anyMatch(RunSeries::isFailed)));
     }
 
     /** Report a measurement without an echo. */
-    static void addOther(final RigReport report, final RunSeries series)
+    void addOther(final RunSeries series)
     {
-        if (series.results().isEmpty())
-        {
-            return;
-        }
         final LoadResult result = series.results().get(0);
         final Workload workload = series.settings().workload();
         report.addLimit(workload.label(), result.json());
-        report.addLines(Workload.FORCE != workload || result.isFailed() ?
-            List.of(workload.label() + "  " + RigTable.oneLine(result)) : forceLines(result));
         report.addVerdict(series.isFailed());
+        if (Workload.FORCE != workload || result.isFailed())
+        {
+            report.add("%s  %s", workload.label(), RunLine.of(result));
+            return;
+        }
+        result.json().propertyNames().stream().filter((way) -> result.json().path(way).has("p50")).forEach((way) ->
+            report.add("append and force %d B  %-33s %s", result.json().path("bytes").asInt(), way,
+                RunLine.percentiles(result.json().path(way)).strip()));
     }
 
     /**
-     * Compare latencies, median with median.
+     * Report a limit, and compare the latencies of Perigee with it.
      *
-     * @param report to add to.
-     * @param series of Perigee.
-     * @param limit  of raw Aeron.
+     * @param limit an echo, or for acknowledgements the quickest way to make their bytes durable.
      */
-    static void compareLatency(final RigReport report, final RunSeries series, final RunSeries limit)
+    void compareLatency(final RunSeries series, final RunSeries limit)
     {
-        if (!series.hasLatency() || !limit.hasLatency())
+        if (limit.settings().workload().isEcho())
         {
+            addAeron(limit, null);
+            LatencySummary.NAMES.forEach((name) -> compare(name, RunLine.label(name) + " times raw Aeron",
+                series.spread("/latencyUs/" + name), limit.spread("/latencyUs/" + name)));
             return;
         }
-        final StringBuilder line = new StringBuilder("  times raw Aeron:");
-        for (final String name : LatencySummary.NAMES)
+        addOther(limit);
+        final Spread p50 = series.spread("/latencyUs/p50");
+        compare("p50", "p50 times the quickest append and force", p50, limit.spread("/bestP50Us"));
+        compare("p50AtRate", "p50 times the quickest at the same rate, with a rest in between", p50,
+            limit.spread("/bestAtRateP50Us"));
+    }
+
+    /** @param pageCache the records that fit the page cache which a new file gets in the same time. */
+    void compareThroughput(final RunSeries series, final RunSeries echo, final RunSeries pageCache)
+    {
+        final Spread throughput = series.spread("/throughput");
+        report.addLimit(Workload.PAGE_CACHE.label(), pageCache.summaryJson());
+        compare("throughput", "times raw Aeron", throughput, echo.spread("/throughput"));
+        compare("logPerPageCache", "times the page cache of a new file", throughput, pageCache.spread("/throughput"));
+    }
+
+    /** There is no ratio unless both sides have the figure. */
+    private void compare(final String name, final String words, final Spread figure, final Spread limit)
+    {
+        final double ratio = figure.median() / limit.median();
+        if (Double.isFinite(ratio))
         {
-            final double ratio = series.latencySpread(name).median() / limit.latencySpread(name).median();
             report.addRatio(name, ratio);
-            line.append(String.format(Locale.ROOT, "  %s %.2f", name, ratio));
+            report.add("%s: %.3f", words, ratio);
         }
-        report.addLines(List.of(line.toString()));
-    }
-
-    /**
-     * Compare throughput, median with median.
-     *
-     * @param report to add to.
-     * @param series of Perigee.
-     * @param limit  of raw Aeron.
-     */
-    static void compareThroughput(final RigReport report, final RunSeries series, final RunSeries limit)
-    {
-        if (series.passed().isEmpty() || limit.passed().isEmpty())
-        {
-            return;
-        }
-        final double ratio = series.throughputSpread().median() / limit.throughputSpread().median();
-        report.addRatio("throughput", ratio);
-        report.addLines(List.of(String.format(Locale.ROOT, "  times raw Aeron: %.3f", ratio)));
-    }
-
-    /** Compare the throughput with the records that fit the page cache which a new file gets in the same time. */
-    static void comparePageCache(final RigReport report, final RunSeries series, final RunSeries limit)
-    {
-        if (series.passed().isEmpty() || limit.passed().isEmpty())
-        {
-            return;
-        }
-        final double ratio = series.throughputSpread().median() / limit.throughputSpread().median();
-        report.addLimit(Workload.PAGE_CACHE.label(), limit.summaryJson());
-        report.addRatio("logPerPageCache", ratio);
-        report.addLines(List.of(String.format(Locale.ROOT, "  times the page cache of a new file: %.3f", ratio)));
-    }
-
-    /**
-     * Compare an acknowledgement with the quickest way to make its bytes durable.
-     *
-     * @param report to add to.
-     * @param series of Perigee.
-     * @param limit  of append and force.
-     */
-    static void compareForce(final RigReport report, final RunSeries series, final RunSeries limit)
-    {
-        if (!series.hasLatency() || limit.passed().isEmpty())
-        {
-            return;
-        }
-        final double bestMicros =
-            limit.spread((result) -> result.json().path("bestP50Us").asDouble()).median();
-        final double ratio = series.latencySpread("p50").median() / bestMicros;
-        report.addRatio("p50", ratio);
-        report.addLines(List.of(String.format(
-            Locale.ROOT, "  times the quickest append and force (%s): p50 %.2f", RigTable.micros(bestMicros), ratio)));
-
-        final double atRateMicros =
-            limit.spread((result) -> result.json().path("bestAtRateP50Us").asDouble()).median();
-        if (atRateMicros > 0)
-        {
-            final double ratioAtRate = series.latencySpread("p50").median() / atRateMicros;
-            report.addRatio("p50AtRate", ratioAtRate);
-            report.addLines(List.of(String.format(Locale.ROOT,
-                "  times the quickest at the same rate, with a rest in between (%s): p50 %.2f",
-                RigTable.micros(atRateMicros), ratioAtRate)));
-        }
-    }
-
-    private static List<String> forceLines(final LoadResult result)
-    {
-        return result.json().properties().stream()
-            .filter((way) -> way.getValue().has("p50"))
-            .map((way) -> forceLine(result.json().path("bytes").asInt(), way.getKey(), way.getValue()))
-            .toList();
-    }
-
-    private static String forceLine(final int bytes, final String way, final JsonNode micros)
-    {
-        return String.format(Locale.ROOT, "append and force %d B  %-33s p50 %s  p99 %s  p99.9 %s",
-            bytes,
-            way,
-            RigTable.micros(micros.path("p50").asDouble()),
-            RigTable.micros(micros.path("p99").asDouble()),
-            RigTable.micros(micros.path("p999").asDouble()));
     }
 }

@@ -218,7 +218,7 @@ final class PairedRuns
             final LoadResult result = rig.run(settings);
             final PrintWriter progress = spec.commandLine().getErr();
             final List<String> lines = null == RateSearch.of(settings) ?
-                result.steps().stream().map(RigTable::oneLine).toList() : List.of(RigTable.searchLine(result));
+                result.steps().stream().map(RunLine::of).toList() : List.of(RunLine.ofSearch(result));
             lines.forEach((line) -> progress.printf("%-8s  %s%n", side.title(), line).flush());
             return result;
         }

@@ -14,7 +14,6 @@ import picocli.CommandLine.Spec;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 
-import static io.perigee.perf.FeatureOptions.p50;
 import static io.perigee.perf.FeatureOptions.verdict;
 
 /**
@@ -91,6 +90,6 @@ final class RequestCommand implements Callable<Integer>
 
     private static double ratio(final LoadResult result)
     {
-        return p50(result, "roundTrip") / p50(result, "oneWay");
+        return result.number("/roundTrip/p50") / result.number("/oneWay/p50");
     }
 }

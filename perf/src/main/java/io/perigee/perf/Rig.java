@@ -103,7 +103,7 @@ final class Rig implements AutoCloseable
         {
             final LoadResult result = run(series);
             System.err.println(series.name() + " " + series.results().size() + "/" + runs + "  " +
-                RigTable.oneLine(result).lines().findFirst().orElse("").replace("; it printed:", ""));
+                RunLine.of(result).lines().findFirst().orElse("").replace("; it printed:", ""));
             return result;
         }, (round) -> round.stream().noneMatch((result) -> result.isFailed() && !result.hasBegun()));
 

@@ -2,14 +2,21 @@ package io.perigee.perf;
 
 import io.perigee.perf.report.Report;
 import io.perigee.perf.report.Results;
+import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadResult;
+import io.perigee.perf.scenario.LoadSettings;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+import static io.perigee.perf.scenario.LoadResult.round;
 
 /**
- * The report of a command, as a table and as JSON.
+ * The report of a command that needs no workload file: the tables of a {@link Report}, and the JSON of that command.
  */
 final class RigReport
 {
@@ -17,44 +24,78 @@ final class RigReport
     private final List<String> lines = new ArrayList<>();
     private boolean isFailed;
 
-    /**
-     * Add a limit of the machine.
-     *
-     * @param name such as {@code ipcEcho}.
-     * @param node with its figures.
-     */
-    void addLimit(final String name, final ObjectNode node)
+    /** The heading of a load's table. */
+    static String title(final LoadSettings settings)
     {
-        json.withObject("/limits").set(name, node);
+        final String size = settings.has(LoadFlag.MIXED) ? "mixed" : settings.sizeBytes() + " B";
+        final String load = (settings.isOpenLoop() ?
+            String.format(Locale.ROOT, "%,d/s x %s", settings.rate(), size) : size + ", as fast as the window allows") +
+            (settings.subscribers() > 1 ? "  " + settings.subscribers() + " subscribers" : "") +
+            (settings.has(LoadFlag.DIRECT) ? "  direct" : "") + (settings.has(LoadFlag.PLACED) ? "  placed" : "");
+        return settings.workload().label() + "  " + load +
+            "  " + settings.transportLabel() +
+            (settings.has(LoadFlag.SECURE) ? "  secure" : "") +
+            (!settings.isImpaired() ? "" : String.format(Locale.ROOT, "  round trip %,d us  loss %s %%",
+            settings.roundTripNs() / 1000, settings.lossPercent())) +
+            (settings.workload().isEcho() || !settings.nameserver().isEmpty() ? "" :
+                "  flush " + settings.flush() + "  threading " + settings.threading()) +
+            "  window " + settings.window() + "  idle " + settings.idle() + (settings.isScaled() ? "  scaled" : "") +
+            "  " + Runtime.getRuntime().availableProcessors() + " cores";
     }
 
+    /** Add a table of one side, or of two that ran in turn. A failed run fails the command. */
+    void addTable(final RunSeries... sides)
+    {
+        lines.add(title(sides[sides.length - 1].settings()));
+        lines.addAll(new Report(Stream.of(sides).map(RigReport::results).toList(), true).tables());
+        for (final RunSeries side : sides)
+        {
+            // A workload would count such a run, so the table has it.
+            side.results().stream().filter(LoadResult::isOnlyLate).forEach((run) -> add("FAILED: %s", run.failure()));
+            addVerdict(side.isFailed());
+        }
+    }
+
+    /** Add runs of Perigee to the JSON. */
     void addRuns(final RunSeries series)
     {
         json.withArray("/runs").addAll(series.resultsJson());
         json.set("summary", series.summaryJson());
     }
 
-    /**
-     * Add the ratio of a figure to the limit of the machine.
-     *
-     * @param name  such as {@code p50}.
-     * @param ratio of Perigee to the limit.
-     */
+    /** Add the runs of the peer to the JSON, and how those of Perigee compare with them. */
+    void addPeer(final RunSeries series, final RunSeries peer)
+    {
+        final ObjectNode node = json.putObject("peer").put("name", peer.settings().peer().label());
+        node.set("runs", peer.resultsJson());
+        node.set("summary", peer.summaryJson());
+        final ObjectNode ratios = node.put("pairs", series.pairsWith(peer).count()).putObject("ratios");
+        series.ratiosTo(peer).forEach((name, ratio) ->
+        {
+            final ObjectNode figure = ratios.putObject(name).put("median", round(ratio.median(), 3));
+            if (ratio.hasInterval())
+            {
+                figure.put("low", round(ratio.low(), 3)).put("high", round(ratio.high(), 3));
+            }
+        });
+    }
+
+    /** @param name such as {@code ipcEcho}. */
+    void addLimit(final String name, final ObjectNode node)
+    {
+        json.withObject("/limits").set(name, node);
+    }
+
+    /** @param name such as {@code p50}. */
     void addRatio(final String name, final double ratio)
     {
-        json.withObject("/ratios").put(name, Math.round(ratio * 1000) / 1000.0);
+        json.withObject("/ratios").put(name, round(ratio, 3));
     }
 
-    /** Add the runs of the peer, and how Perigee compares with them. */
-    void addPeer(final ObjectNode node)
+    /** Add a line to the text. */
+    void add(final String format, final Object... values)
     {
-        json.set("peer", node);
-    }
-
-    /** Add lines to the table. */
-    void addLines(final List<String> text)
-    {
-        lines.addAll(text);
+        lines.add(String.format(Locale.ROOT, format, values));
     }
 
     /** Fail the command if something has failed. */
@@ -81,5 +122,24 @@ final class RigReport
         final Results own = new Results("Perigee", json);
         return !json.has("peer") ? List.of(own) : List.of(new Results(json.at("/peer/name").asString(),
             json.withObject("/peer").deepCopy().set("environment", json.path("environment"))), own);
+    }
+
+    private static Results results(final RunSeries series)
+    {
+        return new Results(side(series.settings()),
+            JsonNodeFactory.instance.objectNode().set("runs", series.resultsJson()));
+    }
+
+    private static String side(final LoadSettings settings)
+    {
+        if (null != settings.during())
+        {
+            return "during " + settings.during().label();
+        }
+        if (null != settings.peer())
+        {
+            return settings.peer().title();
+        }
+        return settings.workload().isEcho() ? "raw Aeron" : "Perigee";
     }
 }

@@ -31,7 +31,7 @@ import java.util.Map;
             "window of 16384; the defaults below are those of e2e and ack."})
 final class RunCommand extends RigCommand
 {
-    private static final int DEFAULT_RUNS = 5;
+    private static final Map<String, Workload> WORKLOADS = Map.of("e2e", Workload.E2E, "ack", Workload.ACK);
     private static final List<String> OPTIONS_WITHOUT_FILE = List.of("--load", "--force-bytes", "--single-jvm",
         "--scaled", "--limits", "--peer", "--api", "--rocketmq-lib", "--secure", "--during", "--replay-bytes");
     private static final String BOUNDED = "p999";
@@ -62,108 +62,75 @@ final class RunCommand extends RigCommand
     @Spec
     private CommandSpec spec;
 
-    private Workload workload;
-    private LoadSettings settings;
-
     @Override
     public Integer call()
     {
-        workload = Map.of("e2e", Workload.E2E, "ack", Workload.ACK).get(file.toString());
-        if (null == workload)
+        if (!WORKLOADS.containsKey(file.toString()))
         {
-            OPTIONS_WITHOUT_FILE.forEach((name) -> options().require(!options().isGiven(name), name +
+            OPTIONS_WITHOUT_FILE.forEach((name) -> options.require(!options.isGiven(name), name +
                 " is an option of 'run e2e' and 'run ack': with a workload file use --target, --set or 'perf diff'"));
-            return new WorkloadRun(spec, options(), workloadOptions, file).runAlone();
+            return new WorkloadRun(spec, options, workloadOptions, file).runAlone();
         }
-        options().require(!workloadOptions.isUsed(), "--target, --set, --row and --role need a workload file");
+        options.require(!workloadOptions.isUsed(), "--target, --set, --row and --role need a workload file");
         return super.call();
     }
 
     @Override
-    void prepare(final RigOptions options)
+    void measure(final Rig rig)
     {
-        settings = options.toSettings(workload);
-        options.checkName(
-            "--during", during, "roll", "retention", "replay", "topics", "connects", "polls", "copy", "scrapes");
-    }
-
-    @Override
-    void measure(final Rig rig, final RigOptions options, final RigReport report)
-    {
+        final LoadSettings settings = options.toSettings(WORKLOADS.get(file.toString()));
         if (null != during)
         {
-            measureDuring(rig, options, report);
+            measureDuring(rig, settings);
             return;
         }
-        say(List.of(title(settings)));
-        final LoadSettings limit =
-            settings.copy().slaves(0, 0).workload(Workload.E2E == workload ? Workload.ECHO : Workload.FORCE);
-        final LoadSettings[] limits = Workload.ACK == workload && settings.requiredSlaves() + settings.replicas() > 0 ?
+
+        final boolean isAck = Workload.ACK == settings.workload();
+        final LoadSettings limit = settings.copy().slaves(0, 0).workload(isAck ? Workload.FORCE : Workload.ECHO);
+        final LoadSettings[] limitLoads = isAck && settings.requiredSlaves() + settings.replicas() > 0 ?
             new LoadSettings[]{ limit, limit.copy().workload(Workload.ECHO).carrier(Carrier.UDP) } :
             new LoadSettings[]{ limit };
-        final List<RunSeries> all = rig.runAlternately(loads(options, settings, limits), options.runsOr(DEFAULT_RUNS));
-        final RunSeries series = all.get(all.size() - 1);
-        addRuns(report, all);
+        final List<RunSeries> all = run(rig, loads(options, settings, limitLoads), DEFAULT_RUNS);
+        final RunSeries series = addRuns(all);
         if (options.isWithLimits())
         {
-            compare(report, series, all.get(0));
-            all.subList(1, limits.length).forEach((echo) -> MachineLimits.addAeron(report, echo, null));
+            final MachineLimits limits = new MachineLimits(report);
+            limits.compareLatency(series, all.get(0));
+            all.subList(1, limitLoads.length).forEach((echo) -> limits.addAeron(echo, null));
         }
     }
 
-    private void measureDuring(final Rig rig, final RigOptions options, final RigReport report)
+    private void measureDuring(final Rig rig, final LoadSettings settings)
     {
+        options.checkName(
+            "--during", during, "roll", "retention", "replay", "topics", "connects", "polls", "copy", "scrapes");
         final Disturbance disturbance = Disturbance.valueOf(during.toUpperCase(Locale.ROOT));
-        final LoadSettings disturbed = settings.copy().during(disturbance).replayBytes(replayBytes);
-        final LoadSettings undisturbed = disturbed.copy().during(disturbance.undisturbed());
-        say(List.of(title(settings) + "  during " + during));
+        final LoadSettings disturbed = settings.during(disturbance).replayBytes(replayBytes);
         final List<RunSeries> all =
-            rig.runAlternately(List.of(undisturbed, disturbed), options.runsOr(DEFAULT_RUNS));
-        for (final RunSeries series : all)
-        {
-            report.addRuns(series);
-            report.addLines(RigTable.table(
-                title(settings) + "  during " + series.settings().during().label(), series));
-            report.addVerdict(series.isFailed());
-        }
-        compareDisturbed(report, all.get(0), all.get(1));
+            run(rig, List.of(disturbed.copy().during(disturbance.undisturbed()), disturbed), DEFAULT_RUNS);
+        all.forEach(report::addRuns);
+        report.addTable(all.get(0), all.get(1));
+        compareDisturbed(all.get(0), all.get(1));
     }
 
     /** The bound is a multiple of the noise, which is the difference between two halves of the undisturbed runs. */
-    private static void compareDisturbed(
-        final RigReport report, final RunSeries undisturbed, final RunSeries disturbed)
+    private void compareDisturbed(final RunSeries undisturbed, final RunSeries disturbed)
     {
-        final PeerComparison comparison = new PeerComparison(disturbed, undisturbed);
-        final Map<String, MedianInterval> ratios = comparison.ratios();
+        final Map<String, MedianInterval> ratios = disturbed.ratiosTo(undisturbed);
         if (!ratios.containsKey(BOUNDED))
         {
             return;
         }
-
         ratios.forEach((name, ratio) -> report.addRatio(name, ratio.median()));
-        report.addLines(RigTable.ratios("times undisturbed", comparison.pairCount(), ratios));
+
         final double ratio = ratios.get(BOUNDED).median();
         final double noise = undisturbed.noise(BOUNDED);
         final double bound = Disturbance.SCRAPES == disturbed.settings().during() ? MAX_RATIO_OF_SCRAPES : MAX_RATIO;
         final boolean isGood = ratio <= bound * noise;
         report.addRatio("noise", noise);
-        report.addLines(List.of(String.format(Locale.ROOT,
-            "  p99.9: %.2f times undisturbed; halves of the undisturbed runs differ by %.2f; bound %.1f times that: %s",
-            ratio, noise, bound, isGood ? "within" : "MISSED")));
+        report.add(
+            "p99.9: %.2f times undisturbed; halves of the undisturbed runs differ by %.2f; bound %.1f times that: %s",
+            ratio, noise, bound, isGood ? "within" : "MISSED");
         report.addVerdict(!isGood);
-    }
-
-    private void compare(final RigReport report, final RunSeries series, final RunSeries limit)
-    {
-        if (Workload.E2E == workload)
-        {
-            MachineLimits.addAeron(report, limit, null);
-            MachineLimits.compareLatency(report, series, limit);
-        }
-        else
-        {
-            MachineLimits.addOther(report, limit);
-            MachineLimits.compareForce(report, series, limit);
-        }
     }
 }

@@ -4,6 +4,7 @@ import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.MedianInterval;
 import io.perigee.perf.scenario.Spread;
 import org.HdrHistogram.Histogram;
 import tools.jackson.databind.node.ArrayNode;
@@ -11,9 +12,12 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Runs of one load. Histograms are merged; percentiles are reported with median and spread, never averaged. A failed
@@ -21,6 +25,9 @@ import java.util.stream.IntStream;
  */
 final class RunSeries
 {
+    private static final List<String> COMPARED =
+        Stream.concat(LatencySummary.NAMES.stream(), Stream.of("throughput", "serverCpuUs", "loadCpuUs")).toList();
+
     private final LoadSettings settings;
     private final String name;
     private final List<LoadResult> results = new ArrayList<>();
@@ -95,15 +102,38 @@ final class RunSeries
         return Spread.of(passed.stream().mapToDouble(figure).toArray());
     }
 
-    /**
-     * Median and spread of a percentile.
-     *
-     * @param name such as {@code p50}.
-     * @return spread in microseconds.
-     */
-    Spread latencySpread(final String name)
+    /** @param pointer of a figure in the JSON of a run, such as {@code /latencyUs/p50}. */
+    Spread spread(final String pointer)
     {
-        return spread((result) -> result.json().path("latencyUs").path(name).asDouble());
+        return spread((result) -> result.number(pointer));
+    }
+
+    /**
+     * The ratios of these runs to those of another side, by the name of the figure; empty without a pair. Neighbouring
+     * runs are a pair, which a slow quarter of an hour of the machine affects on both sides.
+     */
+    Map<String, MedianInterval> ratiosTo(final RunSeries other)
+    {
+        final Map<String, MedianInterval> ratios = new LinkedHashMap<>();
+        for (final String name : COMPARED)
+        {
+            final String pointer = LatencySummary.NAMES.contains(name) ? "/latencyUs/" + name : "/" + name;
+            final double[] values = pairsWith(other)
+                .mapToDouble((i) -> results.get(i).number(pointer) / other.results.get(i).number(pointer))
+                .filter((ratio) -> !Double.isNaN(ratio)).toArray();
+            if (values.length > 0)
+            {
+                ratios.put(name, MedianInterval.of(values));
+            }
+        }
+        return ratios;
+    }
+
+    /** The indexes at which the runs of both sides have passed. */
+    IntStream pairsWith(final RunSeries other)
+    {
+        return IntStream.range(0, Math.min(results.size(), other.results.size()))
+            .filter((i) -> !results.get(i).isFailed() && !other.results.get(i).isFailed());
     }
 
     /**
@@ -120,15 +150,10 @@ final class RunSeries
         {
             final int first = half;
             halves[half] = IntStream.range(0, passed.size()).filter((i) -> first == i % 2)
-                .mapToDouble((i) -> passed.get(i).json().path("latencyUs").path(name).asDouble()).toArray();
+                .mapToDouble((i) -> passed.get(i).number("/latencyUs/" + name)).toArray();
         }
         final double ratio = Spread.of(halves[0]).median() / Spread.of(halves[1]).median();
         return halves[1].length == 0 ? 1 : Math.max(ratio, 1 / ratio);
-    }
-
-    Spread throughputSpread()
-    {
-        return spread((result) -> result.json().path("throughput").asDouble());
     }
 
     /** Medians of the percentiles; empty if no run counts. */
@@ -137,7 +162,7 @@ final class RunSeries
         final ObjectNode node = JsonNodeFactory.instance.objectNode();
         if (hasLatency())
         {
-            LatencySummary.NAMES.forEach((name) -> node.put(name, latencySpread(name).median()));
+            LatencySummary.NAMES.forEach((name) -> node.put(name, spread("/latencyUs/" + name).median()));
         }
         return node;
     }
@@ -167,14 +192,14 @@ final class RunSeries
             final ObjectNode max = node.putObject("maxLatencyUs");
             for (final String name : LatencySummary.NAMES)
             {
-                final Spread spread = latencySpread(name);
+                final Spread spread = spread("/latencyUs/" + name);
                 min.put(name, spread.min());
                 max.put(name, spread.max());
             }
         }
-        if (!passed.isEmpty() && !passed.get(0).json().path("throughput").isMissingNode())
+        if (!passed.isEmpty() && passed.get(0).json().has("throughput"))
         {
-            final Spread spread = throughputSpread();
+            final Spread spread = spread("/throughput");
             node.put("medianThroughput", spread.median());
             node.put("minThroughput", spread.min());
             node.put("maxThroughput", spread.max());

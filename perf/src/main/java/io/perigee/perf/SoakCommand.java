@@ -3,10 +3,7 @@ package io.perigee.perf;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Workload;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 import java.util.List;
 
@@ -21,9 +18,6 @@ import java.util.List;
     description = "Send a number of messages, as fast as --window allows, through a broker with a heap of 256 MiB.")
 final class SoakCommand extends RigCommand
 {
-    @Spec
-    private CommandSpec spec;
-
     @Option(names = "--messages", paramLabel = "N", defaultValue = "50m", converter = Converters.Count.class,
         description = "messages to send and receive (default: ${DEFAULT-VALUE})")
     private long messages;
@@ -32,29 +26,15 @@ final class SoakCommand extends RigCommand
         description = "epsilon: the broker's heap is never collected (default: ${DEFAULT-VALUE})")
     private String gc;
 
-    private LoadSettings settings;
-
     @Override
-    void prepare(final RigOptions options)
+    void measure(final Rig rig)
     {
-        if (!List.of("serial", "epsilon").contains(gc))
-        {
-            throw new ParameterException(spec.commandLine(), "--gc must be serial or epsilon, not '" + gc + "'");
-        }
-        if (messages < 1)
-        {
-            throw new ParameterException(spec.commandLine(), "--messages must be at least 1");
-        }
-        settings = options.toSettings(Workload.SOAK).messages(messages).isEpsilon("epsilon".equals(gc));
-    }
-
-    @Override
-    void measure(final Rig rig, final RigOptions options, final RigReport report)
-    {
-        say(List.of(title(settings)));
-        final RunSeries series = rig.run(settings, options.runsOr(1));
+        options.checkName("--gc", gc, "serial", "epsilon");
+        options.require(messages > 0, "--messages must be at least 1");
+        final LoadSettings settings =
+            options.toSettings(Workload.SOAK).messages(messages).isEpsilon("epsilon".equalsIgnoreCase(gc));
+        final RunSeries series = run(rig, List.of(settings), 1).get(0);
         report.addRuns(series);
-        report.addLines(RigTable.table(title(settings), series));
-        report.addVerdict(series.isFailed());
+        report.addTable(series);
     }
 }

@@ -17,33 +17,21 @@ import java.util.concurrent.TimeUnit;
 final class ThroughputCommand extends RigCommand
 {
     /** Shorter runs measure caches and clock boosts, which a peer has, too. */
-    static final long MIN_DURATION_NS = TimeUnit.SECONDS.toNanos(15);
-
-    private static final int DEFAULT_RUNS = 5;
-
-    private LoadSettings settings;
+    private static final long MIN_DURATION_NS = TimeUnit.SECONDS.toNanos(15);
 
     @Override
-    void prepare(final RigOptions options)
+    void measure(final Rig rig)
     {
-        settings = atLeastMinimum(options.toSettings(Workload.THROUGHPUT), options);
-    }
-
-    @Override
-    void measure(final Rig rig, final RigOptions options, final RigReport report)
-    {
-        say(List.of(title(settings)));
-        final LoadSettings limit = settings.copy().workload(Workload.ECHO_THROUGHPUT);
+        final LoadSettings settings = atLeastMinimum(options.toSettings(Workload.THROUGHPUT), options);
         final List<RunSeries> all =
-            rig.runAlternately(loads(options, settings, limit), options.runsOr(DEFAULT_RUNS));
-        final RunSeries series = all.get(all.size() - 1);
-        addRuns(report, all);
+            run(rig, loads(options, settings, settings.copy().workload(Workload.ECHO_THROUGHPUT)), DEFAULT_RUNS);
+        final RunSeries series = addRuns(all);
         if (options.isWithLimits())
         {
-            MachineLimits.addAeron(report, null, all.get(0));
-            MachineLimits.compareThroughput(report, series, all.get(0));
+            final MachineLimits limits = new MachineLimits(report);
+            limits.addAeron(null, all.get(0));
             // Last, so that it does not displace the pages of a run.
-            MachineLimits.comparePageCache(report, series, rig.run(settings.copy().workload(Workload.PAGE_CACHE), 1));
+            limits.compareThroughput(series, all.get(0), rig.run(settings.copy().workload(Workload.PAGE_CACHE), 1));
         }
     }
 
@@ -51,7 +39,7 @@ final class ThroughputCommand extends RigCommand
     {
         if (settings.durationNs() < MIN_DURATION_NS && !options.isQuick() && null == options.peer())
         {
-            say(List.of("throughput is measured for at least 15 s; --quick and --peer do less"));
+            System.err.println("throughput is measured for at least 15 s; --quick and --peer do less");
             settings.durationNs(MIN_DURATION_NS);
         }
         return settings;

@@ -10,8 +10,6 @@ import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.util.List;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -57,33 +55,17 @@ class RunSeriesTest
 
         assertTrue(series.isFailed());
         assertEquals(1, series.merged().getTotalCount());
-        assertEquals(10.0, series.latencySpread("max").max(), 0.05);
+        assertEquals(10.0, series.spread("/latencyUs/max").max(), 0.05);
         assertEquals(1, series.summaryJson().path("failedRuns").asInt());
         assertEquals(2, series.resultsJson().size());
     }
 
     @Test
-    void shouldPrintAFailedSeries()
+    void shouldHaveNoLatenciesIfAllRunsHaveFailed()
     {
         add(10_000, false);
 
-        final List<String> table = RigTable.table("title", series);
-        assertEquals("title", table.get(0));
-        assertTrue(table.get(1).contains("FAILED"), table.get(1));
         assertFalse(series.summaryJson().has("mergedLatencyUs"));
-    }
-
-    @Test
-    void shouldPrintMediansAndSpread()
-    {
-        add(10_000, true);
-        add(2_500_000, true);
-
-        final String table = String.join("\n", RigTable.table("title", series));
-        assertTrue(table.contains("median of 2"), table);
-        assertTrue(table.contains("10.0us"), table);
-        assertTrue(table.contains("2.50ms"), table);
-        assertTrue(table.contains("p99.99"), table);
     }
 
     @Test

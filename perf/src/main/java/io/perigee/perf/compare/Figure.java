@@ -2,7 +2,6 @@ package io.perigee.perf.compare;
 
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.MedianInterval;
-import tools.jackson.databind.JsonNode;
 
 /**
  * The number that a row takes from a run.
@@ -22,6 +21,8 @@ public enum Figure
     MAX("max, us", "/latencyUs/max", 1),
     ACK_P50("acknowledgement p50, us", "/ackLatencyUs/p50", 1),
     ACK_P99("acknowledgement p99, us", "/ackLatencyUs/p99", 1),
+    SLAVE_LAG_P50("lag of the slaves p50, us", "/slaveLagUs/p50", 1),
+    SLAVE_LAG_P99("lag of the slaves p99, us", "/slaveLagUs/p99", 1),
     LOAD_CPU("CPU time of the clients per message, us", "/loadCpuUs", 1),
     LOG_BYTES("log bytes per message", "/logBytesPerMessage", 1),
     /** Of a sweep. */
@@ -84,13 +85,12 @@ public enum Figure
     /** NaN if the run has not measured it. */
     public double of(final LoadResult result)
     {
-        final JsonNode json = result.json();
         if (ALLOCATED == this)
         {
             // A run that ends at the acknowledgement has no subscriber.
-            return json.at(pointer + "broker").asDouble(Double.NaN) +
-                json.at(pointer + "publisher").asDouble(Double.NaN) + json.at(pointer + "subscriber").asDouble(0);
+            return result.number(pointer + "broker") + result.number(pointer + "publisher") +
+                result.json().at(pointer + "subscriber").asDouble(0);
         }
-        return json.at(pointer).asDouble(Double.NaN) * (CORES == this ? RATE.of(result) : 1) / unit;
+        return result.number(pointer) * (CORES == this ? RATE.of(result) : 1) / unit;
     }
 }

@@ -13,7 +13,6 @@ import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadText;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.UseCase;
-import io.perigee.perf.scenario.Workload;
 import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.RunException;
 import org.agrona.IoUtil;
@@ -154,7 +153,7 @@ public final class LoadProcess
 
     private static LoadTarget newTarget(final LoadSettings settings, final LoadControl control)
     {
-        if (Workload.ECHO == settings.workload() || Workload.ECHO_THROUGHPUT == settings.workload())
+        if (settings.workload().isEcho())
         {
             return new RawEchoTarget(settings, control);
         }

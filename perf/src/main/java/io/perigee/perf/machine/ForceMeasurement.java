@@ -58,10 +58,11 @@ public final class ForceMeasurement
         final LoadResult result = new LoadResult(settings.workload().label());
         result.json().put("bytes", record.length);
         final double bestMicros = measureWays(result, "best", "", 0);
+        result.json().put("bestP50Us", bestMicros);
         final long periodNs = TimeUnit.SECONDS.toNanos(1) / Math.max(1, settings.rate());
         if (periodNs >= 2 * bestMicros * NANOS_PER_MICRO && periodNs <= MAX_PERIOD_NS)
         {
-            measureWays(result, "bestAtRate", "AtRate", periodNs);
+            result.json().put("bestAtRateP50Us", measureWays(result, "bestAtRate", "AtRate", periodNs));
         }
         return result.judge();
     }
@@ -91,7 +92,6 @@ public final class ForceMeasurement
             }
         }
         result.json().put(bestName, best);
-        result.json().put(bestName + "P50Us", bestMicros);
         return bestMicros;
     }
 

@@ -177,7 +177,7 @@ final class Page
 
     private static double median(final List<LoadResult> runs, final String pointer)
     {
-        return Spread.of(runs.stream().mapToDouble((run) -> run.json().at(pointer).asDouble(Double.NaN))
+        return Spread.of(runs.stream().mapToDouble((run) -> run.number(pointer))
             .filter(Double::isFinite).toArray()).median();
     }
 

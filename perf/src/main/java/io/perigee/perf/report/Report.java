@@ -104,18 +104,19 @@ public final class Report
         for (final Section section : sections)
         {
             lines.add(title() + ": " + section.load());
-            final List<List<String>> table = section.table();
-            if (table.size() > 1)
-            {
-                table.forEach((cells) -> lines.add(aligned(cells, table)));
-                lines.add(section.caption());
-            }
-            warnings(section).forEach((warning) -> lines.add("warning: " + warning));
+            lines.addAll(lines(section));
             lines.add("");
         }
         lines.addAll(notes());
+
         // A terminal must not obey a name from a file.
         return String.join("\n", lines).replaceAll("[\\p{Cc}&&[^\\n\\t]]", "?").stripTrailing();
+    }
+
+    /** The tables and warnings alone, for a caller with a heading of its own. */
+    public List<String> tables()
+    {
+        return sections.stream().flatMap((section) -> lines(section).stream()).toList();
     }
 
     public String html()
@@ -201,6 +202,19 @@ public final class Report
                 "The sides ran at different times, so the intervals do not cover a change of the machine.");
         }
         return List.copyOf(notes);
+    }
+
+    private List<String> lines(final Section section)
+    {
+        final List<String> lines = new ArrayList<>();
+        final List<List<String>> table = section.table();
+        if (table.size() > 1)
+        {
+            table.forEach((cells) -> lines.add(aligned(cells, table)));
+            lines.add(section.caption());
+        }
+        warnings(section).forEach((warning) -> lines.add("warning: " + warning));
+        return lines;
     }
 
     private static String latencyNote(final JsonNode run)

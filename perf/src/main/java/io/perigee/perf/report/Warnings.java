@@ -31,21 +31,21 @@ final class Warnings
         final Warnings warnings = new Warnings(runs);
         runs.stream().filter(LoadResult::isBroken).map((run) -> "A run failed: " + run.failure()).distinct()
             .forEach(warnings.sentences::add);
-        warnings.add((run) -> 100 * (1 - number(run, "/achievedRate") / number(run, "/targetRate")),
+        warnings.add((run) -> 100 * (1 - run.number("/achievedRate") / run.number("/targetRate")),
             MAX_MISSED_PERCENT, "The rate was missed by up to %.1f %%%s. Latencies include the wait of " +
             "the late messages, but not those that were never sent; lower the rate, or use max to find the highest.");
         warnings.add(Warnings::lagSeconds, 1,
             "Subscribers fell up to %.0f s of messages behind%s, so they do not sustain this rate.");
-        warnings.add((run) -> number(run, "/stolenCores"), MAX_WITHHELD_CORES,
+        warnings.add((run) -> run.number("/stolenCores"), MAX_WITHHELD_CORES,
             "The hypervisor withheld up to %.2f cores%s, which lengthens the tail; use a quieter machine.");
-        warnings.add((run) -> number(run, "/throttledCores"), 0,
+        warnings.add((run) -> run.number("/throttledCores"), 0,
             "A CPU quota withheld up to %.2f cores%s; raise or remove it.");
-        warnings.add((run) -> number(run, "/compilerCores"), MAX_COMPILER_CORES,
+        warnings.add((run) -> run.number("/compilerCores"), MAX_COMPILER_CORES,
             "The JIT compilers were still busy, with up to %.2f cores%s; lengthen the warm-up.");
         warnings.add(Warnings::hostPauseMs, MAX_HOST_PAUSE_MS,
             "A thread that only sleeps woke up to %.0f ms late at its p99.9%s, which explains much of the tail.");
         if (runs.stream().anyMatch((run) -> run.json().has("throughput") && run.json().has("latencyUs") &&
-            number(run, "/settings/window") > 1 && !run.json().at("/settings/synchronous").asBoolean(false)))
+            run.number("/settings/window") > 1 && !run.json().at("/settings/synchronous").asBoolean(false)))
         {
             warnings.sentences.add("At full load, latency is mostly the queue that window and maxLag allow. " +
                 "Compare latencies at a fixed rate.");
@@ -66,19 +66,14 @@ final class Warnings
     /** 0 if the pauses are short beside the tail. */
     private static double hostPauseMs(final LoadResult run)
     {
-        final double pauseUs = number(run, "/hostPauseUs/p999");
-        return 3 * pauseUs >= number(run, "/latencyUs/p999") ? pauseUs / 1_000 : 0;
+        final double pauseUs = run.number("/hostPauseUs/p999");
+        return 3 * pauseUs >= run.number("/latencyUs/p999") ? pauseUs / 1_000 : 0;
     }
 
     /** A late subscription is meant to lag. */
     private static double lagSeconds(final LoadResult run)
     {
         return run.json().has("backlog") ? 0 : run.json().path("timeline").valueStream()
-            .mapToDouble((interval) -> interval.path("lag").asDouble(0)).max().orElse(0) / number(run, "/achievedRate");
-    }
-
-    private static double number(final LoadResult run, final String pointer)
-    {
-        return run.json().at(pointer).asDouble(Double.NaN);
+            .mapToDouble((interval) -> interval.path("lag").asDouble(0)).max().orElse(0) / run.number("/achievedRate");
     }
 }

@@ -89,7 +89,7 @@ public final class LoadDescription
         {
             node.put("nameserver", settings.nameserver());
         }
-        else if (hasBrokerSettings(settings))
+        else if (!settings.workload().isEcho())
         {
             node.put("flush", settings.flush());
             if (null != settings.during())
@@ -100,11 +100,6 @@ public final class LoadDescription
             node.put("brokerGc", collector(settings));
         }
         return node;
-    }
-
-    private static boolean hasBrokerSettings(final LoadSettings settings)
-    {
-        return Workload.ECHO != settings.workload() && Workload.ECHO_THROUGHPUT != settings.workload();
     }
 
     private static String collector(final LoadSettings settings)

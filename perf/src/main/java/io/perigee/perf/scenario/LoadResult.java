@@ -41,6 +41,19 @@ public final class LoadResult
         return json;
     }
 
+    /** A figure as results have it. */
+    public static double round(final double value, final int decimals)
+    {
+        final double factor = Math.pow(10, decimals);
+        return Math.round(value * factor) / factor;
+    }
+
+    /** The figure at a pointer such as {@code /latencyUs/p50}; NaN if the run has not measured it. */
+    public double number(final String pointer)
+    {
+        return json.at(pointer).asDouble(Double.NaN);
+    }
+
     public LoadResult settings(final ObjectNode settings)
     {
         json.set("settings", settings);
@@ -50,7 +63,7 @@ public final class LoadResult
     public LoadResult rates(final long target, final double achieved)
     {
         json.put("targetRate", target);
-        json.put("achievedRate", round(achieved, 10.0));
+        json.put("achievedRate", round(achieved, 1));
         return this;
     }
 
@@ -78,27 +91,27 @@ public final class LoadResult
 
     public LoadResult maxLatenessUs(final double maxLatenessUs)
     {
-        json.put("maxLatenessUs", round(maxLatenessUs, 10.0));
+        json.put("maxLatenessUs", round(maxLatenessUs, 1));
         return this;
     }
 
     public LoadResult throughput(final double messagesPerSecond)
     {
-        json.put("throughput", round(messagesPerSecond, 10.0));
+        json.put("throughput", round(messagesPerSecond, 1));
         return this;
     }
 
     /** Set the processor time of the broker or peer for each message. */
     public LoadResult serverCpuUs(final double perMessage)
     {
-        json.put("serverCpuUs", round(perMessage, 1000.0));
+        json.put("serverCpuUs", round(perMessage, 3));
         return this;
     }
 
     /** Set the processor time of the process of publisher and subscribers for each message. */
     public LoadResult loadCpuUs(final double perMessage)
     {
-        json.put("loadCpuUs", round(perMessage, 1000.0));
+        json.put("loadCpuUs", round(perMessage, 3));
         return this;
     }
 
@@ -107,8 +120,8 @@ public final class LoadResult
     {
         if (writtenBytes > 0 && messages > 0)
         {
-            json.put("diskReadBytesPerMessage", round((double)readBytes / messages, 100.0));
-            json.put("diskWrittenBytesPerMessage", round((double)writtenBytes / messages, 100.0));
+            json.put("diskReadBytesPerMessage", round((double)readBytes / messages, 2));
+            json.put("diskWrittenBytesPerMessage", round((double)writtenBytes / messages, 2));
         }
         return this;
     }
@@ -116,29 +129,29 @@ public final class LoadResult
     /** Set the processor time of the broker during a silence, as a percentage of one core. */
     public LoadResult idleCpuPercent(final double percent)
     {
-        json.put("idleCpuPercent", round(percent, 100.0));
+        json.put("idleCpuPercent", round(percent, 2));
         return this;
     }
 
     /** Set the share of all messages of the run that subscribers have read directly, from 0 to 1. */
     public LoadResult directShare(final double share)
     {
-        json.put("directShare", round(share, 1000.0));
+        json.put("directShare", round(share, 3));
         return this;
     }
 
     /** Set the forces of the broker's log, and its growth. */
     public LoadResult log(final long forces, final long bytes, final long messages)
     {
-        json.put("forcesPerMessage", round((double)forces / messages, 1e6));
-        json.put("logBytesPerMessage", round((double)bytes / messages, 100.0));
+        json.put("forcesPerMessage", round((double)forces / messages, 6));
+        json.put("logBytesPerMessage", round((double)bytes / messages, 2));
         return this;
     }
 
     /** Set the processor time of the JIT compilers of load and servers, in cores. */
     public LoadResult compilerCores(final double cores)
     {
-        json.put("compilerCores", round(cores, 1000.0));
+        json.put("compilerCores", round(cores, 3));
         return this;
     }
 
@@ -146,7 +159,7 @@ public final class LoadResult
     public LoadResult catchUp(final long messages, final long elapsedNs)
     {
         json.put("backlog", messages);
-        json.put("catchUpRate", round(1e9 * messages / elapsedNs, 10.0));
+        json.put("catchUpRate", round(1e9 * messages / elapsedNs, 1));
         return this;
     }
 
@@ -218,11 +231,11 @@ public final class LoadResult
         final double seconds = elapsedNs / 1e9;
         if (!Double.isNaN(times.stolenSeconds()))
         {
-            json.put("stolenCores", round(times.stolenSeconds() / seconds, 1000.0));
+            json.put("stolenCores", round(times.stolenSeconds() / seconds, 3));
         }
         if (!Double.isNaN(times.throttledSeconds()))
         {
-            json.put("throttledCores", round(times.throttledSeconds() / seconds, 1000.0));
+            json.put("throttledCores", round(times.throttledSeconds() / seconds, 3));
         }
         return this;
     }
@@ -350,10 +363,5 @@ public final class LoadResult
             return RATE_MISSED + achieved + "/s instead of " + (long)target + "/s";
         }
         return "";
-    }
-
-    private static double round(final double value, final double factor)
-    {
-        return Math.round(value * factor) / factor;
     }
 }

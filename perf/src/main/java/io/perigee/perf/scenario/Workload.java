@@ -59,4 +59,10 @@ public enum Workload
     {
         return ACK == this;
     }
+
+    /** Whether raw Aeron takes the load, without a broker. */
+    public boolean isEcho()
+    {
+        return ECHO == this || ECHO_THROUGHPUT == this;
+    }
 }

@@ -1,0 +1,122 @@
+package io.perigee.perf;
+
+import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadResult;
+import tools.jackson.databind.JsonNode;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * Formats one run as a line of text.
+ */
+final class RunLine
+{
+    private static final double MICROS_PER_MILLI = 1_000;
+    private static final double MICROS_PER_SECOND = 1_000_000;
+
+    private RunLine()
+    {
+    }
+
+    static String of(final LoadResult result)
+    {
+        final JsonNode json = result.json();
+        final StringBuilder line = new StringBuilder();
+        if (json.has("achievedRate"))
+        {
+            line.append(number(json.path("achievedRate").asDouble())).append("/s  ");
+        }
+        if (json.has("throughput"))
+        {
+            line.append(number(json.path("throughput").asDouble())).append(" msg/s  ");
+        }
+        if (json.has("latencyUs"))
+        {
+            line.append(percentiles(json.path("latencyUs")));
+        }
+        if (json.has("lost"))
+        {
+            line.append("lost ").append(json.path("lost").asLong()).append("  ");
+        }
+        if (json.has("directShare"))
+        {
+            line.append(String.format(Locale.ROOT, "direct %.0f %%  ", 100 * json.path("directShare").asDouble()));
+        }
+        if (json.has("loadCpuUs"))
+        {
+            line.append(String.format(Locale.ROOT, "cpu/msg %sload %.3fus  ", !json.has("serverCpuUs") ? "" :
+                String.format(Locale.ROOT, "server %.3fus ", json.path("serverCpuUs").asDouble()),
+                json.path("loadCpuUs").asDouble()));
+        }
+        if (json.has("diskWrittenBytesPerMessage"))
+        {
+            line.append(String.format(Locale.ROOT, "disk/msg written %.1fB read %.1fB  ",
+                json.path("diskWrittenBytesPerMessage").asDouble(), json.path("diskReadBytesPerMessage").asDouble()));
+        }
+        if (json.has("hostPauseUs"))
+        {
+            line.append("host p99.9 ").append(micros(json.path("hostPauseUs").path("p999").asDouble())).append("  ");
+        }
+        line.append(withheld(List.of(result)));
+        if (result.isFailed())
+        {
+            line.append(result.isOnlyLate() ? "late: " : "FAILED: ").append(result.failure());
+        }
+        return line.toString().stripTrailing();
+    }
+
+    /** The line of a run that has searched for its highest rate. */
+    static String ofSearch(final LoadResult result)
+    {
+        return result.isBroken() ? "FAILED: " + result.failure() :
+            String.format(Locale.ROOT, "highest rate %,d/s  %d probes  %s",
+            result.highestRate(), result.steps().size(), withheld(result.steps())).stripTrailing();
+    }
+
+    /** @param latencies as a {@link LatencySummary} writes them. */
+    static String percentiles(final JsonNode latencies)
+    {
+        return LatencySummary.NAMES.stream()
+            .map((name) -> label(name) + " " + micros(latencies.path(name).asDouble()) + "  ")
+            .collect(Collectors.joining());
+    }
+
+    /** The name of a percentile for people. */
+    static String label(final String name)
+    {
+        return name.replaceFirst("p99(?=9)", "p99.");
+    }
+
+    /** A time with a suitable unit. */
+    private static String micros(final double micros)
+    {
+        if (micros < MICROS_PER_MILLI)
+        {
+            return String.format(Locale.ROOT, micros < 100 ? "%.1fus" : "%.0fus", micros);
+        }
+        return micros < MICROS_PER_SECOND ?
+            String.format(Locale.ROOT, "%.2fms", micros / MICROS_PER_MILLI) :
+            String.format(Locale.ROOT, "%.2fs", micros / MICROS_PER_SECOND);
+    }
+
+    /** A count with separators. */
+    private static String number(final double value)
+    {
+        return String.format(Locale.ROOT, value < 1_000_000 ? "%,.1f" : "%,.0f", value);
+    }
+
+    /** The mean of stolen and of throttled time, where the system reports them. */
+    private static String withheld(final List<LoadResult> steps)
+    {
+        final StringBuilder text = new StringBuilder();
+        for (final String kind : List.of("stolen", "throttled"))
+        {
+            steps.stream().map((step) -> step.json().path(kind + "Cores")).filter(JsonNode::isNumber)
+                .mapToDouble(JsonNode::asDouble).average()
+                .ifPresent((cores) -> text.append(String.format(Locale.ROOT, "%s %.2f cores  ", kind, cores)));
+        }
+        return text.toString();
+    }
+}
