@@ -1,18 +1,13 @@
 package io.perigee.perf;
 
-import io.perigee.perf.compare.Comparison;
 import io.perigee.perf.compare.Row;
 import io.perigee.perf.compare.Rows;
-import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.PeerJars;
 import io.perigee.testkit.process.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -51,15 +46,13 @@ final class CompareCommand implements Callable<Integer>
     @Mixin
     private PairedRuns runs;
 
-    @Spec
-    private CommandSpec spec;
-
-    private JvmFlags baselineFlags;
-
     @Override
     public Integer call()
     {
-        check();
+        runs.check();
+        runs.checkJar("--rocketmq-lib", rocketMqLib, PeerJars.ROCKETMQ);
+        runs.checkTime("--silence", silenceNs, TimeUnit.SECONDS.toMillis(1));
+
         final List<Row> table = Rows.read("compare",
             (side) -> PairedRuns.withJars(side.silenceNs() > 0 ? side.silenceNs(silenceNs) : side, rocketMqLib));
         final List<Row> chosen = null != names ? runs.named(table, names) :
@@ -68,44 +61,12 @@ final class CompareCommand implements Callable<Integer>
         {
             runs.defaultWarmup(RigOptions.ROCKETMQ_WARMUP_NS);
         }
-        final List<String> leftOut = chosen.stream()
-            .filter((row) -> null == baseline && row.needsBaseline()).map(Row::name).distinct().toList();
-        final String note = "the rows " + String.join(", ", leftOut) + " need --baseline DIR, an earlier release";
-        if (null != names && !leftOut.isEmpty())
-        {
-            throw runs.invalid(note);
-        }
-
-        final Comparison comparison = runs.measure(table,
-            chosen.stream().filter((row) -> !leftOut.contains(row.name()) && isPossible(row)).toList(),
-            "table.md", baselineFlags);
-
-        final PrintWriter out = spec.commandLine().getOut();
-        out.println(comparison.markdown());
-        out.println(runs.machine());
-        if (!leftOut.isEmpty())
-        {
-            out.println("Not measured: " + note + ".");
-        }
-        if (!chosen.stream().allMatch(this::isPossible))
-        {
-            out.println("Not measured: the rows with a delay need root.");
-        }
-        out.flush();
-        return comparison.isFailed() ? 1 : 0;
+        return runs.print(table, chosen, this::needs, "table.md", baseline);
     }
 
     /** A row that the user has named is tried, and fails with the reason. */
-    private boolean isPossible(final Row row)
+    private String needs(final Row row)
     {
-        return null != names || !row.subject().settings().isImpaired() || Shell.isRoot();
-    }
-
-    private void check()
-    {
-        runs.check();
-        runs.checkJar("--rocketmq-lib", rocketMqLib, PeerJars.ROCKETMQ);
-        runs.checkTime("--silence", silenceNs, TimeUnit.SECONDS.toMillis(1));
-        baselineFlags = runs.baselineFlags(baseline);
+        return null == names && row.subject().settings().isImpaired() && !Shell.isRoot() ? "root" : "";
     }
 }

@@ -25,6 +25,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -76,25 +78,32 @@ final class PairedRuns
     }
 
     /**
-     * Measure rows, and print their table.
+     * Measure rows, and print their table. A row that lacks something is left out, or refused if the user has named it.
      *
-     * @param names   of the rows; null for all that lack nothing.
-     * @param lacking what rows need and do not have, by their name.
+     * @param rows      of the table to measure.
+     * @param needs     gives what a row lacks besides the baseline; empty for nothing.
+     * @param tableFile name of the table's file in the output directory.
+     * @param baseline  null without one.
      * @return the exit code.
      */
     int print(
-        final List<Row> table, final List<String> names, final Map<String, String> lacking, final JvmFlags baseline)
+        final List<Row> table,
+        final List<Row> rows,
+        final Function<Row, String> needs,
+        final String tableFile,
+        final Path baseline)
     {
-        final List<String> notes = lacking.keySet().stream().filter((name) -> null == names || names.contains(name))
-            .sorted().map((name) -> "the row " + name + " needs " + lacking.get(name)).toList();
-        if (null != names && !notes.isEmpty())
+        final JvmFlags baselineFlags = baselineFlags(baseline);
+        final Map<String, List<Row>> rowsByNeed = rows.stream().collect(Collectors.groupingBy((row) ->
+            null == baseline && row.needsBaseline() ? "--baseline DIR, an earlier release" : needs.apply(row)));
+        final List<String> notes = rowsByNeed.keySet().stream().filter((need) -> !need.isEmpty()).sorted()
+            .map((need) -> "the rows " + names(rowsByNeed.get(need)) + " need " + need).toList();
+        if (spec.commandLine().getParseResult().hasMatchedOption("--rows") && !notes.isEmpty())
         {
             throw invalid(notes.get(0));
         }
+        final Comparison comparison = measure(table, rowsByNeed.getOrDefault("", List.of()), tableFile, baselineFlags);
 
-        final List<Row> rows = null != names ? named(table, names) :
-            table.stream().filter((row) -> !lacking.containsKey(row.name())).toList();
-        final Comparison comparison = measure(table, rows, spec.name() + ".md", baseline);
         final PrintWriter out = spec.commandLine().getOut();
         out.println(comparison.markdown());
         out.println(machine());
@@ -104,7 +113,7 @@ final class PairedRuns
     }
 
     /** Null without a baseline. */
-    JvmFlags baselineFlags(final Path baseline)
+    private JvmFlags baselineFlags(final Path baseline)
     {
         try
         {
@@ -167,8 +176,13 @@ final class PairedRuns
         }
     }
 
+    /** @param names null for all rows. */
     List<Row> named(final List<Row> table, final List<String> names)
     {
+        if (null == names)
+        {
+            return table;
+        }
         if (names.isEmpty())
         {
             throw invalid("--rows needs at least one name");
@@ -181,10 +195,14 @@ final class PairedRuns
         final List<Row> rows = table.stream().filter((row) -> row.name().equals(name)).toList();
         if (rows.isEmpty())
         {
-            throw invalid("--rows must be some of " +
-                String.join(", ", table.stream().map(Row::name).distinct().toList()) + ", not '" + name + "'");
+            throw invalid("--rows must be some of " + names(table) + ", not '" + name + "'");
         }
         return rows;
+    }
+
+    private static String names(final List<Row> rows)
+    {
+        return rows.stream().map(Row::name).distinct().collect(Collectors.joining(", "));
     }
 
     /** The jars of versions 0.1 and 0.2 have the same number, but those of the settings came with 0.2. */

@@ -8,7 +8,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 
 /**
@@ -46,7 +45,11 @@ final class StepsCommand implements Callable<Integer>
         runs.checkJar("--kafka-lib", kafkaLib, "kafka_2.13-4");
         final List<Row> table = Rows.read("steps",
             (side) -> Peer.KAFKA == side.peer() ? PairedRuns.withJars(side.warmupNs(kafkaWarmupNs), kafkaLib) : side);
-        return runs.print(table, names,
-            kafkaLib.isEmpty() && null == names ? Map.of("kafka", "--rows kafka, or --kafka-lib") : Map.of(), null);
+        return runs.print(table, runs.named(table, names), this::needs, "steps.md", null);
+    }
+
+    private String needs(final Row row)
+    {
+        return "kafka".equals(row.name()) && kafkaLib.isEmpty() && null == names ? "--rows kafka, or --kafka-lib" : "";
     }
 }

@@ -1,5 +1,6 @@
 package io.perigee.perf;
 
+import io.perigee.perf.compare.Row;
 import io.perigee.perf.compare.Rows;
 import io.perigee.testkit.process.Shell;
 import picocli.CommandLine.Command;
@@ -7,9 +8,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 
 /**
@@ -44,20 +43,20 @@ final class WatchCommand implements Callable<Integer>
     {
         runs.check();
         runs.checkJar("--nats-lib", natsLib, "jnats-2");
-        final Map<String, String> lacking = new HashMap<>();
-        if (null == baseline)
+        final List<Row> table = Rows.read("watch", (side) -> PairedRuns.withJars(side, natsLib));
+        return runs.print(table, runs.named(table, names), this::needs, "watch.md", baseline);
+    }
+
+    private String needs(final Row row)
+    {
+        if (!"watch-nats".equals(row.name()))
         {
-            lacking.put("watch-tags", "--baseline DIR, an earlier release");
+            return "";
         }
         if (!Shell.has(PeerRig.NATS_SERVER))
         {
-            lacking.put("watch-nats", PeerRig.NATS_SERVER + " on the PATH");
+            return PeerRig.NATS_SERVER + " on the PATH";
         }
-        else if (natsLib.isEmpty() && null == names)
-        {
-            lacking.put("watch-nats", "--rows watch-nats, or --nats-lib");
-        }
-        return runs.print(Rows.read("watch", (side) -> PairedRuns.withJars(side, natsLib)), names, lacking,
-            runs.baselineFlags(baseline));
+        return natsLib.isEmpty() && null == names ? "--rows watch-nats, or --nats-lib" : "";
     }
 }
