@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import static io.perigee.perf.scenario.LoadResult.round;
+
 /**
  * Reads the figures that a broker has about a measurement.
  */
@@ -66,7 +68,9 @@ final class BrokerFigures
         final long bytes = counter(BrokerCounters.TYPE_APPEND) - appendBefore;
         if (bytes > 0 && messages > 0)
         {
-            result.log(counter(BrokerCounters.TYPE_FORCES) - forcesBefore, bytes, messages);
+            final long forces = counter(BrokerCounters.TYPE_FORCES) - forcesBefore;
+            result.json().put("forcesPerMessage", round((double)forces / messages, 6))
+                .put("logBytesPerMessage", round((double)bytes / messages, 2));
         }
         if (null != admins)
         {

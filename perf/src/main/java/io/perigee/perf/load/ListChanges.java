@@ -121,7 +121,10 @@ final class ListChanges implements MessageHandler, SubscriptionListener
             timeRounds(admin, topicId, settings.warmupNs() / 2, pauseNs);
             timeRounds(admin, topicId, settings.durationNs(), pauseNs);
         }
-        result.watchTimes(LatencySummary.of(watchTimes), LatencySummary.of(requestTimes));
+        final LatencySummary watch = LatencySummary.of(watchTimes);
+        final LatencySummary request = LatencySummary.of(requestTimes);
+        result.latency(watch).json().put("roundTrips", watch.micros("p50") / request.micros("p50"))
+            .set("requestUs", request.toJson());
     }
 
     /** Each call is timed from its own start: on a schedule, a slow watch would lengthen the request after it. */
@@ -180,7 +183,8 @@ final class ListChanges implements MessageHandler, SubscriptionListener
             {
                 throw new RunException("the heap of the broker has not grown with the patterns");
             }
-            result.patternHeap(Market.KEYS, liveHeapBytes(opened) - emptyBytes, tenthBytes);
+            final double bytes = liveHeapBytes(opened) - emptyBytes;
+            result.json().put("heapBytesPerPattern", bytes / Market.KEYS).put("heapGrowth", bytes / tenthBytes);
         }
     }
 

@@ -28,6 +28,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import static io.perigee.perf.scenario.LoadResult.round;
+
 /**
  * The conductor of one run against one target. It connects the loops, warms up, waits until everything has arrived,
  * measures, and waits again; the same for each further step. All the time it measures pauses of the host.
@@ -120,8 +122,11 @@ final class LoadRun
         {
             results.get(0).conclude(search);
         }
-        return settings.has(LoadFlag.DIRECT) && null != subscriber ?
-            results.get(0).directShare(subscriber.directShare()) : results.get(0);
+        if (settings.has(LoadFlag.DIRECT) && null != subscriber)
+        {
+            results.get(0).json().put("directShare", round(subscriber.directShare(), 3));
+        }
+        return results.get(0);
     }
 
     private void connect()
@@ -237,8 +242,8 @@ final class LoadRun
             final long beginNs = System.nanoTime();
             final ProcessCosts before = ProcessCosts.of(settings.serverPids());
             awaitCondition(Deadline.after(half)::isOver);
-            result.idleCpuPercent(
-                100.0 * ProcessCosts.of(settings.serverPids()).since(before).cpuNs() / (System.nanoTime() - beginNs));
+            final long cpuNs = ProcessCosts.of(settings.serverPids()).since(before).cpuNs();
+            result.json().put("idleCpuPercent", round(100.0 * cpuNs / (System.nanoTime() - beginNs), 2));
         }
     }
 
@@ -269,11 +274,12 @@ final class LoadRun
             {
                 awaitCondition(() -> 1 == late.progress().get(Count.CONNECTED));
                 awaitArrival(() -> control.ofPublishers(Count.WANTED) - late.progress().get(Count.RECEIVED));
-                result.catchUp(backlog, 0 == late.catchUpNs() ? Long.MAX_VALUE : late.catchUpNs());
+                result.json().put("backlog", backlog)
+                    .put("catchUpRate", 0 == late.catchUpNs() ? 0 : round(1e9 * backlog / late.catchUpNs(), 1));
             }
             started.endInterval();
             measurement = null;
-            result.hostPause(LatencySummary.of(hostPause.histogram()));
+            result.json().set("hostPauseUs", LatencySummary.of(hostPause.histogram()).toJson());
             if (!settings.has(LoadFlag.WITHOUT_ALLOCATION))
             {
                 started.addAllocation(result, this::awaitBrokerAllocation);
@@ -286,7 +292,7 @@ final class LoadRun
         }
         if (slaveLags.getTotalCount() > 0)
         {
-            result.slaveLag(LatencySummary.of(slaveLags));
+            result.json().set("slaveLagUs", LatencySummary.of(slaveLags).toJson());
         }
     }
 

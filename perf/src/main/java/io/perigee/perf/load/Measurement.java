@@ -24,6 +24,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
+import static io.perigee.perf.scenario.LoadResult.round;
+
 /**
  * The figures of one step of a run: the counters at its start, its intervals, and the differences at its end.
  */
@@ -113,21 +115,34 @@ final class Measurement implements AutoCloseable
         final ProcessCosts servers = ProcessCosts.of(step.serverPids()).since(serversBefore);
         final ProcessCosts self = ProcessCosts.of(SELF).since(selfBefore);
         final long sent = sent();
-        result.withheld(CpuTimes.read().since(timesBefore), elapsedNs)
-            .disk(servers.readBytes(), servers.writtenBytes(), sent);
+        final ObjectNode json = result.json();
+        final CpuTimes withheld = CpuTimes.read().since(timesBefore);
+        if (!Double.isNaN(withheld.stolenSeconds()))
+        {
+            json.put("stolenCores", round(1e9 * withheld.stolenSeconds() / elapsedNs, 3));
+        }
+        if (!Double.isNaN(withheld.throttledSeconds()))
+        {
+            json.put("throttledCores", round(1e9 * withheld.throttledSeconds() / elapsedNs, 3));
+        }
+        if (servers.writtenBytes() > 0 && sent > 0)
+        {
+            json.put("diskReadBytesPerMessage", round((double)servers.readBytes() / sent, 2))
+                .put("diskWrittenBytesPerMessage", round((double)servers.writtenBytes() / sent, 2));
+        }
         if (step.has(LoadFlag.DETAILED))
         {
-            result.compilerCores(Math.max(0, compilerNs() - compilerBeforeNs) / (double)elapsedNs);
+            json.put("compilerCores", round(Math.max(0, compilerNs() - compilerBeforeNs) / (double)elapsedNs, 3));
         }
         // The costs of a backlog belong to no sent message, and those of other hosts are unknown.
         final boolean areCostsOfSent = sent > 0 && 0 == step.get(LoadCount.LATE_SUBSCRIBERS);
         if (servers.cpuNs() > 0 && areCostsOfSent)
         {
-            result.serverCpuUs(servers.cpuNs() / NANOS_PER_MICRO / sent);
+            json.put("serverCpuUs", round(servers.cpuNs() / NANOS_PER_MICRO / sent, 3));
         }
         if (self.cpuNs() > 0 && areCostsOfSent && !step.hasSeveralHosts())
         {
-            result.loadCpuUs(self.cpuNs() / NANOS_PER_MICRO / sent);
+            json.put("loadCpuUs", round(self.cpuNs() / NANOS_PER_MICRO / sent, 3));
         }
         if (!step.isOpenLoop())
         {
@@ -136,8 +151,8 @@ final class Measurement implements AutoCloseable
         else if (0 == step.silenceNs())
         {
             // The single message after a silence has no rate.
-            result.rates(step.rate(), control.ofPublishers(Count.MILLI_RATE) / 1_000.0)
-                .maxLatenessUs(control.ofPublishers(Count.MAX_LATENESS_NS) / NANOS_PER_MICRO);
+            result.rates(step.rate(), control.ofPublishers(Count.MILLI_RATE) / 1_000.0);
+            json.put("maxLatenessUs", round(control.ofPublishers(Count.MAX_LATENESS_NS) / NANOS_PER_MICRO, 1));
         }
     }
 

@@ -83,7 +83,7 @@ final class WatchTarget extends PerigeeTarget
         {
             throw new RunException("the broker reports only " + sent + " of " + wanted + " messages as sent");
         }
-        result.unwanted(sent - wanted);
+        result.json().put("unwanted", sent - wanted);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.perigee.perf.scenario;
 
-import io.perigee.transport.host.CpuTimes;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -10,7 +9,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * The result of one run. The load process writes it as JSON.
+ * The result of one run. The load process writes it as JSON. This class sets the figures that decide whether a run
+ * counts; the classes that measure further ones add them to the JSON.
  */
 public final class LoadResult
 {
@@ -89,100 +89,9 @@ public final class LoadResult
         return this;
     }
 
-    public LoadResult maxLatenessUs(final double maxLatenessUs)
-    {
-        json.put("maxLatenessUs", round(maxLatenessUs, 1));
-        return this;
-    }
-
     public LoadResult throughput(final double messagesPerSecond)
     {
         json.put("throughput", round(messagesPerSecond, 1));
-        return this;
-    }
-
-    /** Set the processor time of the broker or peer for each message. */
-    public LoadResult serverCpuUs(final double perMessage)
-    {
-        json.put("serverCpuUs", round(perMessage, 3));
-        return this;
-    }
-
-    /** Set the processor time of the process of publisher and subscribers for each message. */
-    public LoadResult loadCpuUs(final double perMessage)
-    {
-        json.put("loadCpuUs", round(perMessage, 3));
-        return this;
-    }
-
-    /** Set the bytes that the servers have read from the disk and written to it, if they have written any. */
-    public LoadResult disk(final long readBytes, final long writtenBytes, final long messages)
-    {
-        if (writtenBytes > 0 && messages > 0)
-        {
-            json.put("diskReadBytesPerMessage", round((double)readBytes / messages, 2));
-            json.put("diskWrittenBytesPerMessage", round((double)writtenBytes / messages, 2));
-        }
-        return this;
-    }
-
-    /** Set the processor time of the broker during a silence, as a percentage of one core. */
-    public LoadResult idleCpuPercent(final double percent)
-    {
-        json.put("idleCpuPercent", round(percent, 2));
-        return this;
-    }
-
-    /** Set the share of all messages of the run that subscribers have read directly, from 0 to 1. */
-    public LoadResult directShare(final double share)
-    {
-        json.put("directShare", round(share, 3));
-        return this;
-    }
-
-    /** Set the forces of the broker's log, and its growth. */
-    public LoadResult log(final long forces, final long bytes, final long messages)
-    {
-        json.put("forcesPerMessage", round((double)forces / messages, 6));
-        json.put("logBytesPerMessage", round((double)bytes / messages, 2));
-        return this;
-    }
-
-    /** Set the processor time of the JIT compilers of load and servers, in cores. */
-    public LoadResult compilerCores(final double cores)
-    {
-        json.put("compilerCores", round(cores, 3));
-        return this;
-    }
-
-    /** Set the rate at which each late subscription has read its backlog. */
-    public LoadResult catchUp(final long messages, final long elapsedNs)
-    {
-        json.put("backlog", messages);
-        json.put("catchUpRate", round(1e9 * messages / elapsedNs, 1));
-        return this;
-    }
-
-    /** Set the number of messages of the whole run that the broker has sent, and no handler has received. */
-    public LoadResult unwanted(final long messages)
-    {
-        json.put("unwanted", messages);
-        return this;
-    }
-
-    /** Set the times from {@code watch} to the value, and those of a request. */
-    public LoadResult watchTimes(final LatencySummary watch, final LatencySummary request)
-    {
-        json.set("requestUs", request.toJson());
-        json.put("roundTrips", watch.micros("p50") / request.micros("p50"));
-        return latency(watch);
-    }
-
-    /** Set the heap that the broker needs for some patterns, and for a tenth of them. */
-    public LoadResult patternHeap(final int patterns, final long bytes, final long tenthBytes)
-    {
-        json.put("heapBytesPerPattern", (double)bytes / patterns);
-        json.put("heapGrowth", (double)bytes / tenthBytes);
         return this;
     }
 
@@ -223,33 +132,6 @@ public final class LoadResult
     public long highestRate()
     {
         return json.path("highestRate").asLong();
-    }
-
-    /** Set the stolen and the throttled time of the measurement, in cores, as far as they are known. */
-    public LoadResult withheld(final CpuTimes times, final long elapsedNs)
-    {
-        final double seconds = elapsedNs / 1e9;
-        if (!Double.isNaN(times.stolenSeconds()))
-        {
-            json.put("stolenCores", round(times.stolenSeconds() / seconds, 3));
-        }
-        if (!Double.isNaN(times.throttledSeconds()))
-        {
-            json.put("throttledCores", round(times.throttledSeconds() / seconds, 3));
-        }
-        return this;
-    }
-
-    public LoadResult slaveLag(final LatencySummary lag)
-    {
-        json.set("slaveLagUs", lag.toJson());
-        return this;
-    }
-
-    public LoadResult hostPause(final LatencySummary pause)
-    {
-        json.set("hostPauseUs", pause.toJson());
-        return this;
     }
 
     /**

@@ -148,8 +148,8 @@ class ComparisonTest
             .throughput(1e6 * (isArchive ? 2 : runs.size()))
             .latency(new LatencySummary(Map.of("p50", step.rate() / (isArchive ? 500.0 : 1000.0),
             "p99", isArchive ? 1000.0 : 2000.0, "p999", 3000.0, "max", 4000.0)))
-            .idleCpuPercent(6)
             .judge(isArchive ? archiveFailure : "")).toList();
+        steps.forEach((step) -> step.json().put("idleCpuPercent", 6));
         steps.stream().skip(1).forEach(steps.get(0)::addStep);
         return steps.get(0);
     }

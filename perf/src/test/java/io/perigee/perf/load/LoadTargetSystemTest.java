@@ -181,6 +181,7 @@ class LoadTargetSystemTest
             assertEquals(keys.contains("backlog"), result.json().path("catchUpRate").asDouble(0) > 0);
             assertEquals("async", result.json().path("brokerFlush").asString());
             assertTrue(result.json().at("/ackLatencyUs/p50").asDouble() > 0);
+            assertTrue(result.json().path("hostPauseUs").has("p999"));
             assertNothingIsLeft(broker, server);
         }
     }

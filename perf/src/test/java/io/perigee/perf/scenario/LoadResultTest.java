@@ -70,7 +70,6 @@ class LoadResultTest
         growth.put("publisher", new AllocationSnapshot(Map.of("perf-publisher", 0L)));
         final LoadResult result = passing()
             .latency(LatencySummary.of(histogram))
-            .hostPause(LatencySummary.of(histogram))
             .allocation(1_000_000, growth)
             .judge();
 
@@ -83,7 +82,6 @@ class LoadResultTest
         assertEquals(0.01, json.path("allocatedBytesPerMessage").path("broker").asDouble());
         assertEquals(0.0, json.path("allocatedBytesPerMessage").path("publisher").asDouble());
         assertTrue(json.path("allocatedBytesByThread").path("broker").has("hot"));
-        assertTrue(json.path("hostPauseUs").has("p999"));
     }
 
     @Test
