@@ -28,13 +28,12 @@ import java.util.List;
  * {@link LoadFlag#LIVE} it reads the recorded stream itself, up to the recorded position, and the publisher
  * waits for it.
  */
-final class ArchiveTarget implements LoadTarget
+final class ArchiveTarget extends LoadTarget
 {
     private static final int MIN_TERM_LENGTH = 1024 * 1024;
     /** Aeron's default over IPC. */
     private static final int MAX_TERM_LENGTH = 64 * 1024 * 1024;
 
-    private final LoadSettings settings;
     private final ArchiveServer server;
     private final MediaDriver driver;
     private final Aeron controlAeron;
@@ -45,7 +44,7 @@ final class ArchiveTarget implements LoadTarget
 
     ArchiveTarget(final LoadSettings settings)
     {
-        this.settings = settings;
+        super(settings);
         server = settings.isSingleJvm() ? new ArchiveServer(settings) : null;
         controlAeron = RawAeron.connect(settings.aeronDirectory());
         // A client of Perigee over UDP has a driver of its own, too.

@@ -38,8 +38,8 @@ final class ClassicTarget extends PerigeeTarget
     /** A full window can wait longer than the default while the code is cold. */
     private static final int SEND_TIMEOUT_MS = 20_000;
 
-    private final String[] topics = IntStream.range(0, traffic().topics()).mapToObj(this::topic).toArray(String[]::new);
-    private final boolean isSynchronous = settings().has(LoadFlag.SYNCHRONOUS);
+    private final String[] topics = IntStream.range(0, traffic.topics()).mapToObj(this::topic).toArray(String[]::new);
+    private final boolean isSynchronous = settings.has(LoadFlag.SYNCHRONOUS);
 
     ClassicTarget(final LoadSettings settings)
     {
@@ -61,8 +61,8 @@ final class ClassicTarget extends PerigeeTarget
         configure(producer);
         producer.setSendMsgTimeout(SEND_TIMEOUT_MS);
         producer.setBackPressureForAsyncSendNum(
-            Math.max(settings().window(), producer.getBackPressureForAsyncSendNum()));
-        if (settings().has(LoadFlag.POLLING))
+            Math.max(settings.window(), producer.getBackPressureForAsyncSendNum()));
+        if (settings.has(LoadFlag.POLLING))
         {
             producer.setCallbackOnPollingThread(true);
         }
@@ -85,13 +85,13 @@ final class ClassicTarget extends PerigeeTarget
     public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
         final ThreadedSubscriber subscriber = new ThreadedSubscriber(handler);
-        final int members = settings().get(LoadCount.CONSUMERS);
+        final int members = settings.get(LoadCount.CONSUMERS);
         return subscriber.open(topics.length, members, (topic, member) ->
         {
             final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(topics[topic] + "-group-" + index);
             configure(consumer);
             consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
-            if (settings().has(LoadFlag.POLLING))
+            if (settings.has(LoadFlag.POLLING))
             {
                 consumer.setListenerOnPollingThread(true);
             }
@@ -105,7 +105,7 @@ final class ClassicTarget extends PerigeeTarget
             {
                 for (final MessageExt message : messages)
                 {
-                    subscriber.deliver(topic * traffic().queues() + message.getQueueId(), message.getBody());
+                    subscriber.deliver(topic * traffic.queues() + message.getQueueId(), message.getBody());
                 }
                 return ConsumeOrderlyStatus.SUCCESS;
             });
@@ -117,15 +117,15 @@ final class ClassicTarget extends PerigeeTarget
     @Override
     public boolean needsCores()
     {
-        return settings().get(LoadCount.THREADS) > 1;
+        return settings.get(LoadCount.THREADS) > 1;
     }
 
     private void configure(final ClientConfig client)
     {
-        client.setNamesrvAddr(settings().nameserver());
-        if (settings().has(LoadFlag.SECURE))
+        client.setNamesrvAddr(settings.nameserver());
+        if (settings.has(LoadFlag.SECURE))
         {
-            client.setCredentials(Path.of(settings().credentials()));
+            client.setCredentials(Path.of(settings.credentials()));
         }
     }
 
@@ -142,7 +142,6 @@ final class ClassicTarget extends PerigeeTarget
         @Override
         void send(final long sequence, final byte[] body, final long stampNs) throws Exception
         {
-            final Traffic traffic = traffic();
             final Message message = new Message(topics[traffic.topic(sequence)], body);
             if (traffic.tags() > 0)
             {

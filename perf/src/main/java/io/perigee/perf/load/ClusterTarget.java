@@ -19,16 +19,15 @@ import java.util.concurrent.TimeUnit;
  * A client of Aeron Cluster over UDP. A message is acknowledged when the service has answered it. The thread of the
  * publisher runs the media driver too.
  */
-final class ClusterTarget implements LoadTarget
+final class ClusterTarget extends LoadTarget
 {
     private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
 
-    private final LoadSettings settings;
     private final MediaDriver driver;
 
     ClusterTarget(final LoadSettings settings)
     {
-        this.settings = settings;
+        super(settings);
         ClusterChannels.preTouchBuffers();
         driver = MediaDriver.launch(
             RawAeron.driverContext(settings.aeronDirectory(), settings.idle()).threadingMode(ThreadingMode.INVOKER));

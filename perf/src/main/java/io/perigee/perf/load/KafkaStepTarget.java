@@ -22,12 +22,10 @@ final class KafkaStepTarget extends KafkaTarget
 
     private final KafkaProducer<byte[], byte[]> transactions;
     private final KafkaConsumer<byte[], byte[]> inputs;
-    private final Traffic traffic;
 
     KafkaStepTarget(final LoadSettings settings)
     {
         super(settings);
-        traffic = new Traffic(settings);
         createTopics(OUTPUTS.toArray(String[]::new));
         transactions = newProducer(Map.of("linger.ms", 0, "transactional.id", "perf"));
         transactions.initTransactions();

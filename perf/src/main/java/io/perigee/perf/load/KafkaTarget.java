@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /**
  * Kafka through its Java client. Each consumer has a thread, and partitions that are assigned without a group.
  */
-class KafkaTarget implements LoadTarget
+class KafkaTarget extends LoadTarget
 {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
     /** At a rate a message does not wait for others. At full load, large batches are faster. */
@@ -36,14 +36,11 @@ class KafkaTarget implements LoadTarget
     private static final int MAX_RECORD_LENGTH = 8 * 1024 * 1024;
     private static final int BUFFER_LENGTH = 256 * 1024 * 1024;
 
-    private final LoadSettings settings;
-    private final Traffic traffic;
     private final String[] topics;
 
     KafkaTarget(final LoadSettings settings)
     {
-        this.settings = settings;
-        traffic = new Traffic(settings);
+        super(settings);
         topics = IntStream.range(0, traffic.topics()).mapToObj((i) -> "perf-" + i).toArray(String[]::new);
         createTopics(topics);
     }
@@ -99,11 +96,6 @@ class KafkaTarget implements LoadTarget
     public boolean needsCores()
     {
         return true;
-    }
-
-    @Override
-    public void close()
-    {
     }
 
     final String topic()

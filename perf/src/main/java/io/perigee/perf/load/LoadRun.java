@@ -142,14 +142,13 @@ final class LoadRun
             ThreadPlacement.layout(CoreLayout.AUTO);
         }
         Measurement.prepare();
-        final Traffic traffic = new Traffic(settings);
         if (settings.workload().isReceiving())
         {
-            addSubscribers(traffic);
+            addSubscribers();
         }
         if (null == hosts || hosts.publisherIndex() >= 0)
         {
-            addPublishers(traffic, null == hosts ? 0 : hosts.publisherIndex());
+            addPublishers(null == hosts ? 0 : hosts.publisherIndex());
         }
         if (null != hosts)
         {
@@ -165,32 +164,32 @@ final class LoadRun
         awaitConnected(() -> 1 == control.ofPublishers(Count.CONNECTED), "publishers");
     }
 
-    private void addSubscribers(final Traffic traffic)
+    private void addSubscribers()
     {
         final int liveCount = settings.subscribers() - settings.get(LoadCount.LATE_SUBSCRIBERS);
         final int[] live = IntStream.range(0, liveCount).filter((i) -> null == hosts || hosts.hasSubscription(i))
             .toArray();
         if (live.length > 0)
         {
-            subscriber = new SubscriberLoop(live, settings, traffic, target, control,
+            subscriber = new SubscriberLoop(live, settings, target, control,
                 settings.get(LoadText.ROLE).isEmpty() ? this::record : hosts::echo);
             control.addSubscriber(subscriber.progress());
         }
         if (liveCount < settings.subscribers())
         {
-            late = new SubscriberLoop(IntStream.range(liveCount, settings.subscribers()).toArray(), settings, traffic,
+            late = new SubscriberLoop(IntStream.range(liveCount, settings.subscribers()).toArray(), settings,
                 target, control, this::recordLate);
         }
     }
 
-    private void addPublishers(final Traffic traffic, final int host)
+    private void addPublishers(final int host)
     {
         LatencyRecorder acks = settings.has(LoadFlag.DETAILED) ? ackRecorder : null;
         acks = settings.workload().isTimedByAcks() ? recorder : acks;
         final int count = settings.get(LoadCount.THREADS);
         for (int i = 0; i < count; i++)
         {
-            publishers.add(new PublisherLoop(host * count + i, settings, traffic, target, control, recorder, acks));
+            publishers.add(new PublisherLoop(host * count + i, settings, target, control, recorder, acks));
         }
     }
 

@@ -28,14 +28,12 @@ import java.util.stream.IntStream;
  * than filtered consumers of one stream. The consumers are the cheapest kind: pushed, in memory, without
  * acknowledgements, on one connection. Only those that start late have flow control.
  */
-final class NatsTarget implements LoadTarget
+final class NatsTarget extends LoadTarget
 {
     private static final String ACKS = "acks";
     private static final Duration HEARTBEAT = Duration.ofSeconds(5);
 
     private final AtomicInteger producerCount = new AtomicInteger();
-    private final LoadSettings settings;
-    private final Traffic traffic;
     private final boolean isMarket;
     private final int streams;
     private final int members;
@@ -44,8 +42,7 @@ final class NatsTarget implements LoadTarget
 
     NatsTarget(final LoadSettings settings)
     {
-        this.settings = settings;
-        traffic = new Traffic(settings);
+        super(settings);
         isMarket = UseCase.PUB_SUB != settings.useCase();
         streams = isMarket ? Market.VENUES : traffic.topics();
         members = Math.min(settings.get(LoadCount.CONSUMERS), traffic.queues());

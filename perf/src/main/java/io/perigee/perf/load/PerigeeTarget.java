@@ -46,7 +46,7 @@ import static io.perigee.transport.aeron.driver.MediaDriverContext.IDLE_STRATEGY
  * the run names an idle strategy or needs a wider window. Subscribers have no group. Subclasses have the classic API,
  * and the use cases beyond publishing and subscribing.
  */
-class PerigeeTarget implements LoadTarget
+class PerigeeTarget extends LoadTarget
 {
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
     static final int QUEUE_ID = 0;
@@ -54,8 +54,6 @@ class PerigeeTarget implements LoadTarget
     private static final Duration DELETE_TIMEOUT = Duration.ofSeconds(3);
     private static final int MORE_TOPICS = 10_000;
 
-    private final LoadSettings settings;
-    private final Traffic traffic;
     private final PerigeeServer server;
     private final PerigeeClient client;
     private final String topic;
@@ -66,8 +64,7 @@ class PerigeeTarget implements LoadTarget
 
     PerigeeTarget(final LoadSettings settings)
     {
-        this.settings = settings;
-        traffic = new Traffic(settings);
+        super(settings);
         topic = !settings.get(LoadText.TOPIC).isEmpty() ? settings.get(LoadText.TOPIC) :
             "perf-" + ProcessHandle.current().pid() + "-" + Long.toString(System.currentTimeMillis(), 36);
         server = settings.isSingleJvm() ? EmbeddedServer.launch(settings) : null;
@@ -239,16 +236,6 @@ class PerigeeTarget implements LoadTarget
     public void close()
     {
         release();
-    }
-
-    final LoadSettings settings()
-    {
-        return settings;
-    }
-
-    final Traffic traffic()
-    {
-        return traffic;
     }
 
     /** The first topic. The names of all other topics and groups of the run contain its name. */

@@ -31,13 +31,12 @@ final class Producer implements AckListener, AutoCloseable
      */
     Producer(
         final int index,
-        final Traffic traffic,
         final UnsafeBuffer bodies,
         final int maxWindow,
         final LatencyRecorder ackRecorder,
         final LoadTarget target)
     {
-        this.traffic = traffic;
+        traffic = target.traffic;
         this.bodies = bodies;
         this.ackRecorder = ackRecorder;
         firstSequence = Traffic.firstSequence(index);

@@ -87,7 +87,6 @@ final class PublisherLoop implements Runnable
     PublisherLoop(
         final int index,
         final LoadSettings settings,
-        final Traffic traffic,
         final LoadTarget target,
         final LoadControl control,
         final LatencyRecorder recorder,
@@ -95,7 +94,7 @@ final class PublisherLoop implements Runnable
     {
         this.index = index;
         this.settings = settings;
-        this.traffic = traffic;
+        traffic = target.traffic;
         this.target = target;
         this.control = control;
         this.recorder = recorder;
@@ -161,7 +160,7 @@ final class PublisherLoop implements Runnable
         for (int i = 0; i < producers.length && control.isRunning(); i++)
         {
             producers[i] = new Producer(
-                first + i * threads, traffic, bodies, Math.max(windowOf(settings), QUICK_WINDOW), ackRecorder, target);
+                first + i * threads, bodies, Math.max(windowOf(settings), QUICK_WINDOW), ackRecorder, target);
             Arrays.stream(producers, 0, i).forEach(Producer::poll);
         }
         if (settings.has(LoadFlag.PLACED))

@@ -18,9 +18,8 @@ import java.util.function.LongSupplier;
 /**
  * The near end of the raw echo. A message that has come back counts as acknowledged.
  */
-final class RawEchoTarget implements LoadTarget
+final class RawEchoTarget extends LoadTarget
 {
-    private final LoadSettings settings;
     private final LoadControl control;
     private final RawEcho echo;
     private final MediaDriver driver;
@@ -28,7 +27,7 @@ final class RawEchoTarget implements LoadTarget
 
     RawEchoTarget(final LoadSettings settings, final LoadControl control)
     {
-        this.settings = settings;
+        super(settings);
         this.control = control;
         echo = settings.isSingleJvm() ? new RawEcho(settings) : null;
         if (Carrier.UDP == settings.carrier() && !settings.isSingleJvm())

@@ -31,14 +31,12 @@ import java.util.stream.IntStream;
  * Apache's client, against the gateway or RocketMQ: asynchronous sends, and push consumers with concurrent listeners.
  * It mirrors {@link ClassicTarget}, whose types have the same names in other packages.
  */
-final class RocketMqTarget implements LoadTarget
+final class RocketMqTarget extends LoadTarget
 {
     private static final MessageQueueSelector BY_INDEX = (queues, message, index) -> queues.get((Integer)index);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final AtomicInteger producerCount = new AtomicInteger();
-    private final LoadSettings settings;
-    private final Traffic traffic;
     private final String[] topics;
     private final boolean isTuned;
     private final boolean isSynchronous;
@@ -46,8 +44,7 @@ final class RocketMqTarget implements LoadTarget
     @SuppressWarnings("deprecation")
     RocketMqTarget(final LoadSettings settings)
     {
-        this.settings = settings;
-        traffic = new Traffic(settings);
+        super(settings);
         topics = IntStream.range(0, traffic.topics()).mapToObj((i) -> "perf-" + i).toArray(String[]::new);
         isTuned = !settings.has(LoadFlag.CLIENT_DEFAULTS);
         isSynchronous = settings.has(LoadFlag.SYNCHRONOUS);
@@ -111,11 +108,6 @@ final class RocketMqTarget implements LoadTarget
     public boolean needsCores()
     {
         return true;
-    }
-
-    @Override
-    public void close()
-    {
     }
 
     private DefaultMQProducer startProducer(final String... awaitedTopics)

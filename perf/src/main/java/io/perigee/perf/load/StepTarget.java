@@ -33,7 +33,7 @@ final class StepTarget extends PerigeeTarget
     @Override
     public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
-        return new OutputReader(Peer.PLAIN == settings().peer() ? new PlainStage() : new StepStage(), handler);
+        return new OutputReader(Peer.PLAIN == settings.peer() ? new PlainStage() : new StepStage(), handler);
     }
 
     private interface Stage extends AutoCloseable
@@ -132,7 +132,7 @@ final class StepTarget extends PerigeeTarget
         private final int firstId;
         OutputReader(final Stage stage, final LoadHandler handler)
         {
-            pairs = new OutputPairs(traffic(), handler);
+            pairs = new OutputPairs(traffic, handler);
             this.stage = stage;
             outputs.awaitConnected(CONNECT_TIMEOUT);
             firstId = outputs.topicId(firstName);

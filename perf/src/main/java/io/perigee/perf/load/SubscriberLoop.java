@@ -47,7 +47,6 @@ final class SubscriberLoop implements Runnable
     SubscriberLoop(
         final int[] indexes,
         final LoadSettings settings,
-        final Traffic traffic,
         final LoadTarget target,
         final LoadControl control,
         final LongConsumer onTimed)
@@ -60,7 +59,7 @@ final class SubscriberLoop implements Runnable
         isPlaced = settings.has(LoadFlag.PLACED) && !settings.isClassic();
         subscribers = new LoadSubscriber[indexes.length];
         checks = new MessageCheck[indexes.length];
-        Arrays.setAll(checks, (i) -> new MessageCheck(settings, traffic, onTimed));
+        Arrays.setAll(checks, (i) -> new MessageCheck(settings, target.traffic, onTimed));
     }
 
     @Override

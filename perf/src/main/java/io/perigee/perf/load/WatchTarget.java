@@ -44,14 +44,12 @@ final class WatchTarget extends PerigeeTarget
         throw new RunException("a subscriber has received a message that it did not select: " + message);
     };
 
-    private final LoadSettings settings;
     /** Of the many subscribers. */
     private final PerigeeClient crowd;
 
     WatchTarget(final LoadSettings settings)
     {
         super(settings);
-        this.settings = settings;
         final AeronClientContext aeron = new AeronClientContext().set(AeronClientContext.CHANNEL,
             Carrier.UDP == settings.carrier() ? ChannelPreference.UDP : ChannelPreference.IPC);
         crowd = !settings.has(LoadFlag.SHARED_LINKS) ? client() : PerigeeClient.connect(new ClientContext()

@@ -75,8 +75,8 @@ final class WorkloadRules
         final int watchers = load.get(WATCHED_KEYS) > 0 ? load.get(CONSUMERS) : 1;
         require(queues * producers * load.subscribers() * watchers <= MAX_STREAMS,
             "has more than %,d pairs of a producer and a subscribed queue: lower one of them", MAX_STREAMS);
-        // Each thread has a copy, and so have the check and the target.
-        final long payloadBytes = (load.get(THREADS) + 2L) * load.get(LoadCount.PAYLOADS) * Sizes.of(load).max();
+        // Each thread has a copy of the payloads.
+        final long payloadBytes = (load.get(THREADS) + 1L) * load.get(LoadCount.PAYLOADS) * Sizes.of(load).max();
         require(payloadBytes <= 4L * MAX_PAYLOAD_BYTES,
             "needs more than 512 MiB for its payloads: lower randomizedPayloadPoolSize");
     }

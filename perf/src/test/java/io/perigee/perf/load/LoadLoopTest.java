@@ -108,14 +108,19 @@ class LoadLoopTest
 
     private void run(final LoadSettings load)
     {
-        new PublisherLoop(0, load, new Traffic(load), new PromptTarget(), control, recorder, recorder).run();
+        new PublisherLoop(0, load, new PromptTarget(load), control, recorder, recorder).run();
         recorder.takeInterval();
         assertNull(control.failure());
     }
 
     /** Acknowledges at once and advances the phases. */
-    private final class PromptTarget implements LoadTarget
+    private final class PromptTarget extends LoadTarget
     {
+        PromptTarget(final LoadSettings load)
+        {
+            super(load);
+        }
+
         @Override
         public LoadPublisher newPublisher(final AckListener ackListener)
         {
