@@ -167,20 +167,17 @@ final class RocketMqTarget extends LoadTarget
         @Override
         void send(final long sequence, final byte[] body, final long stampNs) throws Exception
         {
-            final Message message = new Message(topics[traffic.topic(sequence)], body);
-            if (traffic.tags() > 0)
-            {
-                message.setTags(Traffic.tagText(traffic.tag(sequence)));
-            }
+            final Message message = new Message(
+                topics[traffic.topic(sequence)], traffic.tagOrEmpty(sequence), traffic.keyOrEmpty(sequence), body);
             final Answer answer = new Answer(this, stampNs);
-            if (traffic.hasKeys())
+            if (isSynchronous)
             {
-                message.setKeys(Traffic.keyText(traffic.key(sequence)));
-                send(message, traffic.queue(sequence), answer);
+                answer.onSuccess(traffic.hasKeys() ?
+                    producer.send(message, BY_INDEX, traffic.queue(sequence)) : producer.send(message));
             }
-            else if (isSynchronous)
+            else if (traffic.hasKeys())
             {
-                answer.onSuccess(producer.send(message));
+                producer.send(message, BY_INDEX, traffic.queue(sequence), answer);
             }
             else
             {
@@ -192,18 +189,6 @@ final class RocketMqTarget extends LoadTarget
         public void close()
         {
             producer.shutdown();
-        }
-
-        private void send(final Message message, final int queue, final Answer answer) throws Exception
-        {
-            if (isSynchronous)
-            {
-                answer.onSuccess(producer.send(message, BY_INDEX, queue));
-            }
-            else
-            {
-                producer.send(message, BY_INDEX, queue, answer);
-            }
         }
     }
 

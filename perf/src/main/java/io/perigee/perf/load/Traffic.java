@@ -141,6 +141,16 @@ final class Traffic
         return (int)((hash(sequence) >>> 16 & 0xFFFF) * tags >>> 16);
     }
 
+    String keyOrEmpty(final long sequence)
+    {
+        return hasKeys() ? keyText(key(sequence)) : "";
+    }
+
+    String tagOrEmpty(final long sequence)
+    {
+        return tags > 0 ? tagText(tag(sequence)) : "";
+    }
+
     int length(final long sequence)
     {
         return 1 == lengths.length ? maxLength : lengths[(int)(hash(sequence) >>> 32) & lengths.length - 1];
