@@ -1,9 +1,10 @@
 package io.perigee.perf;
 
-import io.perigee.perf.scenario.LoadResult;
+import io.perigee.client.Requester;
+import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Spread;
 import io.perigee.perf.scenario.UseCase;
-import io.perigee.testkit.process.RunException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -60,36 +61,20 @@ final class RequestCommand implements Callable<Integer>
                 "--runs and --rate must be at least 1, and --size " + Long.BYTES + " to " + MAX_SIZE_BYTES);
         }
 
-        final RunSeries series =
-            options.measure(UseCase.REQUESTS, runs, (load) -> load.rate(rate).sizeBytes((int)sizeBytes));
-        for (final LoadResult result : series.passed())
-        {
-            if (!result.json().path("replies").equals(result.json().path("requests")) ||
-                result.json().path("failures").asLong() > 0)
-            {
-                throw new RunException("not every request has had a reply: " + result.json());
-            }
-        }
-        return report(series);
-    }
+        final int bodyLength = (int)Math.max(sizeBytes, LoadSettings.MIN_SIZE_BYTES);
+        final RunSeries series = options.measure(UseCase.REQUESTS, runs, (load) -> load.rate(rate).sizeBytes(bodyLength)
+            .window(Requester.MAX_PENDING).with(LoadFlag.DETAILED, true).with(LoadFlag.LATE_COUNTS, true));
 
-    private int report(final RunSeries series)
-    {
         FeatureOptions.printLatencies(
-            String.format(Locale.ROOT, "request  %,d/s x %d B  ipc  flush async", rate, sizeBytes),
+            String.format(Locale.ROOT, "request  %,d/s x %d B  ipc  flush async", rate, bodyLength),
             series, "oneWay", "roundTrip");
-        final Spread ratio = series.spread(RequestCommand::ratio);
+        final Spread ratio = series.spread((result) -> result.number("/roundTrip/p50") / result.number("/oneWay/p50"));
         final boolean isGood = ratio.median() <= MAX_RATIO;
         System.out.printf(Locale.ROOT,
             "allocated by requester and responder  %.2f B/request%n" +
             "ratio of p50  %.2f  (min..max %.2f..%.2f; bound %.1f)  %s%n",
-            series.spread((result) -> result.json().path("allocatedBytesPerRequest").asDouble()).median(),
+            series.spread("/allocatedBytesPerRequest").median(),
             ratio.median(), ratio.min(), ratio.max(), MAX_RATIO, verdict(isGood));
         return isGood ? 0 : 1;
-    }
-
-    private static double ratio(final LoadResult result)
-    {
-        return result.number("/roundTrip/p50") / result.number("/oneWay/p50");
     }
 }

@@ -106,7 +106,6 @@ public final class LoadProcess
         {
             case LIST_CHANGES -> ListChanges.measure(settings);
             case FILTER -> runWithClient(settings, FilterLoad::measure);
-            case REQUESTS -> runWithClient(settings, RequestLoad::measure);
             case LAST_VALUES -> runWithClient(settings, LastValueLoad::measure);
             default -> runWorkload(settings, control);
         };
@@ -179,6 +178,7 @@ public final class LoadProcess
             case PUB_SUB -> new PerigeeTarget(settings);
             case STEPS -> new StepTarget(settings);
             case LOG_ORDER -> new LogOrderTarget(settings);
+            case REQUESTS -> new RequestTarget(settings);
             case SERVICE -> new ServiceTarget(settings);
             default -> new WatchTarget(settings);
         };

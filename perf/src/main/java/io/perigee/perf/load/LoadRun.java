@@ -283,11 +283,11 @@ final class LoadRun
             {
                 started.addAllocation(result, this::awaitBrokerAllocation);
             }
+            if (ackRecorder.takeInterval().getTotalCount() > 0)
+            {
+                result.json().set("ackLatencyUs", LatencySummary.of(ackRecorder.total()).toJson());
+            }
             started.addLatencies(result);
-        }
-        if (ackRecorder.takeInterval().getTotalCount() > 0)
-        {
-            result.json().set("ackLatencyUs", LatencySummary.of(ackRecorder.total()).toJson());
         }
         if (slaveLags.getTotalCount() > 0)
         {

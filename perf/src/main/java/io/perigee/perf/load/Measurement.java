@@ -31,9 +31,10 @@ import static io.perigee.perf.scenario.LoadResult.round;
  */
 final class Measurement implements AutoCloseable
 {
+    static final List<String> LOAD_THREADS = List.of(PublisherLoop.THREAD_NAME, SubscriberLoop.THREAD_NAME);
+
     /** Threads that open files of segments and touch no message. */
     private static final Pattern HOUSEKEEPING = Pattern.compile("housekeeping|preparer|slave");
-    private static final List<String> LOAD_THREADS = List.of(PublisherLoop.THREAD_NAME, SubscriberLoop.THREAD_NAME);
     private static final List<Long> SELF = List.of(ProcessHandle.current().pid());
     private static final double NANOS_PER_MICRO = 1_000.0;
 

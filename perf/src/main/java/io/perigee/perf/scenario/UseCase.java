@@ -15,6 +15,8 @@ public enum UseCase
     LOG_ORDER,
     /** A service with a standby answers each message. */
     SERVICE,
+    /** A responder answers each message. */
+    REQUESTS,
     /** The subscribers divide the instruments of a market by lists of keys. */
     KEYS,
     /** The same by lists of tags. */
@@ -31,8 +33,6 @@ public enum UseCase
     LIST_CHANGES,
     /** A subscriber reads the tail, while another one filters a backlog. */
     FILTER,
-    /** A responder answers each message. */
-    REQUESTS,
     /** Subscribers read snapshots, and a slow one conflates. */
     LAST_VALUES;
 

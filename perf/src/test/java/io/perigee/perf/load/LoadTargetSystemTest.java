@@ -108,7 +108,7 @@ class LoadTargetSystemTest
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({"STEPS,", "STEPS, PLAIN", "LOG_ORDER,", "LOG_ORDER, PLAIN", "SERVICE,"})
+    @CsvSource({"STEPS,", "STEPS, PLAIN", "LOG_ORDER,", "LOG_ORDER, PLAIN", "SERVICE,", "REQUESTS,"})
     void shouldCarryEveryMessageOfAUseCase(final UseCase useCase, final Peer peer)
     {
         final LoadSettings settings = newSettings().sizeBytes(100).workload(Workload.E2E).carrier(Carrier.IPC)
