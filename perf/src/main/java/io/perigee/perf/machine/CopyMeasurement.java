@@ -30,7 +30,8 @@ public final class CopyMeasurement
         from.setMemory(0, BUFFER_LENGTH, (byte)1);
         to.setMemory(0, BUFFER_LENGTH, (byte)2);
 
-        final int stride = (settings.sizeBytes() + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
+        final int length = settings.sizeBytes();
+        final int stride = (length + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
         final int count = BUFFER_LENGTH / stride;
         long bestNs = Long.MAX_VALUE;
         for (int round = 0; round < ROUNDS; round++)
@@ -38,13 +39,13 @@ public final class CopyMeasurement
             final long beginNs = System.nanoTime();
             for (int i = 0; i < count; i++)
             {
-                to.putBytes(i * stride, from, i * stride, settings.sizeBytes());
+                to.putBytes(i * stride, from, i * stride, length);
             }
             bestNs = Math.min(bestNs, System.nanoTime() - beginNs);
         }
 
         final LoadResult result = new LoadResult(settings.workload().label());
-        result.json().put("bytes", settings.sizeBytes());
+        result.json().put("bytes", length);
         result.json().put("nanosPerCopy", Math.round(10.0 * bestNs / count) / 10.0);
         return result.throughput((double)count * TimeUnit.SECONDS.toNanos(1) / bestNs).judge();
     }
