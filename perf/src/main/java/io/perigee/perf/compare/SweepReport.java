@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import static io.perigee.perf.scenario.LoadResult.finite;
+
 /**
  * The results of {@linkplain Rows#sweeps sweeps} beyond their table: notes, JSON and plots.
  */
@@ -106,11 +108,5 @@ public final class SweepReport
             run.steps().forEach((step) -> probes.add(step.json().deepCopy()
                 .retain("targetRate", "achievedRate", "latencyUs", "stolenCores", "throttledCores")));
         }
-    }
-
-    /** JSON has no other numbers. */
-    private static Double finite(final double value)
-    {
-        return Double.isFinite(value) ? value : null;
     }
 }

@@ -63,7 +63,7 @@ final class ArchiveTarget extends LoadTarget
             new ChannelUriStringBuilder(RawAeron.channel(settings.carrier(), settings.pingPort()))
                 .termLength(termLength(sizeBytes, settings.window())).build(),
             RawAeron.PING_STREAM_ID);
-        RawAeron.await(
+        await(
             () -> publication.isConnected() && CountersReader.NULL_COUNTER_ID != findPosition(),
             "the Archive did not start to record");
         positionId = findPosition();
@@ -101,7 +101,7 @@ final class ArchiveTarget extends LoadTarget
     {
         final Subscription subscription = controlAeron.addSubscription(
             RawAeron.receivingChannel(settings.carrier(), settings.pingPort()), RawAeron.PING_STREAM_ID);
-        RawAeron.await(subscription::isConnected, "the recorded stream did not connect");
+        await(subscription::isConnected, "the recorded stream did not connect");
         final CountersReader counters = controlAeron.countersReader();
         return new AeronSubscriber(subscription, () -> counters.getCounterValue(positionId), handler);
     }
@@ -114,7 +114,7 @@ final class ArchiveTarget extends LoadTarget
         archive.startReplay(
             RecordingPos.getRecordingId(controlAeron.countersReader(), positionId), 0,
             AeronArchive.REPLAY_ALL_AND_FOLLOW, channel, streamId);
-        RawAeron.await(subscription::isConnected, "the replay did not start");
+        await(subscription::isConnected, "the replay did not start");
         return new AeronSubscriber(subscription, null, handler);
     }
 

@@ -28,7 +28,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-import static io.perigee.perf.load.PerigeeTarget.CONNECT_TIMEOUT;
+import static io.perigee.perf.load.LoadTarget.CONNECT_TIMEOUT;
 import static io.perigee.perf.load.PerigeeTarget.QUEUE_ID;
 
 /**
@@ -199,7 +199,7 @@ final class ListChanges implements MessageHandler, SubscriptionListener
         final CompletableFuture<String> histogram = CompletableFuture.supplyAsync(() -> Shell.run(List.of(
             Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
             settings.serverPids().get(0).toString(), "GC.class_histogram")));
-        PerigeeTarget.await(() -> polled.poll(this, POLL_LIMIT) >= 0 && histogram.isDone(), "jcmd did not end");
+        LoadTarget.await(() -> polled.poll(this, POLL_LIMIT) >= 0 && histogram.isDone(), "jcmd did not end");
         return HEAP_TOTAL.matcher(histogram.join()).results().mapToLong((total) -> Long.parseLong(total.group(1)))
             .findFirst().orElseThrow(() -> new RunException("jcmd has printed no histogram of the broker's heap"));
     }

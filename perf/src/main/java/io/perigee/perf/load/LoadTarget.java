@@ -3,8 +3,12 @@ package io.perigee.perf.load;
 import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.testkit.process.Deadline;
+import io.perigee.testkit.process.RunException;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -12,6 +16,8 @@ import java.util.function.LongSupplier;
  */
 abstract class LoadTarget implements AutoCloseable
 {
+    static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
+
     protected final LoadSettings settings;
     protected final Traffic traffic;
 
@@ -19,6 +25,15 @@ abstract class LoadTarget implements AutoCloseable
     {
         this.settings = settings;
         traffic = new Traffic(settings);
+    }
+
+    /** Wait for something that a client does in the background. */
+    static void await(final BooleanSupplier condition, final String failure)
+    {
+        if (!Deadline.after(CONNECT_TIMEOUT).await(condition))
+        {
+            throw new RunException(failure);
+        }
     }
 
     /** Connect a producer. Called by the thread that then uses it. */

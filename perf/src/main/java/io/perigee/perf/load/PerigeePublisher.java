@@ -60,7 +60,7 @@ final class PerigeePublisher implements LoadPublisher
         }
         if (reconnects && Publisher.NOT_CONNECTED == result)
         {
-            publisher.awaitConnected(PerigeeTarget.CONNECT_TIMEOUT);
+            publisher.awaitConnected(LoadTarget.CONNECT_TIMEOUT);
             return false;
         }
         return PerigeeTarget.isSent(result, publisher);

@@ -23,7 +23,7 @@ final class PerigeeSubscriber implements LoadSubscriber
     private Subscriber[] subscribers = {};
     private MessageHandler[] handlers = {};
     private int connectedCount;
-    private Deadline deadline = Deadline.after(PerigeeTarget.CONNECT_TIMEOUT);
+    private Deadline deadline = Deadline.after(LoadTarget.CONNECT_TIMEOUT);
 
     PerigeeSubscriber(final boolean isDirect)
     {
@@ -54,7 +54,7 @@ final class PerigeeSubscriber implements LoadSubscriber
         while (connectedCount < subscribers.length && isConnected(subscribers[connectedCount]))
         {
             connectedCount++;
-            deadline = Deadline.after(PerigeeTarget.CONNECT_TIMEOUT);
+            deadline = Deadline.after(LoadTarget.CONNECT_TIMEOUT);
         }
         if (connectedCount < subscribers.length && deadline.isOver())
         {

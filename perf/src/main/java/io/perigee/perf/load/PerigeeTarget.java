@@ -32,7 +32,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -48,7 +47,6 @@ import static io.perigee.transport.aeron.driver.MediaDriverContext.IDLE_STRATEGY
  */
 class PerigeeTarget extends LoadTarget
 {
-    static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
     static final int QUEUE_ID = 0;
 
     private static final Duration DELETE_TIMEOUT = Duration.ofSeconds(3);
@@ -294,14 +292,6 @@ class PerigeeTarget extends LoadTarget
             await(() -> publisher.poll() >= 0 && added.isResolved(), "the publisher did not find all topics");
         }
         return topics;
-    }
-
-    static void await(final BooleanSupplier condition, final String failure)
-    {
-        if (!Deadline.after(CONNECT_TIMEOUT).await(condition))
-        {
-            throw new RunException(failure);
-        }
     }
 
     /** Whether an offer has succeeded; false if it must be repeated. */

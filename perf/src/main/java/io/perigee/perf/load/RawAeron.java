@@ -10,16 +10,13 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.BufferClaim;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.IdleStrategies;
-import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.RunException;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import org.agrona.DirectBuffer;
 
-import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 import static io.perigee.transport.aeron.driver.MediaDriverContext.CLIENT_LIVENESS_TIMEOUT;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.IMAGE_LIVENESS_TIMEOUT;
@@ -42,8 +39,6 @@ final class RawAeron
     static final List<String> DRIVER_THREADS = List.of("driver-conductor", "sender", "receiver");
 
     private static final int MIN_WINDOW_LENGTH = 64 * 1024;
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-
     private RawAeron()
     {
     }
@@ -170,19 +165,5 @@ final class RawAeron
             throw new RunException("Aeron does not take messages: " + Publication.errorString(position));
         }
         return position;
-    }
-
-    /**
-     * Wait for something that Aeron does in the background.
-     *
-     * @param condition to come true.
-     * @param failure   what to say if it does not.
-     */
-    static void await(final BooleanSupplier condition, final String failure)
-    {
-        if (!Deadline.after(CONNECT_TIMEOUT).await(condition))
-        {
-            throw new RunException(failure);
-        }
     }
 }

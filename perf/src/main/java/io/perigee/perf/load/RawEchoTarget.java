@@ -49,7 +49,7 @@ final class RawEchoTarget extends LoadTarget
     {
         final ExclusivePublication publication = aeron.addExclusivePublication(
             RawAeron.channel(settings.carrier(), settings.pingPort()), RawAeron.PING_STREAM_ID);
-        RawAeron.await(publication::isConnected, "the echo did not answer");
+        await(publication::isConnected, "the echo did not answer");
         if (settings.sizeBytes() > publication.maxMessageLength())
         {
             throw new RunException("raw Aeron takes messages of up to " + publication.maxMessageLength() +
@@ -63,7 +63,7 @@ final class RawEchoTarget extends LoadTarget
     {
         final Subscription subscription = aeron.addSubscription(
             RawAeron.receivingChannel(settings.carrier(), settings.pongPort()), RawAeron.PONG_STREAM_ID);
-        RawAeron.await(subscription::isConnected, "the echo did not connect back");
+        await(subscription::isConnected, "the echo did not connect back");
         return new AeronSubscriber(subscription, null, handler);
     }
 

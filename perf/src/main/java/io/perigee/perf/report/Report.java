@@ -20,6 +20,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import static io.perigee.perf.scenario.LoadResult.finite;
+
 /**
  * A report on the results of one side, or of two at the same loads.
  */
@@ -253,11 +255,5 @@ public final class Report
             final String padding = " ".repeat(width - cells.get(i).length());
             return 0 == i % 4 ? cells.get(i) + padding : padding + cells.get(i);
         }).collect(Collectors.joining("  ", "  ", "")).stripTrailing();
-    }
-
-    /** JSON has no other numbers. */
-    private static Double finite(final double value)
-    {
-        return Double.isFinite(value) ? value : null;
     }
 }

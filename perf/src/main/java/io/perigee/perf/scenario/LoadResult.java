@@ -48,6 +48,12 @@ public final class LoadResult
         return Math.round(value * factor) / factor;
     }
 
+    /** Null for a figure that is infinite or not a number, which JSON does not have. */
+    public static Double finite(final double value)
+    {
+        return Double.isFinite(value) ? value : null;
+    }
+
     /** The figure at a pointer such as {@code /latencyUs/p50}; NaN if the run has not measured it. */
     public double number(final String pointer)
     {

@@ -136,9 +136,9 @@ class LoadTargetSystemTest
             {
                 for (int i = 0; i < 100; i++)
                 {
-                    PerigeeTarget.await(() -> publisher.poll() >= 0 && publisher.offer(input, 0, 100), "no room");
+                    LoadTarget.await(() -> publisher.poll() >= 0 && publisher.offer(input, 0, 100), "no room");
                 }
-                PerigeeTarget.await(() -> publisher.poll() >= 0 && 100 == stored.get(), "inputs are not stored");
+                LoadTarget.await(() -> publisher.poll() >= 0 && 100 == stored.get(), "inputs are not stored");
                 assertNull(second.fault());
             }
         }
@@ -218,7 +218,7 @@ class LoadTargetSystemTest
             final CompletableFuture<LoadResult> first = join(load, "", new LoadControl());
             final CompletableFuture<LoadResult> other = join(load, "subscriber", control);
 
-            PerigeeTarget.await(() -> LoadControl.Phase.MEASURE == control.phase(), "no measurement");
+            LoadTarget.await(() -> LoadControl.Phase.MEASURE == control.phase(), "no measurement");
             control.failed(new RunException("planned"));
 
             assertTrue(first.join().failure().matches("process \\d+ on .* has failed: planned"),
