@@ -10,7 +10,7 @@ import io.perigee.perf.process.RigCredentials;
 import io.perigee.perf.process.Topology;
 import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.Disturbance;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.UseCase;
@@ -77,30 +77,31 @@ final class BrokerRig implements AutoCloseable
         this.jvmFlags = jvmFlags;
         this.settings = settings;
         this.credentials = credentials;
-        cluster = new ProcessCluster(settings.resultDirectory());
-        slaveData = Path.of(settings.dataDirectory() + "-slaves");
-        remote = Math.max(1, settings.replicas()) + 1;
+        cluster = new ProcessCluster(settings.get(LoadKey.RESULT_DIRECTORY));
+        slaveData = Path.of(settings.get(LoadKey.DATA_DIRECTORY) + "-slaves");
+        final int replicas = settings.get(LoadKey.REPLICAS);
+        remote = Math.max(1, replicas) + 1;
         namespaces = settings.isImpaired() ? newNamespaces() : null;
-        topology = new Topology(1, settings.replicas() > 0 ? settings.replicas() : 1 + Math.max(1, settings.slaves()),
+        topology = new Topology(1, replicas > 0 ? replicas : 1 + Math.max(1, settings.get(LoadKey.SLAVES)),
             (id) -> null == namespaces ? Topology.HOST : namespaces.host(namespace(id)), credentials);
     }
 
     LoadResult run()
     {
         final List<ChildProcess> servers = start();
-        if (settings.has(LoadFlag.MIRRORED))
+        if (settings.has(LoadKey.MIRRORED))
         {
             return runMirror(servers);
         }
 
         final LoadLauncher launcher = new LoadLauncher(flagsAt(remote));
-        if (null != settings.during() && settings.during().hasClients())
+        if (null != settings.get(LoadKey.DURING) && settings.get(LoadKey.DURING).hasClients())
         {
             cluster.add(launcher.start("the disturbance", DisturbanceProcess.class, false, settings, "clients"))
                 .awaitLine("ready", FILL_TIMEOUT);
         }
-        final ChildProcess copy = Disturbance.COPY == settings.during() ? startSlave(2, "copying ") : null;
-        for (int i = 0; null == copy && i < settings.slaves(); i++)
+        final ChildProcess copy = Disturbance.COPY == settings.get(LoadKey.DURING) ? startSlave(2, "copying ") : null;
+        for (int i = 0; null == copy && i < settings.get(LoadKey.SLAVES); i++)
         {
             awaitReady(startSlave(2 + i, "following "));
         }
@@ -123,7 +124,7 @@ final class BrokerRig implements AutoCloseable
     public void close()
     {
         // A clean stop of thousands of queues takes longer than a command has after Ctrl-C.
-        if (null == settings.during() || !settings.during().isOnLongLog())
+        if (null == settings.get(LoadKey.DURING) || !settings.get(LoadKey.DURING).isOnLongLog())
         {
             cluster.kill();
         }
@@ -135,36 +136,37 @@ final class BrokerRig implements AutoCloseable
     {
         if (null != namespaces)
         {
-            namespaces.impair(settings.roundTripNs(), settings.lossPercent());
+            namespaces.impair(settings.get(LoadKey.ROUND_TRIP_NS), settings.get(LoadKey.LOSS_PERCENT));
         }
-        settings.nameserver(topology.nameServers());
-        final List<ChildProcess> servers = settings.replicas() > 0 ? startGroup() : List.of(startBroker());
+        settings.with(LoadKey.NAMESERVER, topology.nameServers());
+        final List<ChildProcess> servers = settings.get(LoadKey.REPLICAS) > 0 ? startGroup() : List.of(startBroker());
         servers.forEach(ProcessCluster::awaitReady);
         if (null != credentials)
         {
-            credentials.applyPolicy(settings.nameserver(), "perf*");
-            settings.credentials(credentials.file(Kind.USER));
+            credentials.applyPolicy(settings.get(LoadKey.NAMESERVER), "perf*");
+            settings.with(LoadKey.CREDENTIALS, credentials.file(Kind.USER));
         }
         return servers;
     }
 
     private ChildProcess startBroker()
     {
-        settings.aeronDirectory(workspace.newDriverDirectory().toString());
-        final List<String> dev = with(withThreads(topology.dev()), "--flush", settings.flush(),
-            "--data", settings.dataDirectory().toString(), "--aeron-dir", settings.aeronDirectory());
-        return cluster.start("broker", flagsAt(1).server(settings.isEpsilon(), brokerFlags(),
-            settings.has(LoadFlag.PLACED) ? with(dev, "--cores", CoreLayout.AUTO) : dev));
+        settings.with(LoadKey.AERON_DIRECTORY, workspace.newDriverDirectory().toString());
+        final List<String> dev = with(withThreads(topology.dev()), "--flush", settings.get(LoadKey.FLUSH),
+            "--data", settings.get(LoadKey.DATA_DIRECTORY).toString(),
+            "--aeron-dir", settings.get(LoadKey.AERON_DIRECTORY));
+        return cluster.start("broker", flagsAt(1).server(settings.has(LoadKey.EPSILON), brokerFlags(),
+            settings.has(LoadKey.PLACED) ? with(dev, "--cores", CoreLayout.AUTO) : dev));
     }
 
     private List<ChildProcess> startGroup()
     {
         final List<ChildProcess> servers = new ArrayList<>();
         servers.add(cluster.start("NameServer", flagsAt(remote).server(false, List.of(), topology.nameServer(0))));
-        for (int id = 1; id <= settings.replicas(); id++)
+        for (int id = 1; id <= settings.get(LoadKey.REPLICAS); id++)
         {
-            servers.add(startReplica("member", id, settings.dataDirectory(), List.of(),
-                withThreads(topology.member(id, NAME, BrokerContext.LEVEL.format(settings.level())))));
+            servers.add(startReplica("member", id, settings.get(LoadKey.DATA_DIRECTORY), List.of(),
+                withThreads(topology.member(id, NAME, BrokerContext.LEVEL.format(settings.get(LoadKey.LEVEL))))));
         }
         return servers;
     }
@@ -188,34 +190,35 @@ final class BrokerRig implements AutoCloseable
     /** The load fills the log from the master's host. The throughput is in bytes, of the mirror's first copy. */
     private LoadResult runMirror(final List<ChildProcess> servers)
     {
-        final LoadResult fill = new LoadLauncher(flagsAt(1)).runLoad(settings.copy().warmupNs(0), servers);
+        final LoadResult fill =
+            new LoadLauncher(flagsAt(1)).runLoad(settings.copy().with(LoadKey.WARMUP_NS, 0L), servers);
         final ChildProcess mirror = startReplica("mirror", remote, slaveData,
             jvmFlags.isOwnBuild() ? with(LARGE_BUFFERS, UDP, LARGE_WINDOW) : with(LARGE_BUFFERS, UDP),
             withIdle(with(topology.broker(remote, NAME), "--role", "mirror")));
-        final CopyRate rate = new CopyRate(settings.warmupNs(), settings.durationNs());
+        final CopyRate rate = new CopyRate(settings.get(LoadKey.WARMUP_NS), settings.get(LoadKey.DURATION_NS));
         mirror.await(() ->
         {
             mirror.checkAlive();
             return rate.onLines(mirror.lines(), System.nanoTime());
-        }, READY_TIMEOUT.plusNanos(settings.warmupNs() + settings.durationNs()));
+        }, READY_TIMEOUT.plusNanos(settings.get(LoadKey.WARMUP_NS) + settings.get(LoadKey.DURATION_NS)));
 
         return fill.throughput(rate.bytesPerSecond());
     }
 
     private List<String> brokerFlags()
     {
-        final List<String> flags = new ArrayList<>(null == settings.during() ?
-            List.of("-D" + BrokerContext.REQUIRED_SLAVES + "=" + settings.requiredSlaves()) :
-            settings.during().brokerFlags());
-        if (settings.retentionBytes() > 0)
+        final List<String> flags = new ArrayList<>(null == settings.get(LoadKey.DURING) ?
+            List.of("-D" + BrokerContext.REQUIRED_SLAVES + "=" + settings.get(LoadKey.REQUIRED_SLAVES)) :
+            settings.get(LoadKey.DURING).brokerFlags());
+        if (settings.get(LoadKey.RETENTION_BYTES) > 0)
         {
-            flags.add("-D" + JournalContext.RETENTION_LENGTH + "=" + settings.retentionBytes());
+            flags.add("-D" + JournalContext.RETENTION_LENGTH + "=" + settings.get(LoadKey.RETENTION_BYTES));
         }
-        if (settings.has(LoadFlag.MIRRORED))
+        if (settings.has(LoadKey.MIRRORED))
         {
             flags.addAll(LARGE_BUFFERS);
         }
-        if (UseCase.LIST_CHANGES == settings.useCase())
+        if (UseCase.LIST_CHANGES == settings.get(LoadKey.USE_CASE))
         {
             // Otherwise a full collection may leave garbage, which would count as live.
             flags.add("-XX:MarkSweepDeadRatio=0");
@@ -225,13 +228,13 @@ final class BrokerRig implements AutoCloseable
 
     private List<String> withThreads(final List<String> arguments)
     {
-        return withIdle(BrokerContext.THREADING.defaultText().equals(settings.threading()) ?
-            arguments : with(arguments, "--threading", settings.threading()));
+        return withIdle(BrokerContext.THREADING.defaultText().equals(settings.get(LoadKey.THREADING)) ?
+            arguments : with(arguments, "--threading", settings.get(LoadKey.THREADING)));
     }
 
     private List<String> withIdle(final List<String> arguments)
     {
-        return settings.isIdleChosen() ? with(arguments, "--idle", settings.idle()) : arguments;
+        return settings.has(LoadKey.IDLE_CHOSEN) ? with(arguments, "--idle", settings.get(LoadKey.IDLE)) : arguments;
     }
 
     private JvmFlags flagsAt(final int id)
@@ -242,14 +245,14 @@ final class BrokerRig implements AutoCloseable
     /** A single broker has the NameServer in its process. */
     private int namespace(final int id)
     {
-        return CLIENTS != id ? id : settings.replicas() > 0 ? remote : 1;
+        return CLIENTS != id ? id : settings.get(LoadKey.REPLICAS) > 0 ? remote : 1;
     }
 
     private Namespaces newNamespaces()
     {
         try
         {
-            return new Namespaces(settings.resultDirectory(), remote);
+            return new Namespaces(settings.get(LoadKey.RESULT_DIRECTORY), remote);
         }
         catch (final RunException exception)
         {

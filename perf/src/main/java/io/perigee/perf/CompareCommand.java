@@ -3,6 +3,7 @@ package io.perigee.perf;
 import io.perigee.perf.compare.Row;
 import io.perigee.perf.compare.Rows;
 import io.perigee.perf.process.PeerJars;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.testkit.process.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,8 +54,8 @@ final class CompareCommand implements Callable<Integer>
         runs.checkJar("--rocketmq-lib", rocketMqLib, PeerJars.ROCKETMQ);
         runs.checkTime("--silence", silenceNs, TimeUnit.SECONDS.toMillis(1));
 
-        final List<Row> table = Rows.read("compare",
-            (side) -> PairedRuns.withJars(side.silenceNs() > 0 ? side.silenceNs(silenceNs) : side, rocketMqLib));
+        final List<Row> table = Rows.read("compare", (side) -> PairedRuns.withJars(
+            side.get(LoadKey.SILENCE_NS) > 0 ? side.with(LoadKey.SILENCE_NS, silenceNs) : side, rocketMqLib));
         final List<Row> chosen = null != names ? runs.named(table, names) :
             table.stream().filter((row) -> row.subject().settings().isRocketMq() != rocketMqLib.isEmpty()).toList();
         if (chosen.stream().anyMatch((row) -> row.subject().settings().isRocketMq()))

@@ -3,6 +3,7 @@ package io.perigee.perf;
 import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.UseCase;
 import io.perigee.perf.scenario.Workload;
@@ -49,9 +50,10 @@ final class FeatureOptions
     {
         try (Rig rig = new Rig(new JvmFlags(jvmOptions), null, null))
         {
-            final RunSeries series = new RunSeries(load.apply(new LoadSettings().workload(Workload.E2E)
-                .carrier(Carrier.IPC).flush("async").threading("shared").idle(null).useCase(useCase)
-                .warmupNs(warmUpNs).durationNs(durationNs)), useCase.label());
+            final RunSeries series = new RunSeries(load.apply(new LoadSettings().with(LoadKey.WORKLOAD, Workload.E2E)
+                .with(LoadKey.CARRIER, Carrier.IPC).with(LoadKey.FLUSH, "async").with(LoadKey.THREADING, "shared")
+                .with(LoadKey.IDLE, "yield").with(LoadKey.USE_CASE, useCase)
+                .with(LoadKey.WARMUP_NS, warmUpNs).with(LoadKey.DURATION_NS, durationNs)), useCase.label());
             rig.fill(List.of(series), runs);
             if (series.isFailed())
             {

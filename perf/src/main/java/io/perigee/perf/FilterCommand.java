@@ -1,6 +1,7 @@
 package io.perigee.perf;
 
 import io.perigee.perf.load.FilterLoad;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.Spread;
 import io.perigee.perf.scenario.UseCase;
 import picocli.CommandLine.Command;
@@ -62,7 +63,8 @@ final class FilterCommand implements Callable<Integer>
                 "and --backlog a multiple of " + FilterLoad.PERIOD + " up to " + MAX_BACKLOG);
         }
 
-        return report(options.measure(UseCase.FILTER, runs, (load) -> load.messages(backlog).rate(rate)));
+        return report(options.measure(UseCase.FILTER, runs,
+            (load) -> load.with(LoadKey.MESSAGES, backlog).with(LoadKey.RATE, rate)));
     }
 
     private int report(final RunSeries series)

@@ -1,5 +1,6 @@
 package io.perigee.perf;
 
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.Spread;
 import io.perigee.perf.scenario.UseCase;
 import picocli.CommandLine.Command;
@@ -77,7 +78,8 @@ final class LastValueCommand implements Callable<Integer>
         }
 
         return report(options.measure(UseCase.LAST_VALUES, 1,
-            (load) -> load.sizeBytes((int)sizeBytes).messages(snapshotKeys).rate(rate).conflation(keys, takeRate))
+            (load) -> load.with(LoadKey.SIZE_BYTES, (int)sizeBytes).with(LoadKey.MESSAGES, snapshotKeys)
+            .with(LoadKey.RATE, rate).with(LoadKey.CONFLATED_KEYS, (int)keys).with(LoadKey.TAKE_RATE, takeRate))
             .passed().get(0).json());
     }
 

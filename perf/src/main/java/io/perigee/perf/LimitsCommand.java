@@ -1,6 +1,7 @@
 package io.perigee.perf;
 
 import io.perigee.perf.scenario.Carrier;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Workload;
 import picocli.CommandLine.Command;
@@ -27,15 +28,17 @@ final class LimitsCommand extends RigCommand
     {
         final LoadSettings echo = options.toSettings(Workload.ECHO);
         final LoadSettings throughput =
-            ThroughputCommand.atLeastMinimum(echo.copy().workload(Workload.ECHO_THROUGHPUT), options);
-        final Carrier[] carriers = options.isGiven("--transport") ? new Carrier[]{ echo.carrier() } : Carrier.values();
+            ThroughputCommand.atLeastMinimum(echo.copy().with(LoadKey.WORKLOAD, Workload.ECHO_THROUGHPUT), options);
+        final Carrier[] carriers = options.isGiven("--transport") ?
+            new Carrier[]{ echo.get(LoadKey.CARRIER) } : Carrier.values();
         for (final Carrier carrier : carriers)
         {
-            measureCarrier(rig, echo.copy().carrier(carrier), throughput.copy().carrier(carrier));
+            measureCarrier(rig, echo.copy().with(LoadKey.CARRIER, carrier),
+                throughput.copy().with(LoadKey.CARRIER, carrier));
         }
         for (final Workload workload : List.of(Workload.FORCE, Workload.PAGE_CACHE, Workload.HANDOFF, Workload.COPY))
         {
-            limits.addOther(rig.run(echo.copy().workload(workload), 1));
+            limits.addOther(rig.run(echo.copy().with(LoadKey.WORKLOAD, workload), 1));
         }
     }
 
@@ -44,8 +47,8 @@ final class LimitsCommand extends RigCommand
         final List<LoadSettings> loads = new ArrayList<>(List.of(openLoop, closedLoop));
         if (null != options.peer())
         {
-            loads.add(openLoop.copy().workload(Workload.E2E).peer(options.peer()));
-            loads.add(closedLoop.copy().workload(Workload.THROUGHPUT).peer(options.peer()));
+            loads.add(openLoop.copy().with(LoadKey.WORKLOAD, Workload.E2E).with(LoadKey.PEER, options.peer()));
+            loads.add(closedLoop.copy().with(LoadKey.WORKLOAD, Workload.THROUGHPUT).with(LoadKey.PEER, options.peer()));
         }
         final List<RunSeries> series = run(rig, loads, 1);
         for (int i = 0; i < series.size(); i += 2)

@@ -4,7 +4,7 @@ import io.perigee.perf.load.Hosts;
 import io.perigee.perf.load.LoadProcess;
 import io.perigee.perf.load.RunWatch;
 import io.perigee.perf.process.JvmFlags;
-import io.perigee.perf.scenario.LoadCount;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
@@ -38,9 +38,9 @@ final class LoadLauncher
     /** Run the load to its end, against servers that must outlive it. */
     LoadResult runLoad(final LoadSettings settings, final List<ChildProcess> servers)
     {
-        settings.serverPids(servers.stream().map(ChildProcess::pid).toList());
-        try (ChildProcess load = start(
-            "the load", LoadProcess.class, settings.isSingleJvm() && settings.isEpsilon(), settings, "load"))
+        settings.with(LoadKey.SERVER_PIDS, servers.stream().map(ChildProcess::pid).toList());
+        final boolean isEpsilon = settings.has(LoadKey.SINGLE_JVM) && settings.has(LoadKey.EPSILON);
+        try (ChildProcess load = start("the load", LoadProcess.class, isEpsilon, settings, "load"))
         {
             final MutableInteger shown = new MutableInteger();
             final int exitCode = load.awaitExit(Duration.ofNanos(timeoutNs(settings)), () -> load.lines().stream()
@@ -57,7 +57,7 @@ final class LoadLauncher
             servers.forEach(ChildProcess::checkAlive);
 
             return new LoadResult(MAPPER.readTree(
-                settings.resultDirectory().resolve(LoadProcess.RESULT_FILE).toFile()));
+                settings.get(LoadKey.RESULT_DIRECTORY).resolve(LoadProcess.RESULT_FILE).toFile()));
         }
     }
 
@@ -68,7 +68,7 @@ final class LoadLauncher
         final LoadSettings settings,
         final String fileName)
     {
-        final Path settingsFile = settings.resultDirectory().resolve(fileName + ".properties");
+        final Path settingsFile = settings.get(LoadKey.RESULT_DIRECTORY).resolve(fileName + ".properties");
         settings.write(settingsFile);
         // A running broker may need the token or the credentials that this command has got.
         final List<String> clientSettings = System.getProperties().stringPropertyNames().stream()
@@ -77,17 +77,17 @@ final class LoadLauncher
         return new ChildProcess(
             name,
             jvmFlags.command(isEpsilon, clientSettings, mainClass.getName(), List.of(settingsFile.toString())),
-            settings.resultDirectory().resolve(fileName + ".log"));
+            settings.get(LoadKey.RESULT_DIRECTORY).resolve(fileName + ".log"));
     }
 
     private static long timeoutNs(final LoadSettings settings)
     {
-        final long messagesNs = (settings.messages() + 2L * settings.get(LoadCount.BACKLOG)) *
+        final long messagesNs = (settings.get(LoadKey.MESSAGES) + 2L * settings.get(LoadKey.BACKLOG)) *
             (TimeUnit.SECONDS.toNanos(1) / MIN_THROUGHPUT);
         final int steps = LoadStep.maxCount(settings);
         // A closed or late loop may exceed its duration; only a hanging one is ended.
-        return 3 * (steps * (settings.durationNs() + LoadStep.FURTHER_WARMUP_NS) + settings.warmupNs()) +
-            settings.silenceNs() + messagesNs + SPARE_NS +
+        return 3 * (steps * (settings.get(LoadKey.DURATION_NS) + LoadStep.FURTHER_WARMUP_NS) +
+            settings.get(LoadKey.WARMUP_NS)) + settings.get(LoadKey.SILENCE_NS) + messagesNs + SPARE_NS +
             (settings.hasSeveralHosts() ? Hosts.JOIN_TIMEOUT.toNanos() : 0);
     }
 }

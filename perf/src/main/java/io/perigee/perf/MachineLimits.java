@@ -1,6 +1,7 @@
 package io.perigee.perf;
 
 import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Spread;
@@ -40,7 +41,8 @@ final class MachineLimits
         {
             if (latencies.hasLatency() && settings.isOpenLoop())
             {
-                node.put("targetRate", settings.rate()).put("achievedRate", latencies.spread("/achievedRate").median());
+                node.put("targetRate", settings.get(LoadKey.RATE))
+                    .put("achievedRate", latencies.spread("/achievedRate").median());
             }
             node.set("latencyUs", latencies.medianLatencyJson());
             node.set("openLoop", latencies.summaryJson());
@@ -56,7 +58,8 @@ final class MachineLimits
         measured.forEach((series) -> node.withArray("/runs").addAll(series.resultsJson()));
         measured.forEach(report::addTable);
         report.addLimit(
-            settings.carrier().name().toLowerCase(Locale.ROOT) + (null == settings.peer() ? "Echo" : "Archive"),
+            settings.get(LoadKey.CARRIER).name().toLowerCase(Locale.ROOT) +
+            (null == settings.get(LoadKey.PEER) ? "Echo" : "Archive"),
             node.put("failed", measured.stream().anyMatch(RunSeries::isFailed)));
     }
 
@@ -64,7 +67,7 @@ final class MachineLimits
     void addOther(final RunSeries series)
     {
         final LoadResult result = series.results().get(0);
-        final Workload workload = series.settings().workload();
+        final Workload workload = series.settings().get(LoadKey.WORKLOAD);
         report.addLimit(workload.label(), result.json());
         report.addVerdict(series.isFailed());
         if (Workload.FORCE != workload || result.isFailed())
@@ -84,7 +87,7 @@ final class MachineLimits
      */
     void compareLatency(final RunSeries series, final RunSeries limit)
     {
-        if (limit.settings().workload().isEcho())
+        if (limit.settings().get(LoadKey.WORKLOAD).isEcho())
         {
             addAeron(limit, null);
             LatencySummary.NAMES.forEach((name) -> compare(name, RunLine.label(name) + " times raw Aeron",

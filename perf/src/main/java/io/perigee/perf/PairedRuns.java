@@ -6,6 +6,7 @@ import io.perigee.perf.compare.Row;
 import io.perigee.perf.compare.Side;
 import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.PeerJars;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.RateSearch;
@@ -136,11 +137,11 @@ final class PairedRuns
     /** Give a side of a peer the jars that an option names. Without the option, Maven fetches them. */
     static LoadSettings withJars(final LoadSettings side, final String directory)
     {
-        if (directory.isEmpty() || side.peerLib().isEmpty() && !side.isRocketMq())
+        if (directory.isEmpty() || side.get(LoadKey.PEER_LIB).isEmpty() && !side.isRocketMq())
         {
             return side;
         }
-        return side.isRocketMq() ? side.rocketMqLib(directory) : side.peerLib(directory);
+        return side.isRocketMq() ? side.with(LoadKey.ROCKETMQ_LIB, directory) : side.with(LoadKey.PEER_LIB, directory);
     }
 
     /** Has no effect if the user has chosen one. */

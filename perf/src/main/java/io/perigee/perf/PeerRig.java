@@ -3,6 +3,7 @@ package io.perigee.perf;
 import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.PeerJars;
 import io.perigee.perf.process.TextFiles;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
@@ -60,19 +61,19 @@ final class PeerRig
     PeerRig(final JvmFlags jvmFlags, final LoadSettings settings)
     {
         this.jvmFlags = jvmFlags;
-        this.settings = settings.nameserver(HOST + ":" + port);
-        if (Peer.NATS == settings.peer())
+        this.settings = settings.with(LoadKey.NAMESERVER, HOST + ":" + port);
+        if (Peer.NATS == settings.get(LoadKey.PEER))
         {
             checkNats();
         }
-        jars = PeerJars.of(settings.peer().label(), settings.peerLib()) + File.separator + "*";
+        jars = PeerJars.of(settings.get(LoadKey.PEER).label(), settings.get(LoadKey.PEER_LIB)) + File.separator + "*";
     }
 
     LoadResult run()
     {
-        final boolean isKafka = Peer.KAFKA == settings.peer();
-        final ChildProcess server = new ChildProcess(settings.peer().title(),
-            isKafka ? prepareKafka() : natsCommand(), settings.resultDirectory().resolve("server.log"));
+        final boolean isKafka = Peer.KAFKA == settings.get(LoadKey.PEER);
+        final ChildProcess server = new ChildProcess(settings.get(LoadKey.PEER).title(),
+            isKafka ? prepareKafka() : natsCommand(), settings.get(LoadKey.RESULT_DIRECTORY).resolve("server.log"));
         try
         {
             server.await(() -> !server.isAlive() || isListening(), ProcessCluster.READY_TIMEOUT);
@@ -114,24 +115,24 @@ final class PeerRig
 
     private boolean isSync()
     {
-        return "sync".equals(settings.flush());
+        return "sync".equals(settings.get(LoadKey.FLUSH));
     }
 
     private List<String> natsCommand()
     {
-        final Path file = settings.resultDirectory().resolve("nats.conf");
+        final Path file = settings.get(LoadKey.RESULT_DIRECTORY).resolve("nats.conf");
         TextFiles.replace(file, "max_payload: 8MB\n" + (isSync() ? "jetstream { sync_interval: always }\n" : ""));
         return List.of(Shell.path(NATS_SERVER), "--config", file.toString(), "--addr", HOST, "--port",
-            Integer.toString(port), "--jetstream", "--store_dir", settings.dataDirectory().toString());
+            Integer.toString(port), "--jetstream", "--store_dir", settings.get(LoadKey.DATA_DIRECTORY).toString());
     }
 
     /** Format the data directory, and return the command of the server. */
     private List<String> prepareKafka()
     {
-        final Path file = settings.resultDirectory().resolve("kafka.properties");
+        final Path file = settings.get(LoadKey.RESULT_DIRECTORY).resolve("kafka.properties");
         TextFiles.replace(file,
-            KAFKA_SETTINGS.formatted(settings.nameserver(), HOST + ":" + (port + 1), settings.dataDirectory()) +
-            (isSync() ? "log.flush.interval.messages=1\n" : ""));
+            KAFKA_SETTINGS.formatted(settings.get(LoadKey.NAMESERVER), HOST + ":" + (port + 1),
+            settings.get(LoadKey.DATA_DIRECTORY)) + (isSync() ? "log.flush.interval.messages=1\n" : ""));
         final JvmFlags kafka = jvmFlags.after(jars);
         Shell.run(kafka.command(false, List.of("-XX:TieredStopAtLevel=1"), "kafka.tools.StorageTool",
             List.of("format", "--cluster-id", KAFKA_CLUSTER_ID, "--config", file.toString())));

@@ -1,7 +1,7 @@
 package io.perigee.perf;
 
 import io.perigee.client.Requester;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Spread;
 import io.perigee.perf.scenario.UseCase;
@@ -62,8 +62,9 @@ final class RequestCommand implements Callable<Integer>
         }
 
         final int bodyLength = (int)Math.max(sizeBytes, LoadSettings.MIN_SIZE_BYTES);
-        final RunSeries series = options.measure(UseCase.REQUESTS, runs, (load) -> load.rate(rate).sizeBytes(bodyLength)
-            .window(Requester.MAX_PENDING).with(LoadFlag.DETAILED, true).with(LoadFlag.LATE_COUNTS, true));
+        final RunSeries series = options.measure(UseCase.REQUESTS, runs,
+            (load) -> load.with(LoadKey.RATE, rate).with(LoadKey.SIZE_BYTES, bodyLength)
+            .with(LoadKey.WINDOW, Requester.MAX_PENDING).with(LoadKey.DETAILED, true).with(LoadKey.LATE_COUNTS, true));
 
         FeatureOptions.printLatencies(
             String.format(Locale.ROOT, "request  %,d/s x %d B  ipc  flush async", rate, bodyLength),

@@ -9,11 +9,9 @@ import io.perigee.perf.process.RigCredentials;
 import io.perigee.perf.process.Topology;
 import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.IntervalLog;
-import io.perigee.perf.scenario.LoadCount;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.perf.scenario.LoadText;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.server.FreePorts;
 import io.perigee.testkit.process.ChildProcess;
@@ -134,14 +132,14 @@ final class Rig implements AutoCloseable
     {
         final LoadSettings settings = series.settings();
         final Path directory = workspace.newDirectory(null, "run-" + ++runNumber);
-        final LoadResult result = runOnce(settings.copy().resultDirectory(directory));
+        final LoadResult result = runOnce(settings.copy().with(LoadKey.RESULT_DIRECTORY, directory));
         result.settings(settings.toJson());
-        if (settings.has(LoadFlag.LATE_COUNTS))
+        if (settings.has(LoadKey.LATE_COUNTS))
         {
             result.excuseLateness();
         }
 
-        final Path log = directory.resolve(settings.workload().label() + ".hlog");
+        final Path log = directory.resolve(settings.get(LoadKey.WORKLOAD).label() + ".hlog");
         series.add(result, result.hasBegun() && Files.exists(log) ? IntervalLog.readTotal(log) : null);
         keep(log, series.name() + "-run" + series.results().size() + ".hlog");
         return result;
@@ -149,17 +147,17 @@ final class Rig implements AutoCloseable
 
     private LoadResult runOnce(final LoadSettings settings)
     {
-        settings.dataDirectory(dataDirectory(settings));
-        jvmFlags = commonFlags.within(List.of(), settings.get(LoadText.JVM_FLAGS).lines().toList());
+        settings.with(LoadKey.DATA_DIRECTORY, dataDirectory(settings));
+        jvmFlags = commonFlags.within(List.of(), settings.get(LoadKey.JVM_FLAGS).lines().toList());
         launcher = new LoadLauncher(jvmFlags);
         // Neither dirty pages nor deletions of the run before may slow this one.
-        if (!settings.isSingleJvm() && settings.nameserver().isEmpty() && Shell.has("sync"))
+        if (!settings.has(LoadKey.SINGLE_JVM) && settings.get(LoadKey.NAMESERVER).isEmpty() && Shell.has("sync"))
         {
-            Shell.execute(List.of("sync", "-f", settings.dataDirectory().toString()), SYNC_TIMEOUT);
+            Shell.execute(List.of("sync", "-f", settings.get(LoadKey.DATA_DIRECTORY).toString()), SYNC_TIMEOUT);
         }
         try
         {
-            return switch (settings.workload())
+            return switch (settings.get(LoadKey.WORKLOAD))
             {
                 case FORCE, PAGE_CACHE, HANDOFF, COPY -> launcher.runLoad(settings, List.of());
                 case ECHO, ECHO_THROUGHPUT -> runAeron(settings);
@@ -170,14 +168,14 @@ final class Rig implements AutoCloseable
         {
             // An interrupted run has no result, and the next one would have none.
             Shutdown.check();
-            return new LoadResult(settings.workload().label()).judge(exception.getMessage());
+            return new LoadResult(settings).judge(exception.getMessage());
         }
         finally
         {
             if (!isOnLongLog(settings))
             {
                 // The next run shall not meet a fuller disk, nor pages of this one that are still to be written.
-                IoUtil.delete(settings.dataDirectory().toFile(), true);
+                IoUtil.delete(settings.get(LoadKey.DATA_DIRECTORY).toFile(), true);
             }
         }
     }
@@ -186,41 +184,41 @@ final class Rig implements AutoCloseable
     {
         if (settings.isRocketMq())
         {
-            return new RocketMqRig(
-                workspace, jvmFlags, settings.rocketMqLib(PeerJars.of("rocketmq", settings.rocketMqLib()))).run();
+            final String jars = PeerJars.of("rocketmq", settings.get(LoadKey.ROCKETMQ_LIB));
+            return new RocketMqRig(workspace, jvmFlags, settings.with(LoadKey.ROCKETMQ_LIB, jars)).run();
         }
-        if (Peer.KAFKA == settings.peer() || Peer.NATS == settings.peer())
+        if (Peer.KAFKA == settings.get(LoadKey.PEER) || Peer.NATS == settings.get(LoadKey.PEER))
         {
             return new PeerRig(jvmFlags, settings).run();
         }
-        if (Peer.CLUSTER == settings.peer() || Peer.ARCHIVE == settings.peer())
+        if (Peer.CLUSTER == settings.get(LoadKey.PEER) || Peer.ARCHIVE == settings.get(LoadKey.PEER))
         {
             // Aeron has one stream, which gets the messages in flight of all producers.
-            if (settings.has(LoadFlag.SYNCHRONOUS))
+            if (settings.has(LoadKey.SYNCHRONOUS))
             {
-                settings.with(LoadFlag.SYNCHRONOUS, false).window(settings.get(LoadCount.PRODUCERS));
+                settings.with(LoadKey.SYNCHRONOUS, false).with(LoadKey.WINDOW, settings.get(LoadKey.PRODUCERS));
             }
-            Stream.of(LoadCount.TOPICS, LoadCount.PRODUCERS, LoadCount.THREADS).forEach((it) -> settings.with(it, 1));
+            Stream.of(LoadKey.TOPICS, LoadKey.PRODUCERS, LoadKey.THREADS).forEach((it) -> settings.with(it, 1));
         }
-        if (Peer.CLUSTER == settings.peer())
+        if (Peer.CLUSTER == settings.get(LoadKey.PEER))
         {
             return runCluster(settings);
         }
 
-        return Peer.ARCHIVE == settings.peer() ? runAeron(settings) : runPerigee(settings);
+        return Peer.ARCHIVE == settings.get(LoadKey.PEER) ? runAeron(settings) : runPerigee(settings);
     }
 
     private LoadResult runAeron(final LoadSettings settings)
     {
         final int port = FreePorts.find(Topology.HOST, AERON_PORTS);
-        settings.echoPorts(port, port + 1)
-            .aeronDirectory(workspace.newDriverDirectory().toString());
-        if (settings.isSingleJvm())
+        settings.with(LoadKey.PING_PORT, port).with(LoadKey.PONG_PORT, port + 1)
+            .with(LoadKey.AERON_DIRECTORY, workspace.newDriverDirectory().toString());
+        if (settings.has(LoadKey.SINGLE_JVM))
         {
             return launcher.runLoad(settings, List.of());
         }
 
-        final String name = null == settings.peer() ? "echo" : settings.peer().label();
+        final String name = null == settings.get(LoadKey.PEER) ? "echo" : settings.get(LoadKey.PEER).label();
         try (ChildProcess server = launcher.start("the " + name, AeronProcess.class, false, settings, name))
         {
             return launcher.runLoad(settings, List.of(ProcessCluster.awaitReady(server)));
@@ -229,38 +227,39 @@ final class Rig implements AutoCloseable
 
     private LoadResult runCluster(final LoadSettings settings)
     {
-        final int port = FreePorts.find(Topology.HOST, ClusterChannels.PORTS_PER_MEMBER * settings.replicas());
-        settings.echoPorts(port, 0).aeronDirectory(workspace.newDriverDirectory().toString());
-        try (ProcessCluster cluster = new ProcessCluster(settings.resultDirectory()))
+        final int port =
+            FreePorts.find(Topology.HOST, ClusterChannels.PORTS_PER_MEMBER * settings.get(LoadKey.REPLICAS));
+        settings.with(LoadKey.PING_PORT, port).with(LoadKey.AERON_DIRECTORY, workspace.newDriverDirectory().toString());
+        try (ProcessCluster cluster = new ProcessCluster(settings.get(LoadKey.RESULT_DIRECTORY)))
         {
             return launcher.runLoad(settings, cluster.startTogether(
-                settings.replicas(), (id) -> startClusterMember(settings, id),
+                settings.get(LoadKey.REPLICAS), (id) -> startClusterMember(settings, id),
                 MAX_CLUSTER_STARTS, (reason) -> System.err.println("Cluster starts again, because " + reason)));
         }
     }
 
     private ChildProcess startClusterMember(final LoadSettings settings, final int id)
     {
-        final Path data = settings.dataDirectory().resolve("member-" + id);
+        final Path data = settings.get(LoadKey.DATA_DIRECTORY).resolve("member-" + id);
         IoUtil.delete(data.toFile(), false);
-        final LoadSettings member = settings.copy().member(id).dataDirectory(data)
-            .aeronDirectory(workspace.newDriverDirectory().toString());
+        final LoadSettings member = settings.copy().with(LoadKey.MEMBER, id).with(LoadKey.DATA_DIRECTORY, data)
+            .with(LoadKey.AERON_DIRECTORY, workspace.newDriverDirectory().toString());
         return launcher.start("member " + id, AeronProcess.class, false, member, "member-" + id);
     }
 
     private LoadResult runPerigee(final LoadSettings settings)
     {
-        if (!settings.nameserver().isEmpty())
+        if (!settings.get(LoadKey.NAMESERVER).isEmpty())
         {
             return launcher.runLoad(settings, List.of());
         }
-        if (settings.isSingleJvm())
+        if (settings.has(LoadKey.SINGLE_JVM))
         {
-            return launcher.runLoad(settings.nameserver(new Topology(1, 1).nameServers())
-                .aeronDirectory(workspace.newDriverDirectory().toString()), List.of());
+            return launcher.runLoad(settings.with(LoadKey.NAMESERVER, new Topology(1, 1).nameServers())
+                .with(LoadKey.AERON_DIRECTORY, workspace.newDriverDirectory().toString()), List.of());
         }
 
-        final boolean isSecure = settings.has(LoadFlag.SECURE);
+        final boolean isSecure = settings.has(LoadKey.SECURE);
         if (isSecure && null == credentials)
         {
             credentials = new RigCredentials(workspace.newDirectory(null, "access"), BrokerRig.NAME);
@@ -287,7 +286,7 @@ final class Rig implements AutoCloseable
 
     private static boolean isOnLongLog(final LoadSettings settings)
     {
-        return null != settings.during() && settings.during().isOnLongLog();
+        return null != settings.get(LoadKey.DURING) && settings.get(LoadKey.DURING).isOnLongLog();
     }
 
     private void keep(final Path file, final String name)
@@ -308,8 +307,9 @@ final class Rig implements AutoCloseable
 
     private static String seriesName(final LoadSettings settings)
     {
-        return settings.workload().label() + "-" + settings.carrier().name().toLowerCase(Locale.ROOT) +
-            (null == settings.peer() ? "" : "-" + settings.peer().label()) +
-            (null == settings.during() ? "" : "-" + settings.during().label());
+        return settings.get(LoadKey.WORKLOAD).label() + "-" +
+            settings.get(LoadKey.CARRIER).name().toLowerCase(Locale.ROOT) +
+            (null == settings.get(LoadKey.PEER) ? "" : "-" + settings.get(LoadKey.PEER).label()) +
+            (null == settings.get(LoadKey.DURING) ? "" : "-" + settings.get(LoadKey.DURING).label());
     }
 }

@@ -1,6 +1,6 @@
 package io.perigee.perf;
 
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
 import picocli.CommandLine.Mixin;
@@ -46,15 +46,16 @@ abstract class RigCommand implements Callable<Integer>
     {
         final List<LoadSettings> loads = new ArrayList<>(options.isWithLimits() ? List.of(limits) : List.of());
         // The echo has one subscriber, and no log.
-        loads.replaceAll((limit) -> limit.copy().subscribers(1).with(LoadFlag.DIRECT, false));
+        loads.replaceAll((limit) -> limit.copy().with(LoadKey.SUBSCRIBERS, 1).with(LoadKey.DIRECT, false));
         if (Peer.PLAIN == options.peer())
         {
-            loads.add(settings.copy().peer(Peer.PLAIN).with(LoadFlag.SECURE, false));
+            loads.add(settings.copy().with(LoadKey.PEER, Peer.PLAIN).with(LoadKey.SECURE, false));
         }
         else if (null != options.peer())
         {
-            loads.add(settings.copy().isClassic(false).slaves(0, 0).peer(options.peer())
-                .with(LoadFlag.DIRECT, settings.has(LoadFlag.DIRECT) && Peer.ARCHIVE != options.peer()));
+            loads.add(settings.copy().with(LoadKey.CLASSIC, false).with(LoadKey.SLAVES, 0)
+                .with(LoadKey.REQUIRED_SLAVES, 0).with(LoadKey.PEER, options.peer())
+                .with(LoadKey.DIRECT, settings.has(LoadKey.DIRECT) && Peer.ARCHIVE != options.peer()));
         }
         loads.add(settings);
         return loads;

@@ -5,6 +5,7 @@ import io.perigee.perf.gate.Load;
 import io.perigee.perf.gate.Metric;
 import io.perigee.perf.gate.Sample;
 import io.perigee.perf.process.JvmFlags;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Workload;
@@ -85,7 +86,7 @@ final class RigLoad implements Load
             options.jvmOptions(), isControl ? System.getProperty("java.class.path") : classPath(directory), launcher);
         try (Rig rig = new Rig(jvmFlags, options.dataDirectory(), null))
         {
-            final LoadResult result = rig.run(settings.copy().delayNs(delayNs));
+            final LoadResult result = rig.run(settings.copy().with(LoadKey.DELAY_NS, delayNs));
             // Latencies include the lateness of the publisher. To drop late runs would hide a slow candidate.
             if (result.isFailed() && !result.isOnlyLate())
             {

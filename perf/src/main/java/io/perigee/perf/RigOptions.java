@@ -3,9 +3,8 @@ package io.perigee.perf;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.perf.process.PeerJars;
 import io.perigee.perf.scenario.Carrier;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.perf.scenario.LoadText;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.Quantity;
 import io.perigee.perf.scenario.Workload;
@@ -99,17 +98,18 @@ final class RigOptions extends RunOptions
         checkCombinations(workload);
         final LoadSettings settings = checked(() -> definition(workload).loads(nameserver()).get(0));
         checkSides(workload, settings);
+        final int recordLength = RecordLayout.recordLength(settings.get(LoadKey.SIZE_BYTES));
 
         // The mixed load has lengths of its own.
-        return settings.workload(workload)
-            .with(LoadText.SIZES, "")
-            .with(LoadFlag.MIXED, isUsed("--load"))
-            .with(LoadFlag.SECURE, isSecure)
-            .with(LoadFlag.DETAILED, null != outDirectory() || !nameserver().isEmpty())
-            .forceBytes((int)(null == forceBytes ? RecordLayout.recordLength(settings.sizeBytes()) : forceBytes))
-            .isSingleJvm(isSingleJvm)
-            .isScaled(isScaled)
-            .rocketMqLib(rocketMqLib);
+        return settings.with(LoadKey.WORKLOAD, workload)
+            .with(LoadKey.SIZES, "")
+            .with(LoadKey.MIXED, isUsed("--load"))
+            .with(LoadKey.SECURE, isSecure)
+            .with(LoadKey.DETAILED, null != outDirectory() || !nameserver().isEmpty())
+            .with(LoadKey.FORCE_BYTES, null == forceBytes ? recordLength : forceBytes.intValue())
+            .with(LoadKey.SINGLE_JVM, isSingleJvm)
+            .with(LoadKey.SCALED, isScaled)
+            .with(LoadKey.ROCKETMQ_LIB, rocketMqLib);
     }
 
     /** A Raft group is compared with the limits, unless it has another side or an impaired network. */
@@ -145,6 +145,10 @@ final class RigOptions extends RunOptions
         {
             defaults = defaults.with(!isRocketMq() ? "target=" + api :
                 "target=gateway,producerRate=1k,partitionsPerTopic=4,allocation=false,warmup=60s");
+        }
+        if (isUsed("--load"))
+        {
+            defaults = defaults.with("partitionsPerTopic=16,keys=unique,tags=8");
         }
         if (isUsed("--replicas"))
         {
@@ -193,12 +197,13 @@ final class RigOptions extends RunOptions
 
     private void checkSides(final Workload workload, final LoadSettings settings)
     {
-        checkRange("--subscribers", settings.workload().isReceiving() ? settings.subscribers() : 0, 1, MAX_SUBSCRIBERS);
-        require(Peer.ARCHIVE != peer() || 0 == settings.replicas(), "--peer archive and --replicas exclude each other");
-        require(Peer.CLUSTER != peer() || Workload.ACK == workload && settings.replicas() > 0 &&
-            Carrier.UDP == settings.carrier() && AckLevel.LEADER != settings.level(),
+        checkRange("--subscribers", settings.subscriptions(), 1, MAX_SUBSCRIBERS);
+        require(Peer.ARCHIVE != peer() || 0 == settings.get(LoadKey.REPLICAS),
+            "--peer archive and --replicas exclude each other");
+        require(Peer.CLUSTER != peer() || Workload.ACK == workload && settings.get(LoadKey.REPLICAS) > 0 &&
+            Carrier.UDP == settings.get(LoadKey.CARRIER) && AckLevel.LEADER != settings.get(LoadKey.LEVEL),
             "--peer cluster needs run ack with --replicas, --transport udp, and the level durable or replicated");
-        require(null == peer || !isUsed("--placed") || !"dedicated".equals(settings.threading()),
+        require(null == peer || !isUsed("--placed") || !"dedicated".equals(settings.get(LoadKey.THREADING)),
             "--placed cannot be combined with a dedicated --peer");
     }
 }

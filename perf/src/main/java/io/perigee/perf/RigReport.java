@@ -2,7 +2,7 @@ package io.perigee.perf;
 
 import io.perigee.perf.report.Report;
 import io.perigee.perf.report.Results;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -27,19 +27,21 @@ final class RigReport
     /** The heading of a load's table. */
     static String title(final LoadSettings settings)
     {
-        final String size = settings.has(LoadFlag.MIXED) ? "mixed" : settings.sizeBytes() + " B";
+        final String size = settings.has(LoadKey.MIXED) ? "mixed" : settings.get(LoadKey.SIZE_BYTES) + " B";
         final String load = (settings.isOpenLoop() ?
-            String.format(Locale.ROOT, "%,d/s x %s", settings.rate(), size) : size + ", as fast as the window allows") +
-            (settings.subscribers() > 1 ? "  " + settings.subscribers() + " subscribers" : "") +
-            (settings.has(LoadFlag.DIRECT) ? "  direct" : "") + (settings.has(LoadFlag.PLACED) ? "  placed" : "");
-        return settings.workload().label() + "  " + load +
+            String.format(Locale.ROOT, "%,d/s x %s", settings.get(LoadKey.RATE), size) :
+            size + ", as fast as the window allows") +
+            (settings.get(LoadKey.SUBSCRIBERS) > 1 ? "  " + settings.get(LoadKey.SUBSCRIBERS) + " subscribers" : "") +
+            (settings.has(LoadKey.DIRECT) ? "  direct" : "") + (settings.has(LoadKey.PLACED) ? "  placed" : "");
+        return settings.get(LoadKey.WORKLOAD).label() + "  " + load +
             "  " + settings.transportLabel() +
-            (settings.has(LoadFlag.SECURE) ? "  secure" : "") +
+            (settings.has(LoadKey.SECURE) ? "  secure" : "") +
             (!settings.isImpaired() ? "" : String.format(Locale.ROOT, "  round trip %,d us  loss %s %%",
-            settings.roundTripNs() / 1000, settings.lossPercent())) +
-            (settings.workload().isEcho() || !settings.nameserver().isEmpty() ? "" :
-                "  flush " + settings.flush() + "  threading " + settings.threading()) +
-            "  window " + settings.window() + "  idle " + settings.idle() + (settings.isScaled() ? "  scaled" : "") +
+            settings.get(LoadKey.ROUND_TRIP_NS) / 1000, settings.get(LoadKey.LOSS_PERCENT))) +
+            (settings.get(LoadKey.WORKLOAD).isEcho() || !settings.get(LoadKey.NAMESERVER).isEmpty() ? "" :
+                "  flush " + settings.get(LoadKey.FLUSH) + "  threading " + settings.get(LoadKey.THREADING)) +
+            "  window " + settings.get(LoadKey.WINDOW) + "  idle " + settings.get(LoadKey.IDLE) +
+            (settings.has(LoadKey.SCALED) ? "  scaled" : "") +
             "  " + Runtime.getRuntime().availableProcessors() + " cores";
     }
 
@@ -66,7 +68,7 @@ final class RigReport
     /** Add the runs of the peer to the JSON, and how those of Perigee compare with them. */
     void addPeer(final RunSeries series, final RunSeries peer)
     {
-        final ObjectNode node = json.putObject("peer").put("name", peer.settings().peer().label());
+        final ObjectNode node = json.putObject("peer").put("name", peer.settings().get(LoadKey.PEER).label());
         node.set("runs", peer.resultsJson());
         node.set("summary", peer.summaryJson());
         final ObjectNode ratios = node.put("pairs", series.pairsWith(peer).count()).putObject("ratios");
@@ -132,14 +134,14 @@ final class RigReport
 
     private static String side(final LoadSettings settings)
     {
-        if (null != settings.during())
+        if (null != settings.get(LoadKey.DURING))
         {
-            return "during " + settings.during().label();
+            return "during " + settings.get(LoadKey.DURING).label();
         }
-        if (null != settings.peer())
+        if (null != settings.get(LoadKey.PEER))
         {
-            return settings.peer().title();
+            return settings.get(LoadKey.PEER).title();
         }
-        return settings.workload().isEcho() ? "raw Aeron" : "Perigee";
+        return settings.get(LoadKey.WORKLOAD).isEcho() ? "raw Aeron" : "Perigee";
     }
 }

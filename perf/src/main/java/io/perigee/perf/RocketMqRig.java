@@ -2,7 +2,7 @@ package io.perigee.perf;
 
 import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.Workspace;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
@@ -48,15 +48,15 @@ final class RocketMqRig
         this.settings = settings;
         perigeeFlags = jvmFlags;
         // RocketMQ keeps its data and logs in the home directory.
-        apacheFlags = jvmFlags.after(settings.rocketMqLib() + File.separator + "*").within(List.of(),
-            List.of("-Duser.home=" + settings.dataDirectory(), "-Drocketmq.home.dir=" + settings.dataDirectory(),
-            "-XX:+UseTransparentHugePages"))
-            .within(List.of(), settings.has(LoadFlag.CLIENT_DEFAULTS) ? List.of() : TUNING);
+        apacheFlags = jvmFlags.after(settings.get(LoadKey.ROCKETMQ_LIB) + File.separator + "*").within(List.of(),
+            List.of("-Duser.home=" + settings.get(LoadKey.DATA_DIRECTORY),
+            "-Drocketmq.home.dir=" + settings.get(LoadKey.DATA_DIRECTORY), "-XX:+UseTransparentHugePages"))
+            .within(List.of(), settings.has(LoadKey.CLIENT_DEFAULTS) ? List.of() : TUNING);
     }
 
     LoadResult run()
     {
-        if (Peer.ROCKETMQ == settings.peer())
+        if (Peer.ROCKETMQ == settings.get(LoadKey.PEER))
         {
             try (RocketMqServers servers = startRocketMq())
             {
@@ -71,17 +71,17 @@ final class RocketMqRig
 
     private LoadResult run(final List<ChildProcess> servers)
     {
-        settings.nameserver(HOST + ":" + port);
-        return settings.isOpenLoop() && settings.warmupNs() > 0 && !settings.has(LoadFlag.LATE_COUNTS) ?
-            runAfterFullLoad(servers) : runLoad(settings.with(LoadFlag.FULL_WARMUP, settings.isOpenLoop()), servers);
+        settings.with(LoadKey.NAMESERVER, HOST + ":" + port);
+        return settings.isOpenLoop() && settings.get(LoadKey.WARMUP_NS) > 0 && !settings.has(LoadKey.LATE_COUNTS) ?
+            runAfterFullLoad(servers) : runLoad(settings.with(LoadKey.FULL_WARMUP, settings.isOpenLoop()), servers);
     }
 
     /** Only full load gets the code of these JVMs compiled, so a warm run at a rate measures the throughput first. */
     private LoadResult runAfterFullLoad(final List<ChildProcess> servers)
     {
         final LoadResult full = runLoad(LoadStep.combine(settings, List.of(
-            new LoadStep(LoadSettings.MAX_RATE, settings.window()), new LoadStep(settings.rate(), settings.window()))),
-            servers);
+            new LoadStep(LoadSettings.MAX_RATE, settings.get(LoadKey.WINDOW)),
+            new LoadStep(settings.get(LoadKey.RATE), settings.get(LoadKey.WINDOW)))), servers);
         return full.isFailed() ? full : full.step(1).throughput(full.json().path("throughput").asDouble());
     }
 
@@ -93,12 +93,12 @@ final class RocketMqRig
     private RocketMqServers startRocketMq()
     {
         final List<String> brokerSettings = List.of("brokerName=b0", "brokerClusterName=" + ClusterName.DEFAULT,
-            "flushDiskType=" + settings.flush().toUpperCase(Locale.ROOT) + "_FLUSH",
+            "flushDiskType=" + settings.get(LoadKey.FLUSH).toUpperCase(Locale.ROOT) + "_FLUSH",
             "useEpollNativeSelector=true", "serverNettyWorkerGroupEnable=false",
             // By default a send fails when it has waited for 200 ms, as in a full window.
             "brokerFastFailureEnable=false", "osPageCacheBusyTimeOutMills=10000");
-        return new RocketMqServers(Path.of(settings.rocketMqLib()), settings.dataDirectory(), port,
-            brokerSettings, this::apacheServer).start();
+        return new RocketMqServers(Path.of(settings.get(LoadKey.ROCKETMQ_LIB)), settings.get(LoadKey.DATA_DIRECTORY),
+            port, brokerSettings, this::apacheServer).start();
     }
 
     private List<String> apacheServer(

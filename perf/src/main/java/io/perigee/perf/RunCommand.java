@@ -2,6 +2,7 @@ package io.perigee.perf;
 
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.Disturbance;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.MedianInterval;
 import io.perigee.perf.scenario.Workload;
@@ -85,11 +86,14 @@ final class RunCommand extends RigCommand
             return;
         }
 
-        final boolean isAck = Workload.ACK == settings.workload();
-        final LoadSettings limit = settings.copy().slaves(0, 0).workload(isAck ? Workload.FORCE : Workload.ECHO);
-        final LoadSettings[] limitLoads = isAck && settings.requiredSlaves() + settings.replicas() > 0 ?
-            new LoadSettings[]{ limit, limit.copy().workload(Workload.ECHO).carrier(Carrier.UDP) } :
-            new LoadSettings[]{ limit };
+        final boolean isAck = Workload.ACK == settings.get(LoadKey.WORKLOAD);
+        final LoadSettings limit = settings.copy().with(LoadKey.SLAVES, 0).with(LoadKey.REQUIRED_SLAVES, 0)
+            .with(LoadKey.WORKLOAD, isAck ? Workload.FORCE : Workload.ECHO);
+        final LoadSettings udpEcho =
+            limit.copy().with(LoadKey.WORKLOAD, Workload.ECHO).with(LoadKey.CARRIER, Carrier.UDP);
+        final boolean awaitsReplicas = settings.get(LoadKey.REQUIRED_SLAVES) + settings.get(LoadKey.REPLICAS) > 0;
+        final LoadSettings[] limitLoads =
+            isAck && awaitsReplicas ? new LoadSettings[]{ limit, udpEcho } : new LoadSettings[]{ limit };
         final List<RunSeries> all = run(rig, loads(options, settings, limitLoads), DEFAULT_RUNS);
         final RunSeries series = addRuns(all);
         if (options.isWithLimits())
@@ -105,9 +109,9 @@ final class RunCommand extends RigCommand
         options.checkName(
             "--during", during, "roll", "retention", "replay", "topics", "connects", "polls", "copy", "scrapes");
         final Disturbance disturbance = Disturbance.valueOf(during.toUpperCase(Locale.ROOT));
-        final LoadSettings disturbed = settings.during(disturbance).replayBytes(replayBytes);
-        final List<RunSeries> all =
-            run(rig, List.of(disturbed.copy().during(disturbance.undisturbed()), disturbed), DEFAULT_RUNS);
+        settings.with(LoadKey.DURING, disturbance).with(LoadKey.REPLAY_BYTES, replayBytes);
+        final LoadSettings undisturbed = settings.copy().with(LoadKey.DURING, disturbance.undisturbed());
+        final List<RunSeries> all = run(rig, List.of(undisturbed, settings), DEFAULT_RUNS);
         all.forEach(report::addRuns);
         report.addTable(all.get(0), all.get(1));
         compareDisturbed(all.get(0), all.get(1));
@@ -125,7 +129,8 @@ final class RunCommand extends RigCommand
 
         final double ratio = ratios.get(BOUNDED).median();
         final double noise = undisturbed.noise(BOUNDED);
-        final double bound = Disturbance.SCRAPES == disturbed.settings().during() ? MAX_RATIO_OF_SCRAPES : MAX_RATIO;
+        final double bound = Disturbance.SCRAPES == disturbed.settings().get(LoadKey.DURING) ?
+            MAX_RATIO_OF_SCRAPES : MAX_RATIO;
         final boolean isGood = ratio <= bound * noise;
         report.addRatio("noise", noise);
         report.add(

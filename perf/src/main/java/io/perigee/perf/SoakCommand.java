@@ -1,5 +1,6 @@
 package io.perigee.perf;
 
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Workload;
 import picocli.CommandLine.Command;
@@ -31,8 +32,8 @@ final class SoakCommand extends RigCommand
     {
         options.checkName("--gc", gc, "serial", "epsilon");
         options.require(messages > 0, "--messages must be at least 1");
-        final LoadSettings settings =
-            options.toSettings(Workload.SOAK).messages(messages).isEpsilon("epsilon".equalsIgnoreCase(gc));
+        final LoadSettings settings = options.toSettings(Workload.SOAK)
+            .with(LoadKey.MESSAGES, messages).with(LoadKey.EPSILON, "epsilon".equalsIgnoreCase(gc));
         final RunSeries series = run(rig, List.of(settings), 1).get(0);
         report.addRuns(series);
         report.addTable(series);

@@ -2,6 +2,7 @@ package io.perigee.perf;
 
 import io.perigee.perf.compare.Row;
 import io.perigee.perf.compare.Rows;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.Peer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,8 +44,8 @@ final class StepsCommand implements Callable<Integer>
         runs.check();
         runs.checkTime("--kafka-warmup", kafkaWarmupNs, 1);
         runs.checkJar("--kafka-lib", kafkaLib, "kafka_2.13-4");
-        final List<Row> table = Rows.read("steps",
-            (side) -> Peer.KAFKA == side.peer() ? PairedRuns.withJars(side.warmupNs(kafkaWarmupNs), kafkaLib) : side);
+        final List<Row> table = Rows.read("steps", (side) -> Peer.KAFKA == side.get(LoadKey.PEER) ?
+            PairedRuns.withJars(side.with(LoadKey.WARMUP_NS, kafkaWarmupNs), kafkaLib) : side);
         return runs.print(table, runs.named(table, names), this::needs, "steps.md", null);
     }
 

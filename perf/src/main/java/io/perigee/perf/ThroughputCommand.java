@@ -1,5 +1,6 @@
 package io.perigee.perf;
 
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Workload;
 import picocli.CommandLine.Command;
@@ -23,24 +24,25 @@ final class ThroughputCommand extends RigCommand
     void measure(final Rig rig)
     {
         final LoadSettings settings = atLeastMinimum(options.toSettings(Workload.THROUGHPUT), options);
-        final List<RunSeries> all =
-            run(rig, loads(options, settings, settings.copy().workload(Workload.ECHO_THROUGHPUT)), DEFAULT_RUNS);
+        final LoadSettings echo = settings.copy().with(LoadKey.WORKLOAD, Workload.ECHO_THROUGHPUT);
+        final List<RunSeries> all = run(rig, loads(options, settings, echo), DEFAULT_RUNS);
         final RunSeries series = addRuns(all);
         if (options.isWithLimits())
         {
             final MachineLimits limits = new MachineLimits(report);
             limits.addAeron(null, all.get(0));
             // Last, so that it does not displace the pages of a run.
-            limits.compareThroughput(series, all.get(0), rig.run(settings.copy().workload(Workload.PAGE_CACHE), 1));
+            limits.compareThroughput(series, all.get(0),
+                rig.run(settings.copy().with(LoadKey.WORKLOAD, Workload.PAGE_CACHE), 1));
         }
     }
 
     static LoadSettings atLeastMinimum(final LoadSettings settings, final RigOptions options)
     {
-        if (settings.durationNs() < MIN_DURATION_NS && !options.isQuick() && null == options.peer())
+        if (settings.get(LoadKey.DURATION_NS) < MIN_DURATION_NS && !options.isQuick() && null == options.peer())
         {
             System.err.println("throughput is measured for at least 15 s; --quick and --peer do less");
-            settings.durationNs(MIN_DURATION_NS);
+            settings.with(LoadKey.DURATION_NS, MIN_DURATION_NS);
         }
         return settings;
     }

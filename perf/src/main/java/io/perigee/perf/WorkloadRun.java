@@ -4,11 +4,9 @@ import io.perigee.perf.compare.Method;
 import io.perigee.perf.load.Hosts;
 import io.perigee.perf.report.Report;
 import io.perigee.perf.report.Results;
-import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadDescription;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.perf.scenario.LoadText;
 import io.perigee.perf.workload.Definition;
 import io.perigee.server.terminal.BuildVersion;
 import io.perigee.testkit.process.RunException;
@@ -156,17 +154,17 @@ final class WorkloadRun
         for (final LoadSettings load : loads)
         {
             final LoadSettings settings =
-                defaults.applyTo(load).with(LoadFlag.DETAILED, true).with(LoadFlag.LATE_COUNTS, true);
+                defaults.applyTo(load).with(LoadKey.DETAILED, true).with(LoadKey.LATE_COUNTS, true);
             check(settings);
             if (!settings.isRocketMq())
             {
-                settings.with(LoadText.JVM_FLAGS, (HEAP + "\n" + settings.get(LoadText.JVM_FLAGS)).strip());
+                settings.with(LoadKey.JVM_FLAGS, (HEAP + "\n" + settings.get(LoadKey.JVM_FLAGS)).strip());
             }
             // Hosts meet only if they would send and expect the same.
-            final String identity = BuildVersion.current() + settings.workload() + settings.toJson().retain(Stream
-                .concat(LoadDescription.LOAD_KEYS.stream(), SHARED_KEYS.stream()).toList());
-            settings.with(LoadText.ROLE, workloadOptions.role())
-                .with(LoadText.MEETING_TOPIC, "perf-meeting-" + Integer.toHexString(identity.hashCode()));
+            final String identity = BuildVersion.current() + settings.get(LoadKey.WORKLOAD) + settings.toJson().retain(
+                Stream.concat(LoadDescription.LOAD_KEYS.stream(), SHARED_KEYS.stream()).toList());
+            settings.with(LoadKey.ROLE, workloadOptions.role())
+                .with(LoadKey.MEETING_TOPIC, "perf-meeting-" + Integer.toHexString(identity.hashCode()));
             all.add(new RunSeries(settings, name + (1 == loads.size() ? "" : "-" + (all.size() + 1))));
         }
         return all;
@@ -175,17 +173,18 @@ final class WorkloadRun
     private void check(final LoadSettings settings)
     {
         final String role = workloadOptions.role();
-        options.require(role.isEmpty() || Hosts.PUBLISHER.equals(role) && settings.get(LoadCount.PUBLISHER_HOSTS) > 1 ||
-            Hosts.SUBSCRIBER.equals(role) && settings.get(LoadCount.SUBSCRIBER_HOSTS) > 0,
+        options.require(role.isEmpty() || Hosts.PUBLISHER.equals(role) && settings.get(LoadKey.PUBLISHER_HOSTS) > 1 ||
+            Hosts.SUBSCRIBER.equals(role) && settings.get(LoadKey.SUBSCRIBER_HOSTS) > 0,
             "--role must be publisher with publisherHosts above 1, or subscriber with subscriberHosts above 0");
-        options.require(!settings.useCase().isMeasuredAlone(), "the useCase " + settings.useCase().label() +
-            " has a command of its own: see 'perigee perf --help'");
-        final boolean isOwnBroker = settings.nameserver().isEmpty();
+        options.require(!settings.get(LoadKey.USE_CASE).isMeasuredAlone(),
+            "the useCase " +
+            settings.get(LoadKey.USE_CASE).label() + " has a command of its own: see 'perigee perf --help'");
+        final boolean isOwnBroker = settings.get(LoadKey.NAMESERVER).isEmpty();
         options.require(isOwnBroker || Stream.of("--flush", "--threading").noneMatch(options::isGiven),
             "a running broker keeps its own --flush and --threading: leave them out");
         final long freeBytes = Environment.dataPlace(options.dataDirectory()).toFile().getUsableSpace();
-        final long backlogBytes = (long)settings.get(LoadCount.BACKLOG) * settings.sizeBytes() *
-            Math.max(settings.replicas(), 1 + settings.slaves());
+        final long backlogBytes = (long)settings.get(LoadKey.BACKLOG) * settings.get(LoadKey.SIZE_BYTES) *
+            Math.max(settings.get(LoadKey.REPLICAS), 1 + settings.get(LoadKey.SLAVES));
         options.require(!isOwnBroker || backlogBytes <= freeBytes, String.format(Locale.ROOT,
             "the backlog needs %,.1f GB, and the disk has %,.1f GB free: lower it, or choose a larger disk with --data",
             backlogBytes / 1e9, freeBytes / 1e9));
@@ -205,7 +204,7 @@ final class WorkloadRun
     {
         spec.commandLine().getErr().printf(Locale.ROOT, "%s at %s: %d x (%.0f s of warm-up + %.0f s)%n",
             String.join(" and ", titles),
-            load.isOpenLoop() ? String.format(Locale.ROOT, "%,d/s", load.rate()) : "full load",
-            runs * titles.size(), load.warmupNs() / 1e9, load.durationNs() / 1e9).flush();
+            load.isOpenLoop() ? String.format(Locale.ROOT, "%,d/s", load.get(LoadKey.RATE)) : "full load",
+            runs * titles.size(), load.get(LoadKey.WARMUP_NS) / 1e9, load.get(LoadKey.DURATION_NS) / 1e9).flush();
     }
 }

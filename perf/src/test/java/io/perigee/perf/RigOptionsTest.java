@@ -1,7 +1,7 @@
 package io.perigee.perf;
 
 import io.perigee.perf.scenario.Carrier;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Workload;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +30,7 @@ class RigOptionsTest
         new CommandLine(options).parseArgs(line.split(" "));
         final LoadSettings settings = options.rig.toSettings(Workload.ACK);
 
-        assertEquals(rate, settings.rate());
+        assertEquals(rate, settings.get(LoadKey.RATE));
         assertEquals(isOpenLoop, settings.isOpenLoop());
     }
 
@@ -44,9 +44,9 @@ class RigOptionsTest
 
         final LoadSettings plain = RigCommand.loads(options.rig, secured, secured).get(0);
 
-        assertEquals(carrier, secured.carrier());
+        assertEquals(carrier, secured.get(LoadKey.CARRIER));
         assertEquals(secured.toJson().put("peer", "plain"), plain.toJson().put("secure", true));
-        assertFalse(plain.has(LoadFlag.SECURE));
+        assertFalse(plain.has(LoadKey.SECURE));
     }
 
     @Command

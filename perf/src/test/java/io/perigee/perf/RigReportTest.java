@@ -1,6 +1,7 @@
 package io.perigee.perf;
 
 import io.perigee.perf.scenario.Carrier;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.MedianInterval;
@@ -18,11 +19,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class RigReportTest
 {
-    private final LoadSettings settings = new LoadSettings().workload(Workload.THROUGHPUT).carrier(Carrier.IPC);
+    private final LoadSettings settings = new LoadSettings().with(LoadKey.WORKLOAD, Workload.THROUGHPUT)
+        .with(LoadKey.CARRIER, Carrier.IPC);
     private final RigReport report = new RigReport();
     private final StringWriter out = new StringWriter();
     private final RunSeries series = new RunSeries(settings.copy(), "e2e");
-    private final RunSeries peer = new RunSeries(settings.copy().peer(Peer.ARCHIVE), "e2e");
+    private final RunSeries peer = new RunSeries(settings.copy().with(LoadKey.PEER, Peer.ARCHIVE), "e2e");
 
     @Test
     void shouldTakeTheMedianOfTheRatiosOfPairs()

@@ -2,6 +2,7 @@ package io.perigee.perf;
 
 import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Spread;
@@ -16,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class RunSeriesTest
 {
-    private final RunSeries series = new RunSeries(new LoadSettings().workload(Workload.E2E), "e2e");
+    private final RunSeries series = new RunSeries(new LoadSettings().with(LoadKey.WORKLOAD, Workload.E2E), "e2e");
 
     @Test
     void shouldMergeHistogramsAndTakeMediansOfRuns()

@@ -1,6 +1,6 @@
 package io.perigee.perf.compare;
 
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 
 import java.math.BigDecimal;
@@ -17,9 +17,11 @@ public record Method(long warmupNs, long durationNs, String build)
     /** A copy of the settings with this warm-up and duration, unless they have their own. */
     public LoadSettings applyTo(final LoadSettings settings)
     {
+        final long ownWarmupNs = settings.get(LoadKey.WARMUP_NS);
+        final long ownDurationNs = settings.get(LoadKey.DURATION_NS);
         return settings.copy()
-            .warmupNs(settings.has(LoadFlag.COLD) || settings.warmupNs() > 0 ? settings.warmupNs() : warmupNs)
-            .durationNs(settings.durationNs() > 0 ? settings.durationNs() : durationNs);
+            .with(LoadKey.WARMUP_NS, settings.has(LoadKey.COLD) || ownWarmupNs > 0 ? ownWarmupNs : warmupNs)
+            .with(LoadKey.DURATION_NS, ownDurationNs > 0 ? ownDurationNs : durationNs);
     }
 
     /** For example "2 s after 20 s of warm-up". */

@@ -1,6 +1,6 @@
 package io.perigee.perf.compare;
 
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadStep;
 
 import java.util.List;
@@ -36,6 +36,6 @@ public record Row(String name, String load, LoadStep step, Figure figure, Side s
 
     public boolean isPlaced()
     {
-        return subject.settings().has(LoadFlag.PLACED);
+        return subject.settings().has(LoadKey.PLACED);
     }
 }

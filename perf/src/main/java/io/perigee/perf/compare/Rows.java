@@ -1,5 +1,6 @@
 package io.perigee.perf.compare;
 
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
 import io.perigee.perf.scenario.RateSearch;
@@ -44,7 +45,7 @@ public final class Rows
     public static List<Row> sweeps(final Long limitNs, final long minRate, final long maxRate)
     {
         return read("sweep", (settings) -> new RateSearch(
-            Objects.requireNonNullElse(limitNs, settings.replicas() > 0 ? GROUP_P99_NS : BROKER_P99_NS),
+            Objects.requireNonNullElse(limitNs, settings.get(LoadKey.REPLICAS) > 0 ? GROUP_P99_NS : BROKER_P99_NS),
             minRate, maxRate).applyTo(settings));
     }
 
@@ -63,7 +64,8 @@ public final class Rows
                     .map((side) -> new Side(options.apply(side.loads("").get(0)), side.isSet("baseline"))).toList());
             for (final Figure figure : figures(workload, load))
             {
-                rows.add(new Row(workload.name(), text(workload, load, sides), new LoadStep(load.rate(), load.window()),
+                rows.add(new Row(workload.name(), text(workload, load, sides),
+                    new LoadStep(load.get(LoadKey.RATE), load.get(LoadKey.WINDOW)),
                     figure, sides.get(0), sides.size() > 1 ? sides.get(1) : null));
             }
         }
@@ -73,8 +75,8 @@ public final class Rows
     /** With a wide window at full load, a latency is only that of the queue which the rig allows. */
     private static List<Figure> figures(final Definition workload, final LoadSettings load)
     {
-        final boolean isFullLoad = !load.isOpenLoop() && load.window() > 1;
-        final boolean hasPercentiles = !isFullLoad && 0 == load.silenceNs() && null == RateSearch.of(load);
+        final boolean isFullLoad = !load.isOpenLoop() && load.get(LoadKey.WINDOW) > 1;
+        final boolean hasPercentiles = !isFullLoad && 0 == load.get(LoadKey.SILENCE_NS) && null == RateSearch.of(load);
         return Stream.concat(hasPercentiles ? PERCENTILES.stream() : Stream.of(),
             Stream.of(workload.text("figures", "throughput").split(";"))
                 .map((name) -> Figure.valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_')))
@@ -91,17 +93,18 @@ public final class Rows
             parts.add(String.format(Locale.ROOT, "p99 below %s, %,d to %,d/s",
                 ComparisonTable.exactTime(search.limitUs()), search.minRate(), search.maxRate()));
         }
-        else if (load.silenceNs() > 0)
+        else if (load.get(LoadKey.SILENCE_NS) > 0)
         {
-            parts.add("a silence of " + ComparisonTable.exactTime(load.silenceNs() / 1e3));
+            parts.add("a silence of " + ComparisonTable.exactTime(load.get(LoadKey.SILENCE_NS) / 1e3));
         }
         else
         {
-            parts.add(load.isOpenLoop() ? String.format(Locale.ROOT, "%,d/s", load.rate()) :
-                String.format(Locale.ROOT, "window %,d", load.window()));
+            parts.add(load.isOpenLoop() ? String.format(Locale.ROOT, "%,d/s", load.get(LoadKey.RATE)) :
+                String.format(Locale.ROOT, "window %,d", load.get(LoadKey.WINDOW)));
         }
-        sides.stream().filter((side) -> side.settings().warmupNs() > 0).forEach((side) ->
-            parts.add(side.title() + " warms up for " + ComparisonTable.exactTime(side.settings().warmupNs() / 1e3)));
+        sides.stream().filter((side) -> side.settings().get(LoadKey.WARMUP_NS) > 0).forEach((side) ->
+            parts.add(side.title() + " warms up for " +
+            ComparisonTable.exactTime(side.settings().get(LoadKey.WARMUP_NS) / 1e3)));
         return parts.stream().filter((part) -> !part.isEmpty()).collect(Collectors.joining(", "));
     }
 }

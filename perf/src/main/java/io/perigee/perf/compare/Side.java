@@ -1,6 +1,6 @@
 package io.perigee.perf.compare;
 
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 
 /**
@@ -13,16 +13,16 @@ public record Side(LoadSettings settings, boolean isBaseline)
 {
     public String title()
     {
-        if (isBaseline || null == settings.peer())
+        if (isBaseline || null == settings.get(LoadKey.PEER))
         {
             return isBaseline ? "baseline" : "Perigee";
         }
 
-        return switch (settings.peer())
+        return switch (settings.get(LoadKey.PEER))
         {
             case ARCHIVE -> "Archive";
-            case CLUSTER -> settings.has(LoadFlag.MERGED) ? "Cluster, merged" : "Cluster";
-            default -> settings.peer().title();
+            case CLUSTER -> settings.has(LoadKey.MERGED) ? "Cluster, merged" : "Cluster";
+            default -> settings.get(LoadKey.PEER).title();
         };
     }
 }

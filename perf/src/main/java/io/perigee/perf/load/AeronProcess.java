@@ -1,6 +1,7 @@
 package io.perigee.perf.load;
 
 import io.perigee.perf.process.ParentWatch;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
 import org.agrona.CloseHelper;
@@ -25,8 +26,8 @@ public final class AeronProcess
     public static void main(final String[] args)
     {
         final LoadSettings settings = LoadSettings.read(Path.of(args[0]));
-        final AutoCloseable server = null == settings.peer() ? new RawEcho(settings) :
-            Peer.CLUSTER == settings.peer() ? new ClusterMember(settings) : new ArchiveServer(settings);
+        final AutoCloseable server = null == settings.get(LoadKey.PEER) ? new RawEcho(settings) :
+            Peer.CLUSTER == settings.get(LoadKey.PEER) ? new ClusterMember(settings) : new ArchiveServer(settings);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> CloseHelper.quietClose(server), "perf-aeron-close"));
         System.out.println("ready");
         ParentWatch.awaitEndOfInput();

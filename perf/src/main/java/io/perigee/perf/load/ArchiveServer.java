@@ -8,7 +8,7 @@ import io.aeron.driver.ThreadingMode;
 import io.perigee.journal.JournalContext;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.IdleStrategies;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.transport.thread.CoreLayout;
 import io.perigee.transport.thread.ThreadPlacement;
@@ -43,27 +43,27 @@ final class ArchiveServer implements AutoCloseable
     /** @param changes of the Archive's context. */
     ArchiveServer(final LoadSettings settings, final UnaryOperator<Archive.Context> changes)
     {
-        final CoreLayout layout = settings.has(LoadFlag.PLACED) ? ThreadPlacement.layout(CoreLayout.AUTO) : null;
-        final boolean isDedicated = "dedicated".equals(settings.threading());
+        final CoreLayout layout = settings.has(LoadKey.PLACED) ? ThreadPlacement.layout(CoreLayout.AUTO) : null;
+        final boolean isDedicated = "dedicated".equals(settings.get(LoadKey.THREADING));
         // From level 1 on, the Archive forces each block before it publishes the recorded position.
-        final int syncLevel = "sync".equals(settings.flush()) ? 1 : 0;
+        final int syncLevel = "sync".equals(settings.get(LoadKey.FLUSH)) ? 1 : 0;
         final ThreadingMode driverThreading = driverThreading(settings);
-        driver = MediaDriver.launch(RawAeron.driverContext(settings.aeronDirectory(), settings.idle())
+        driver = MediaDriver.launch(RawAeron.driverContext(settings)
             .threadingMode(driverThreading)
-            .senderIdleStrategy(IdleStrategies.byName(settings.idle()))
-            .receiverIdleStrategy(IdleStrategies.byName(settings.idle())));
+            .senderIdleStrategy(IdleStrategies.of(settings))
+            .receiverIdleStrategy(IdleStrategies.of(settings)));
         try
         {
             archive = Archive.launch(changes.apply(new Archive.Context()
                 .aeronDirectoryName(driver.aeronDirectoryName())
                 .mediaDriverAgentInvoker(ThreadingMode.INVOKER == driverThreading ? driver.sharedAgentInvoker() : null)
-                .maxConcurrentReplays(settings.subscribers())
-                .archiveDir(settings.dataDirectory().toFile())
+                .maxConcurrentReplays(settings.get(LoadKey.SUBSCRIBERS))
+                .archiveDir(settings.get(LoadKey.DATA_DIRECTORY).toFile())
                 .segmentFileLength(new JournalContext().get(JournalContext.SEGMENT_LENGTH))
                 .fileSyncLevel(syncLevel)
                 .catalogFileSyncLevel(syncLevel)
                 .threadingMode(isDedicated ? ArchiveThreadingMode.DEDICATED : ArchiveThreadingMode.INVOKER)
-                .idleStrategySupplier(() -> IdleStrategies.byName(settings.idle()))
+                .idleStrategySupplier(() -> IdleStrategies.of(settings))
                 .controlChannelEnabled(false)
                 .localControlChannel(CONTROL_CHANNEL)
                 .archiveClientContext(new AeronArchive.Context().controlResponseChannel(CONTROL_CHANNEL))
@@ -85,12 +85,12 @@ final class ArchiveServer implements AutoCloseable
      */
     private static ThreadingMode driverThreading(final LoadSettings settings)
     {
-        if ("dedicated".equals(settings.threading()))
+        if ("dedicated".equals(settings.get(LoadKey.THREADING)))
         {
             return ThreadingMode.DEDICATED;
         }
 
-        return Carrier.UDP == settings.carrier() && "sync".equals(settings.flush()) ?
+        return Carrier.UDP == settings.get(LoadKey.CARRIER) && "sync".equals(settings.get(LoadKey.FLUSH)) ?
             ThreadingMode.SHARED : ThreadingMode.INVOKER;
     }
 
@@ -109,7 +109,7 @@ final class ArchiveServer implements AutoCloseable
     /** Without a layout the thread is not placed. */
     private AgentRunner start(final LoadSettings settings, final CoreLayout layout)
     {
-        final AgentRunner started = new AgentRunner(IdleStrategies.byName(settings.idle()),
+        final AgentRunner started = new AgentRunner(IdleStrategies.of(settings),
             ArchiveServer::onError, null, new ArchiveAgent(archive, driver, layout, guests));
         AgentRunner.startOnThread(started);
         return started;

@@ -11,7 +11,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.perigee.perf.scenario.Carrier;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Sizes;
 import io.perigee.testkit.process.RunException;
@@ -25,7 +25,7 @@ import java.util.List;
 /**
  * Aeron Archive through a recorded publication. A message is acknowledged when the recorded position has passed it, and
  * each subscriber follows a replay: as with Perigee, it gets only what is in the log, at its own pace. With
- * {@link LoadFlag#LIVE} it reads the recorded stream itself, up to the recorded position, and the publisher
+ * {@link LoadKey#LIVE} it reads the recorded stream itself, up to the recorded position, and the publisher
  * waits for it.
  */
 final class ArchiveTarget extends LoadTarget
@@ -45,23 +45,21 @@ final class ArchiveTarget extends LoadTarget
     ArchiveTarget(final LoadSettings settings)
     {
         super(settings);
-        server = settings.isSingleJvm() ? new ArchiveServer(settings) : null;
-        controlAeron = RawAeron.connect(settings.aeronDirectory());
-        // A client of Perigee over UDP has a driver of its own, too.
-        driver = Carrier.UDP == settings.carrier() ?
-            RawAeron.launchDriver(settings.aeronDirectory() + "-client", settings.idle()) : null;
+        server = settings.has(LoadKey.SINGLE_JVM) ? new ArchiveServer(settings) : null;
+        controlAeron = RawAeron.connect(settings.get(LoadKey.AERON_DIRECTORY));
+        driver = Carrier.UDP == settings.get(LoadKey.CARRIER) ? RawAeron.launchClientDriver(settings) : null;
         aeron = null == driver ? controlAeron : RawAeron.connect(driver.aeronDirectoryName());
         archive = AeronArchive.connect(new AeronArchive.Context()
             .aeron(controlAeron)
             .controlRequestChannel(ArchiveServer.CONTROL_CHANNEL)
             .controlResponseChannel(ArchiveServer.CONTROL_CHANNEL));
 
-        archive.startRecording(RawAeron.receivingChannel(settings.carrier(), settings.pingPort()),
-            RawAeron.PING_STREAM_ID, SourceLocation.REMOTE);
+        archive.startRecording(
+            RawAeron.receivingChannel(settings, LoadKey.PING_PORT), RawAeron.PING_STREAM_ID, SourceLocation.REMOTE);
         final int sizeBytes = Sizes.of(settings).max();
         publication = aeron.addExclusivePublication(
-            new ChannelUriStringBuilder(RawAeron.channel(settings.carrier(), settings.pingPort()))
-                .termLength(termLength(sizeBytes, settings.window())).build(),
+            new ChannelUriStringBuilder(RawAeron.channel(settings, LoadKey.PING_PORT))
+                .termLength(termLength(sizeBytes, settings.get(LoadKey.WINDOW))).build(),
             RawAeron.PING_STREAM_ID);
         await(
             () -> publication.isConnected() && CountersReader.NULL_COUNTER_ID != findPosition(),
@@ -88,19 +86,19 @@ final class ArchiveTarget extends LoadTarget
     public LoadPublisher newPublisher(final AckListener ackListener)
     {
         return new RecordedPublisher(
-            publication, controlAeron.countersReader(), positionId, settings.window(), ackListener);
+            publication, controlAeron.countersReader(), positionId, settings.get(LoadKey.WINDOW), ackListener);
     }
 
     @Override
     public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
-        return settings.has(LoadFlag.LIVE) ? newLiveSubscriber(handler) : newReplaySubscriber(index, handler);
+        return settings.has(LoadKey.LIVE) ? newLiveSubscriber(handler) : newReplaySubscriber(index, handler);
     }
 
     private LoadSubscriber newLiveSubscriber(final LoadHandler handler)
     {
         final Subscription subscription = controlAeron.addSubscription(
-            RawAeron.receivingChannel(settings.carrier(), settings.pingPort()), RawAeron.PING_STREAM_ID);
+            RawAeron.receivingChannel(settings, LoadKey.PING_PORT), RawAeron.PING_STREAM_ID);
         await(subscription::isConnected, "the recorded stream did not connect");
         final CountersReader counters = controlAeron.countersReader();
         return new AeronSubscriber(subscription, () -> counters.getCounterValue(positionId), handler);
@@ -108,7 +106,7 @@ final class ArchiveTarget extends LoadTarget
 
     private LoadSubscriber newReplaySubscriber(final int index, final LoadHandler handler)
     {
-        final String channel = RawAeron.receivingChannel(settings.carrier(), settings.pongPort());
+        final String channel = RawAeron.receivingChannel(settings, LoadKey.PONG_PORT);
         final int streamId = RawAeron.PONG_STREAM_ID + index;
         final Subscription subscription = aeron.addSubscription(channel, streamId);
         archive.startReplay(

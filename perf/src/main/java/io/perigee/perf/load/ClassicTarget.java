@@ -16,15 +16,13 @@ import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.perf.scenario.Carrier;
-import io.perigee.perf.scenario.LoadCount;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.testkit.process.RunException;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.thread.CoreLayout;
 import io.perigee.transport.thread.PlacementSettings;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -39,16 +37,16 @@ final class ClassicTarget extends PerigeeTarget
     private static final int SEND_TIMEOUT_MS = 20_000;
 
     private final String[] topics = IntStream.range(0, traffic.topics()).mapToObj(this::topic).toArray(String[]::new);
-    private final boolean isSynchronous = settings.has(LoadFlag.SYNCHRONOUS);
+    private final boolean isSynchronous = settings.has(LoadKey.SYNCHRONOUS);
 
     ClassicTarget(final LoadSettings settings)
     {
         super(settings);
-        if (settings.has(LoadFlag.PLACED))
+        if (settings.has(LoadKey.PLACED))
         {
             System.setProperty(PlacementSettings.CORES.name(), CoreLayout.AUTO);
         }
-        if (Carrier.UDP == settings.carrier())
+        if (Carrier.UDP == settings.get(LoadKey.CARRIER))
         {
             System.setProperty(AeronClientContext.CHANNEL.name(), "udp");
         }
@@ -61,8 +59,8 @@ final class ClassicTarget extends PerigeeTarget
         configure(producer);
         producer.setSendMsgTimeout(SEND_TIMEOUT_MS);
         producer.setBackPressureForAsyncSendNum(
-            Math.max(settings.window(), producer.getBackPressureForAsyncSendNum()));
-        if (settings.has(LoadFlag.POLLING))
+            Math.max(settings.get(LoadKey.WINDOW), producer.getBackPressureForAsyncSendNum()));
+        if (settings.has(LoadKey.POLLING))
         {
             producer.setCallbackOnPollingThread(true);
         }
@@ -85,13 +83,13 @@ final class ClassicTarget extends PerigeeTarget
     public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
         final ThreadedSubscriber subscriber = new ThreadedSubscriber(handler);
-        final int members = settings.get(LoadCount.CONSUMERS);
+        final int members = settings.get(LoadKey.CONSUMERS);
         return subscriber.open(topics.length, members, (topic, member) ->
         {
             final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(topics[topic] + "-group-" + index);
             configure(consumer);
             consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
-            if (settings.has(LoadFlag.POLLING))
+            if (settings.has(LoadKey.POLLING))
             {
                 consumer.setListenerOnPollingThread(true);
             }
@@ -117,15 +115,15 @@ final class ClassicTarget extends PerigeeTarget
     @Override
     public boolean needsCores()
     {
-        return settings.get(LoadCount.THREADS) > 1;
+        return settings.get(LoadKey.THREADS) > 1;
     }
 
     private void configure(final ClientConfig client)
     {
-        client.setNamesrvAddr(settings.nameserver());
-        if (settings.has(LoadFlag.SECURE))
+        client.setNamesrvAddr(settings.get(LoadKey.NAMESERVER));
+        if (settings.has(LoadKey.SECURE))
         {
-            client.setCredentials(Path.of(settings.credentials()));
+            client.setCredentials(settings.get(LoadKey.CREDENTIALS));
         }
     }
 

@@ -2,6 +2,7 @@ package io.perigee.perf.load;
 
 import io.aeron.Aeron;
 import io.perigee.perf.process.Topology;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 
 import java.util.function.IntFunction;
@@ -30,8 +31,8 @@ public final class ClusterChannels
 
     ClusterChannels(final LoadSettings settings)
     {
-        firstPort = settings.pingPort();
-        count = settings.replicas();
+        firstPort = settings.get(LoadKey.PING_PORT);
+        count = settings.get(LoadKey.REPLICAS);
     }
 
     /** Perigee's buffers cause no page faults either. Call it before the first Aeron client of the process starts. */

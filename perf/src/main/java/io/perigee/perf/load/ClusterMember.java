@@ -13,7 +13,7 @@ import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.logbuffer.Header;
 import io.perigee.perf.scenario.IdleStrategies;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -42,13 +42,13 @@ final class ClusterMember implements AutoCloseable
     ClusterMember(final LoadSettings settings)
     {
         ClusterChannels.preTouchBuffers();
-        isMerged = settings.has(LoadFlag.MERGED);
+        isMerged = settings.has(LoadKey.MERGED);
         final ClusterChannels channels = new ClusterChannels(settings);
-        final File directory = settings.dataDirectory().resolve("cluster").toFile();
+        final File directory = settings.get(LoadKey.DATA_DIRECTORY).resolve("cluster").toFile();
         archive = new ArchiveServer(settings, (context) -> context
             .maxConcurrentReplays(MAX_REPLAYS)
             .controlChannelEnabled(true)
-            .controlChannel(channels.archiveControl(settings.member()))
+            .controlChannel(channels.archiveControl(settings.get(LoadKey.MEMBER)))
             .archiveClientContext(new AeronArchive.Context().controlResponseChannel(ClusterChannels.ANY_PORT))
             .replicationChannel(ClusterChannels.ANY_PORT));
         final ConsensusModule.Context consensusContext = new ConsensusModule.Context();
@@ -57,32 +57,32 @@ final class ClusterMember implements AutoCloseable
             () -> ElectionState.CLOSED == ElectionState.get(consensusContext.electionStateCounter());
         final BooleanSupplier isSettled = () -> service.hasSession && isElected.getAsBoolean();
         final ThreadFactory threads = !isMerged ? Thread::new :
-            new MemberThreads(isSettled, () -> IdleStrategies.byName(settings.idle()), archive::alsoRun);
+            new MemberThreads(isSettled, () -> IdleStrategies.of(settings), archive::alsoRun);
         try
         {
             consensus = ConsensusModule.launch(consensusContext
                 .threadFactory(threads)
                 .ingressFragmentLimit(FRAGMENT_LIMIT)
                 .logFragmentLimit(FRAGMENT_LIMIT)
-                .aeronDirectoryName(settings.aeronDirectory())
+                .aeronDirectoryName(settings.get(LoadKey.AERON_DIRECTORY))
                 .clusterDir(directory)
-                .clusterMemberId(settings.member())
+                .clusterMemberId(settings.get(LoadKey.MEMBER))
                 .clusterMembers(channels.members())
                 .ingressChannel(ClusterChannels.INGRESS)
                 .logChannel(ClusterChannels.LOG)
                 .replicationChannel(ClusterChannels.ANY_PORT)
                 .archiveContext(localArchive(settings))
-                .fileSyncLevel("sync".equals(settings.flush()) ? 1 : 0)
-                .idleStrategySupplier(() -> IdleStrategies.byName(settings.idle()))
+                .fileSyncLevel("sync".equals(settings.get(LoadKey.FLUSH)) ? 1 : 0)
+                .idleStrategySupplier(() -> IdleStrategies.of(settings))
                 .errorHandler(ClusterMember::onError));
             container = ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
                 .threadFactory(threads)
                 .logFragmentLimit(FRAGMENT_LIMIT)
-                .aeronDirectoryName(settings.aeronDirectory())
+                .aeronDirectoryName(settings.get(LoadKey.AERON_DIRECTORY))
                 .clusterDir(directory)
                 .archiveContext(localArchive(settings))
                 .clusteredService(service)
-                .idleStrategySupplier(() -> IdleStrategies.byName(settings.idle()))
+                .idleStrategySupplier(() -> IdleStrategies.of(settings))
                 .errorHandler(ClusterMember::onError));
             awaitElection(isElected);
         }
@@ -117,7 +117,7 @@ final class ClusterMember implements AutoCloseable
     private static AeronArchive.Context localArchive(final LoadSettings settings)
     {
         return new AeronArchive.Context()
-            .aeronDirectoryName(settings.aeronDirectory())
+            .aeronDirectoryName(settings.get(LoadKey.AERON_DIRECTORY))
             .controlRequestChannel(ArchiveServer.CONTROL_CHANNEL)
             .controlResponseChannel(ArchiveServer.CONTROL_CHANNEL);
     }

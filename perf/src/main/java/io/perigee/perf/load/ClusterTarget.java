@@ -29,8 +29,7 @@ final class ClusterTarget extends LoadTarget
     {
         super(settings);
         ClusterChannels.preTouchBuffers();
-        driver = MediaDriver.launch(
-            RawAeron.driverContext(settings.aeronDirectory(), settings.idle()).threadingMode(ThreadingMode.INVOKER));
+        driver = MediaDriver.launch(RawAeron.driverContext(settings).threadingMode(ThreadingMode.INVOKER));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.perigee.journal.record.RecordLayout;
 import io.perigee.perf.process.ParentWatch;
 import io.perigee.perf.process.Topology;
 import io.perigee.perf.scenario.Disturbance;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.aeron.AeronClientContext;
@@ -60,9 +61,9 @@ public final class DisturbanceProcess
     private DisturbanceProcess(final LoadSettings settings)
     {
         final AeronClientContext aeronContext = new AeronClientContext().set(CHANNEL, ChannelPreference.IPC);
-        aeronContext.driver().set(IDLE_STRATEGY, settings.idle());
+        aeronContext.driver().set(IDLE_STRATEGY, settings.get(LoadKey.IDLE));
         client = PerigeeClient.connect(new ClientContext()
-            .nameServers(settings.nameserver())
+            .nameServers(settings.get(LoadKey.NAMESERVER))
             .clientId("perf-disturbance-" + ProcessHandle.current().pid())
             .aeronContext(aeronContext));
         idleStrategy = new Waiter(WaitPlan.BACKOFF);
@@ -78,7 +79,7 @@ public final class DisturbanceProcess
         ParentWatch.start();
         final LoadSettings settings = LoadSettings.read(Path.of(args[0]));
         final DisturbanceProcess process = new DisturbanceProcess(settings);
-        switch (settings.during())
+        switch (settings.get(LoadKey.DURING))
         {
             case CONNECTS -> process.connectAndLeave();
             case POLLS -> process.holdLongPolls();
@@ -153,7 +154,7 @@ public final class DisturbanceProcess
             awaitCheckpoint(broker.driverDirectory());
             System.out.println("ready");
             long nextNs = System.nanoTime();
-            while (Disturbance.SCRAPES == settings.during())
+            while (Disturbance.SCRAPES == settings.get(LoadKey.DURING))
             {
                 System.out.println("scraped " + scrape(broker.requestPort()) + " bytes");
                 nextNs += SCRAPE_INTERVAL_NS;
@@ -206,10 +207,10 @@ public final class DisturbanceProcess
 
     private void fillAndReplay(final LoadSettings settings)
     {
-        final long messages = settings.replayBytes() / RecordLayout.recordLength(BODY_LENGTH);
+        final long messages = settings.get(LoadKey.REPLAY_BYTES) / RecordLayout.recordLength(BODY_LENGTH);
         fill(messages);
         System.out.println("ready");
-        while (Disturbance.REPLAY == settings.during())
+        while (Disturbance.REPLAY == settings.get(LoadKey.DURING))
         {
             replay(messages);
             System.out.println("read " + read + " messages");

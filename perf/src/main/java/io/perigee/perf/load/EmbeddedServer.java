@@ -1,6 +1,7 @@
 package io.perigee.perf.load;
 
 import io.perigee.journal.JournalContext;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
@@ -28,16 +29,17 @@ final class EmbeddedServer
     /** Returns the server when it is ready. */
     static PerigeeServer launch(final LoadSettings settings)
     {
-        final int port = Integer.parseInt(settings.nameserver().substring(settings.nameserver().indexOf(':') + 1));
+        final String address = settings.get(LoadKey.NAMESERVER);
+        final int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
         final PerigeeServerContext context = new PerigeeServerContext()
-            .set(JournalContext.DIRECTORY, settings.dataDirectory())
+            .set(JournalContext.DIRECTORY, settings.get(LoadKey.DATA_DIRECTORY))
             .set(PORT, port)
-            .set(FLUSH_MODE, FLUSH_MODE.parse(settings.flush()))
-            .set(THREADING, THREADING.parse(settings.threading()))
-            .set(MediaDriverContext.DIRECTORY, settings.aeronDirectory());
-        if (settings.isIdleChosen())
+            .set(FLUSH_MODE, FLUSH_MODE.parse(settings.get(LoadKey.FLUSH)))
+            .set(THREADING, THREADING.parse(settings.get(LoadKey.THREADING)))
+            .set(MediaDriverContext.DIRECTORY, settings.get(LoadKey.AERON_DIRECTORY));
+        if (settings.has(LoadKey.IDLE_CHOSEN))
         {
-            context.set(IDLE_STRATEGY, IDLE_STRATEGY.parse(settings.idle()));
+            context.set(IDLE_STRATEGY, IDLE_STRATEGY.parse(settings.get(LoadKey.IDLE)));
         }
         final PerigeeServer server = PerigeeServer.launch(context);
         if (!server.awaitReady(READY_TIMEOUT))

@@ -10,6 +10,7 @@ import io.perigee.client.Subscription;
 import io.perigee.journal.record.RecordView;
 import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -69,7 +70,7 @@ public final class FilterLoad
     /** The number of messages is that of the backlog, a multiple of the period. */
     static ObjectNode measure(final PerigeeClient client, final LoadSettings settings)
     {
-        final long backlog = settings.messages();
+        final long backlog = settings.get(LoadKey.MESSAGES);
         try (Admin admin = client.admin().timeout(TIMEOUT))
         {
             admin.createTopic(TAIL, 1);
@@ -83,9 +84,9 @@ public final class FilterLoad
             publisher.awaitConnected(TIMEOUT);
             tail.awaitConnected(TIMEOUT);
             filtered.awaitConnected(TIMEOUT);
-            final FilterLoad load = new FilterLoad(publisher, tail, filtered, backlog, settings.rate());
-            load.run(settings.warmupNs());
-            return load.run(settings.durationNs());
+            final FilterLoad load = new FilterLoad(publisher, tail, filtered, backlog, settings.get(LoadKey.RATE));
+            load.run(settings.get(LoadKey.WARMUP_NS));
+            return load.run(settings.get(LoadKey.DURATION_NS));
         }
     }
 

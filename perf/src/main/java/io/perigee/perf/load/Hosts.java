@@ -2,9 +2,8 @@ package io.perigee.perf.load;
 
 import io.perigee.perf.load.LoadControl.Phase;
 import io.perigee.perf.scenario.IdleStrategies;
-import io.perigee.perf.scenario.LoadCount;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.perf.scenario.LoadText;
 import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.RunException;
 import org.agrona.concurrent.IdleStrategy;
@@ -71,10 +70,10 @@ public final class Hosts implements AutoCloseable
     {
         this.settings = settings;
         this.control = control;
-        role = settings.get(LoadText.ROLE);
+        role = settings.get(LoadKey.ROLE);
         name = "process " + ProcessHandle.current().pid() + " on " + hostName();
-        publisherCount = settings.get(LoadCount.PUBLISHER_HOSTS);
-        hostIds = new long[publisherCount + settings.get(LoadCount.SUBSCRIBER_HOSTS)];
+        publisherCount = settings.get(LoadKey.PUBLISHER_HOSTS);
+        hostIds = new long[publisherCount + settings.get(LoadKey.SUBSCRIBER_HOSTS)];
         hosts = Stream.generate(Host::new).limit(hostIds.length).toArray(Host[]::new);
         topic = new MeetingTopic(settings, this::onStatus, this::onEcho);
     }
@@ -131,7 +130,7 @@ public final class Hosts implements AutoCloseable
                 control.addPublisher(hosts[i].publishers);
             }
             final boolean isSubscribing = hosts.length > publisherCount ? i >= publisherCount : 0 == i;
-            if (i != index && isSubscribing && settings.workload().isReceiving())
+            if (i != index && isSubscribing && settings.subscriptions() > 0)
             {
                 control.addSubscriber(hosts[i].subscribers);
             }
@@ -185,7 +184,7 @@ public final class Hosts implements AutoCloseable
     private void run()
     {
         final IdleStrategy idleStrategy =
-            PUBLISHER.equals(role) ? new SleepingIdleStrategy(STATUS_NS / 10) : IdleStrategies.byName(settings.idle());
+            PUBLISHER.equals(role) ? new SleepingIdleStrategy(STATUS_NS / 10) : IdleStrategies.of(settings);
         try
         {
             while (!isClosed)

@@ -1,7 +1,6 @@
 package io.perigee.perf.load;
 
-import io.perigee.perf.scenario.LoadCount;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.testkit.process.RunException;
 import org.apache.kafka.clients.admin.AdminClient;
@@ -48,10 +47,10 @@ class KafkaTarget extends LoadTarget
     @Override
     public LoadPublisher newPublisher(final AckListener ackListener)
     {
-        final boolean isBatching = !settings.isOpenLoop() && !settings.has(LoadFlag.SYNCHRONOUS);
+        final boolean isBatching = !settings.isOpenLoop() && !settings.has(LoadKey.SYNCHRONOUS);
         final Map<String, Object> config = new HashMap<>(isBatching ? AT_FULL_LOAD : AT_RATE);
         // Each partition can have an open batch, and one in flight.
-        final int bufferLength = Math.max(MAX_RECORD_LENGTH, BUFFER_LENGTH / settings.get(LoadCount.PRODUCERS));
+        final int bufferLength = Math.max(MAX_RECORD_LENGTH, BUFFER_LENGTH / settings.get(LoadKey.PRODUCERS));
         config.merge("batch.size", bufferLength / 2 / topics.length / traffic.queues(),
             (best, room) -> Math.min((Integer)best, (Integer)room));
         config.putAll(Map.of("buffer.memory", bufferLength, "max.request.size", MAX_RECORD_LENGTH));
@@ -80,7 +79,7 @@ class KafkaTarget extends LoadTarget
     public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
         final ThreadedSubscriber subscriber = new ThreadedSubscriber(handler);
-        final int members = Math.min(settings.get(LoadCount.CONSUMERS), traffic.queues());
+        final int members = Math.min(settings.get(LoadKey.CONSUMERS), traffic.queues());
         return subscriber.open(topics.length, members, (topic, member) ->
         {
             final KafkaConsumer<byte[], byte[]> consumer = newConsumer(
@@ -156,8 +155,8 @@ class KafkaTarget extends LoadTarget
     private Map<String, Object> config(final Map<String, Object> own)
     {
         final Map<String, Object> config = new HashMap<>(own);
-        config.putAll(Map.of(
-            "bootstrap.servers", settings.nameserver(), "retry.backoff.ms", 1, "enable.metrics.push", false));
+        config.putAll(Map.of("bootstrap.servers", settings.get(LoadKey.NAMESERVER),
+            "retry.backoff.ms", 1, "enable.metrics.push", false));
         return config;
     }
 }

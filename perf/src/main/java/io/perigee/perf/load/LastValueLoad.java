@@ -9,6 +9,7 @@ import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.record.RecordView;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import org.agrona.concurrent.UnsafeBuffer;
 import tools.jackson.databind.node.ArrayNode;
@@ -58,11 +59,11 @@ final class LastValueLoad
     /** The number of messages is that of the keys of the snapshot. */
     static ObjectNode measure(final PerigeeClient client, final LoadSettings settings)
     {
-        final LastValueLoad load = new LastValueLoad(client, settings.sizeBytes());
+        final LastValueLoad load = new LastValueLoad(client, settings.get(LoadKey.SIZE_BYTES));
         final ObjectNode result = JsonNodeFactory.instance.objectNode();
-        load.snapshots((int)settings.messages(), result.putArray("snapshotMs"));
-        load.conflate(settings.conflatedKeys(), settings.rate(), settings.takeRate(),
-            settings.warmupNs(), settings.durationNs(), result);
+        load.snapshots(settings.get(LoadKey.MESSAGES).intValue(), result.putArray("snapshotMs"));
+        load.conflate(settings.get(LoadKey.CONFLATED_KEYS), settings.get(LoadKey.RATE), settings.get(LoadKey.TAKE_RATE),
+            settings.get(LoadKey.WARMUP_NS), settings.get(LoadKey.DURATION_NS), result);
         return result.put("refused", load.refusedCount);
     }
 

@@ -11,6 +11,7 @@ import io.perigee.client.SubscriptionListener;
 import io.perigee.journal.record.RecordView;
 import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.testkit.process.Deadline;
@@ -62,7 +63,7 @@ final class ListChanges implements MessageHandler, SubscriptionListener
         try (PerigeeTarget target = new PerigeeTarget(settings))
         {
             final ListChanges changes = new ListChanges(settings, target);
-            final LoadResult result = new LoadResult(settings.workload().label());
+            final LoadResult result = new LoadResult(settings);
             changes.storeValues();
             changes.measureTimes(result);
             changes.measureHeap(result);
@@ -90,7 +91,7 @@ final class ListChanges implements MessageHandler, SubscriptionListener
     private void storeValues()
     {
         final UnsafeBuffer key = Market.newKeyBuffer();
-        final UnsafeBuffer body = new UnsafeBuffer(new byte[settings.sizeBytes()]);
+        final UnsafeBuffer body = new UnsafeBuffer(new byte[settings.get(LoadKey.SIZE_BYTES)]);
         final OutgoingMessage message =
             new OutgoingMessage().keys(key, 0, key.capacity()).body(body, 0, body.capacity());
         try (Admin admin = target.client().admin().timeout(CONNECT_TIMEOUT);
@@ -116,10 +117,10 @@ final class ListChanges implements MessageHandler, SubscriptionListener
             IntStream.range(0, LIST_KEYS).forEach(this::timeWatch);
             admin.describeTopic(target.topic());
             final int topicId = opened.topicId(target.topic());
-            final long pauseNs = TimeUnit.SECONDS.toNanos(1) / settings.rate();
-            timeRounds(admin, topicId, settings.warmupNs() / 2, 0);
-            timeRounds(admin, topicId, settings.warmupNs() / 2, pauseNs);
-            timeRounds(admin, topicId, settings.durationNs(), pauseNs);
+            final long pauseNs = TimeUnit.SECONDS.toNanos(1) / settings.get(LoadKey.RATE);
+            timeRounds(admin, topicId, settings.get(LoadKey.WARMUP_NS) / 2, 0);
+            timeRounds(admin, topicId, settings.get(LoadKey.WARMUP_NS) / 2, pauseNs);
+            timeRounds(admin, topicId, settings.get(LoadKey.DURATION_NS), pauseNs);
         }
         final LatencySummary watch = LatencySummary.of(watchTimes);
         final LatencySummary request = LatencySummary.of(requestTimes);
@@ -198,7 +199,7 @@ final class ListChanges implements MessageHandler, SubscriptionListener
     {
         final CompletableFuture<String> histogram = CompletableFuture.supplyAsync(() -> Shell.run(List.of(
             Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-            settings.serverPids().get(0).toString(), "GC.class_histogram")));
+            settings.get(LoadKey.SERVER_PIDS).get(0).toString(), "GC.class_histogram")));
         LoadTarget.await(() -> polled.poll(this, POLL_LIMIT) >= 0 && histogram.isDone(), "jcmd did not end");
         return HEAP_TOTAL.matcher(histogram.join()).results().mapToLong((total) -> Long.parseLong(total.group(1)))
             .findFirst().orElseThrow(() -> new RunException("jcmd has printed no histogram of the broker's heap"));

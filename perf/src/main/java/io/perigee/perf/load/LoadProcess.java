@@ -7,10 +7,9 @@ import io.perigee.perf.machine.ForceMeasurement;
 import io.perigee.perf.machine.HandoffMeasurement;
 import io.perigee.perf.machine.PageCacheMeasurement;
 import io.perigee.perf.process.ParentWatch;
-import io.perigee.perf.scenario.LoadCount;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.perf.scenario.LoadText;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.UseCase;
 import io.perigee.testkit.process.Deadline;
@@ -58,9 +57,9 @@ public final class LoadProcess
         final LoadSettings settings = LoadSettings.read(Path.of(args[0]));
         // Whatever the size of /dev/shm. By name, because the load also runs on builds without that setting.
         System.getProperties().putIfAbsent("perigee.client.links",
-            settings.consumers() + settings.get(LoadCount.PRODUCERS) > MAX_OWN_LINKS ? "shared" : "own");
+            settings.consumers() + settings.get(LoadKey.PRODUCERS) > MAX_OWN_LINKS ? "shared" : "own");
         final LoadControl control = new LoadControl();
-        final AtomicBoolean isOver = new AtomicBoolean(settings.useCase().isMeasuredAlone());
+        final AtomicBoolean isOver = new AtomicBoolean(settings.get(LoadKey.USE_CASE).isMeasuredAlone());
         // After a signal the targets still delete their topics.
         Runtime.getRuntime().addShutdownHook(new Thread(() ->
         {
@@ -79,10 +78,10 @@ public final class LoadProcess
         catch (final RuntimeException exception)
         {
             control.failed(exception);
-            result = new LoadResult(settings.workload().label()).judge(control.failureText());
+            result = new LoadResult(settings).judge(control.failureText());
         }
         Files.writeString(
-            settings.resultDirectory().resolve(RESULT_FILE), MAPPER.writeValueAsString(result.json()));
+            settings.get(LoadKey.RESULT_DIRECTORY).resolve(RESULT_FILE), MAPPER.writeValueAsString(result.json()));
         isOver.set(true);
         System.exit(0);
     }
@@ -91,18 +90,18 @@ public final class LoadProcess
     private static void removeOrphans(final LoadSettings settings)
     {
         final List<ProcessHandle> servers =
-            settings.serverPids().stream().flatMap((pid) -> ProcessHandle.of(pid).stream()).toList();
+            settings.get(LoadKey.SERVER_PIDS).stream().flatMap((pid) -> ProcessHandle.of(pid).stream()).toList();
         servers.forEach(ProcessHandle::destroyForcibly);
         Deadline.after(Duration.ofSeconds(1)).await(() -> servers.stream().noneMatch(ProcessHandle::isAlive));
-        Stream.of(settings.dataDirectory(), settings.resultDirectory().getParent(),
-            Path.of(settings.aeronDirectory()).getParent())
+        Stream.of(settings.get(LoadKey.DATA_DIRECTORY), settings.get(LoadKey.RESULT_DIRECTORY).getParent(),
+            Path.of(settings.get(LoadKey.AERON_DIRECTORY)).getParent())
             .filter((directory) -> null != directory && directory.toFile().getName().startsWith("perigee-perf"))
             .forEach((directory) -> IoUtil.delete(directory.toFile(), true));
     }
 
     private static LoadResult run(final LoadSettings settings, final LoadControl control)
     {
-        return switch (settings.useCase())
+        return switch (settings.get(LoadKey.USE_CASE))
         {
             case LIST_CHANGES -> ListChanges.measure(settings);
             case FILTER -> runWithClient(settings, FilterLoad::measure);
@@ -114,7 +113,8 @@ public final class LoadProcess
     private static LoadResult runWithClient(
         final LoadSettings settings, final BiFunction<PerigeeClient, LoadSettings, ObjectNode> load)
     {
-        try (PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(settings.nameserver())))
+        try (PerigeeClient client =
+            PerigeeClient.connect(new ClientContext().nameServers(settings.get(LoadKey.NAMESERVER))))
         {
             return new LoadResult(load.apply(client, settings)).judge();
         }
@@ -122,7 +122,7 @@ public final class LoadProcess
 
     private static LoadResult runWorkload(final LoadSettings settings, final LoadControl control)
     {
-        return switch (settings.workload())
+        return switch (settings.get(LoadKey.WORKLOAD))
         {
             case FORCE -> new ForceMeasurement(settings).run();
             case PAGE_CACHE -> new PageCacheMeasurement(settings).run();
@@ -137,7 +137,7 @@ public final class LoadProcess
         try (Hosts hosts = settings.hasSeveralHosts() ? new Hosts(settings, control) : null)
         {
             try (LoadTarget target =
-                newTarget(null == hosts ? settings : settings.with(LoadText.TOPIC, hosts.join()), control))
+                newTarget(null == hosts ? settings : settings.with(LoadKey.TOPIC, hosts.join()), control))
             {
                 return new LoadRun(settings, target, control, hosts).run();
             }
@@ -152,7 +152,7 @@ public final class LoadProcess
 
     private static LoadTarget newTarget(final LoadSettings settings, final LoadControl control)
     {
-        if (settings.workload().isEcho())
+        if (settings.get(LoadKey.WORKLOAD).isEcho())
         {
             return new RawEchoTarget(settings, control);
         }
@@ -160,20 +160,20 @@ public final class LoadProcess
         {
             return new RocketMqTarget(settings);
         }
-        return switch (Objects.requireNonNullElse(settings.peer(), Peer.PLAIN))
+        return switch (Objects.requireNonNullElse(settings.get(LoadKey.PEER), Peer.PLAIN))
         {
             case ARCHIVE -> new ArchiveTarget(settings);
             case CLUSTER -> new ClusterTarget(settings);
-            case KAFKA ->
-                UseCase.STEPS == settings.useCase() ? new KafkaStepTarget(settings) : new KafkaTarget(settings);
+            case KAFKA -> UseCase.STEPS == settings.get(LoadKey.USE_CASE) ?
+                new KafkaStepTarget(settings) : new KafkaTarget(settings);
             case NATS -> new NatsTarget(settings);
-            default -> settings.isClassic() ? new ClassicTarget(settings) : targetOfUseCase(settings);
+            default -> settings.has(LoadKey.CLASSIC) ? new ClassicTarget(settings) : targetOfUseCase(settings);
         };
     }
 
     private static LoadTarget targetOfUseCase(final LoadSettings settings)
     {
-        return switch (settings.useCase())
+        return switch (settings.get(LoadKey.USE_CASE))
         {
             case PUB_SUB -> new PerigeeTarget(settings);
             case STEPS -> new StepTarget(settings);

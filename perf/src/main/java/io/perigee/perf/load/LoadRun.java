@@ -5,12 +5,10 @@ import io.perigee.perf.load.Progress.Count;
 import io.perigee.perf.process.CoreSpeed;
 import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
-import io.perigee.perf.scenario.LoadCount;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
-import io.perigee.perf.scenario.LoadText;
 import io.perigee.perf.scenario.RateSearch;
 import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.RunException;
@@ -88,18 +86,18 @@ final class LoadRun
         this.control = control;
         this.hosts = hosts;
         watch = new RunWatch(settings, control);
-        isScaled = settings.isScaled();
+        isScaled = settings.has(LoadKey.SCALED);
     }
 
     /** Do the run, and return its judged result. */
     LoadResult run()
     {
-        final List<LoadResult> results = new ArrayList<>(List.of(new LoadResult(settings.workload().label())));
+        final List<LoadResult> results = new ArrayList<>(List.of(new LoadResult(settings)));
         final RateSearch search = RateSearch.of(settings);
         try
         {
             connect();
-            if (settings.get(LoadText.ROLE).isEmpty())
+            if (settings.get(LoadKey.ROLE).isEmpty())
             {
                 runSteps(results, null != search);
             }
@@ -122,7 +120,7 @@ final class LoadRun
         {
             results.get(0).conclude(search);
         }
-        if (settings.has(LoadFlag.DIRECT) && null != subscriber)
+        if (settings.has(LoadKey.DIRECT) && null != subscriber)
         {
             results.get(0).json().put("directShare", round(subscriber.directShare(), 3));
         }
@@ -136,13 +134,13 @@ final class LoadRun
             throw new RunException("--scaled measures the speed of one core: start the command with 'taskset -c 1', " +
                 "or set cpus = \"1\" in the scenario");
         }
-        if (settings.has(LoadFlag.PLACED))
+        if (settings.has(LoadKey.PLACED))
         {
             // Fails where broker and client would run without placement.
             ThreadPlacement.layout(CoreLayout.AUTO);
         }
         Measurement.prepare();
-        if (settings.workload().isReceiving())
+        if (settings.subscriptions() > 0)
         {
             addSubscribers();
         }
@@ -166,27 +164,27 @@ final class LoadRun
 
     private void addSubscribers()
     {
-        final int liveCount = settings.subscribers() - settings.get(LoadCount.LATE_SUBSCRIBERS);
+        final int liveCount = settings.get(LoadKey.SUBSCRIBERS) - settings.get(LoadKey.LATE_SUBSCRIBERS);
         final int[] live = IntStream.range(0, liveCount).filter((i) -> null == hosts || hosts.hasSubscription(i))
             .toArray();
         if (live.length > 0)
         {
             subscriber = new SubscriberLoop(live, settings, target, control,
-                settings.get(LoadText.ROLE).isEmpty() ? this::record : hosts::echo);
+                settings.get(LoadKey.ROLE).isEmpty() ? this::record : hosts::echo);
             control.addSubscriber(subscriber.progress());
         }
-        if (liveCount < settings.subscribers())
+        if (liveCount < settings.get(LoadKey.SUBSCRIBERS))
         {
-            late = new SubscriberLoop(IntStream.range(liveCount, settings.subscribers()).toArray(), settings,
+            late = new SubscriberLoop(IntStream.range(liveCount, settings.get(LoadKey.SUBSCRIBERS)).toArray(), settings,
                 target, control, this::recordLate);
         }
     }
 
     private void addPublishers(final int host)
     {
-        LatencyRecorder acks = settings.has(LoadFlag.DETAILED) ? ackRecorder : null;
-        acks = settings.workload().isTimedByAcks() ? recorder : acks;
-        final int count = settings.get(LoadCount.THREADS);
+        LatencyRecorder acks = settings.has(LoadKey.DETAILED) ? ackRecorder : null;
+        acks = settings.get(LoadKey.WORKLOAD).isTimedByAcks() ? recorder : acks;
+        final int count = settings.get(LoadKey.THREADS);
         for (int i = 0; i < count; i++)
         {
             publishers.add(new PublisherLoop(host * count + i, settings, target, control, recorder, acks));
@@ -213,7 +211,7 @@ final class LoadRun
         {
             if (step != settings)
             {
-                results.add(new LoadResult(step.workload().label()));
+                results.add(new LoadResult(step));
             }
             final LoadResult result = results.get(results.size() - 1);
             for (final PublisherLoop publisher : publishers)
@@ -224,7 +222,7 @@ final class LoadRun
             measure(step, result);
             if (isSearch && judge(result, "").isBroken())
             {
-                throw new RunException("at " + step.rate() + "/s, " + result.failure());
+                throw new RunException("at " + step.get(LoadKey.RATE) + "/s, " + result.failure());
             }
         }
     }
@@ -233,15 +231,15 @@ final class LoadRun
     {
         load(Phase.WARMUP);
         control.phase(Phase.PAUSE);
-        if (settings.silenceNs() > 0)
+        if (settings.get(LoadKey.SILENCE_NS) > 0)
         {
             // In the first half the broker may still compile, or write what the warm-up has left.
-            final Duration half = Duration.ofNanos(settings.silenceNs() / 2);
+            final Duration half = Duration.ofNanos(settings.get(LoadKey.SILENCE_NS) / 2);
             awaitCondition(Deadline.after(half)::isOver);
             final long beginNs = System.nanoTime();
-            final ProcessCosts before = ProcessCosts.of(settings.serverPids());
+            final ProcessCosts before = ProcessCosts.of(settings.get(LoadKey.SERVER_PIDS));
             awaitCondition(Deadline.after(half)::isOver);
-            final long cpuNs = ProcessCosts.of(settings.serverPids()).since(before).cpuNs();
+            final long cpuNs = ProcessCosts.of(settings.get(LoadKey.SERVER_PIDS)).since(before).cpuNs();
             result.json().put("idleCpuPercent", round(100.0 * cpuNs / (System.nanoTime() - beginNs), 2));
         }
     }
@@ -250,7 +248,7 @@ final class LoadRun
     {
         awaitBrokerAllocation();
         final long backlog = control.ofPublishers(Count.WANTED);
-        slaveLagNs = settings.slaves() > 0 ? target.slaveLagNs() : null;
+        slaveLagNs = settings.get(LoadKey.SLAVES) > 0 ? target.slaveLagNs() : null;
         slaveLags.reset();
         ackRecorder.restart();
         hostPause.restart();
@@ -258,7 +256,7 @@ final class LoadRun
         {
             measurement = started;
             measureNs = System.nanoTime();
-            intervalNs = Math.max(MIN_INTERVAL_NS, settings.durationNs() / MAX_INTERVALS);
+            intervalNs = Math.max(MIN_INTERVAL_NS, settings.get(LoadKey.DURATION_NS) / MAX_INTERVALS);
             intervalCount = 0;
             nextIntervalNs = measureNs + intervalNs;
             nextLagNs = measureNs;
@@ -279,7 +277,7 @@ final class LoadRun
             started.endInterval();
             measurement = null;
             result.json().set("hostPauseUs", LatencySummary.of(hostPause.histogram()).toJson());
-            if (!settings.has(LoadFlag.WITHOUT_ALLOCATION))
+            if (!settings.has(LoadKey.WITHOUT_ALLOCATION))
             {
                 started.addAllocation(result, this::awaitBrokerAllocation);
             }
@@ -319,9 +317,10 @@ final class LoadRun
 
     private void awaitBrokerAllocation()
     {
-        final boolean isReported = !settings.isOpenLoop() ||
-            new Schedule(0, settings.rate()).count(settings.durationNs()) >= LoadResult.MIN_ALLOCATION_MESSAGES;
-        if (isReported && !settings.has(LoadFlag.WITHOUT_ALLOCATION) && target.brokerAllocation().isKnown())
+        final long count = !settings.isOpenLoop() ? Long.MAX_VALUE :
+            new Schedule(0, settings.get(LoadKey.RATE)).count(settings.get(LoadKey.DURATION_NS));
+        final boolean isReported = count >= LoadResult.MIN_ALLOCATION_MESSAGES;
+        if (isReported && !settings.has(LoadKey.WITHOUT_ALLOCATION) && target.brokerAllocation().isKnown())
         {
             awaitCondition(Deadline.after(BROKER_COUNTERS)::isOver);
         }

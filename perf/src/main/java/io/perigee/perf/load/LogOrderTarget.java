@@ -4,6 +4,7 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.Subscription;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
 
@@ -21,7 +22,7 @@ final class LogOrderTarget extends PerigeeTarget
     LogOrderTarget(final LoadSettings settings)
     {
         super(settings);
-        isOrdered = Peer.PLAIN != settings.peer();
+        isOrdered = Peer.PLAIN != settings.get(LoadKey.PEER);
     }
 
     private static int topicIndex(final long sequence)

@@ -5,8 +5,7 @@ import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.IntervalLog;
 import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
-import io.perigee.perf.scenario.LoadCount;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.transport.host.CpuTimes;
@@ -76,12 +75,12 @@ final class Measurement implements AutoCloseable
         loadBefore = ThreadAllocation.ofThreads(LOAD_THREADS);
         sentBefore = control.ofPublishers(Count.SENT);
         target.beginMeasurement();
-        final String label = step.workload().label();
-        log = step.workload().isTimed() ?
-            new IntervalLog(step.resultDirectory().resolve(label + ".hlog"), label) : null;
+        final String label = step.get(LoadKey.WORKLOAD).label();
+        log = step.get(LoadKey.WORKLOAD).isTimed() ?
+            new IntervalLog(step.get(LoadKey.RESULT_DIRECTORY).resolve(label + ".hlog"), label) : null;
         compilerBeforeNs = compilerNs();
         timesBefore = CpuTimes.read();
-        serversBefore = ProcessCosts.of(step.serverPids());
+        serversBefore = ProcessCosts.of(step.get(LoadKey.SERVER_PIDS));
         selfBefore = ProcessCosts.of(SELF);
         recorder.restart();
         points.add(newPoint());
@@ -113,7 +112,7 @@ final class Measurement implements AutoCloseable
     void addCosts(final LoadResult result)
     {
         final long elapsedNs = System.nanoTime() - points.get(0).timeNs;
-        final ProcessCosts servers = ProcessCosts.of(step.serverPids()).since(serversBefore);
+        final ProcessCosts servers = ProcessCosts.of(step.get(LoadKey.SERVER_PIDS)).since(serversBefore);
         final ProcessCosts self = ProcessCosts.of(SELF).since(selfBefore);
         final long sent = sent();
         final ObjectNode json = result.json();
@@ -131,12 +130,12 @@ final class Measurement implements AutoCloseable
             json.put("diskReadBytesPerMessage", round((double)servers.readBytes() / sent, 2))
                 .put("diskWrittenBytesPerMessage", round((double)servers.writtenBytes() / sent, 2));
         }
-        if (step.has(LoadFlag.DETAILED))
+        if (step.has(LoadKey.DETAILED))
         {
             json.put("compilerCores", round(Math.max(0, compilerNs() - compilerBeforeNs) / (double)elapsedNs, 3));
         }
         // The costs of a backlog belong to no sent message, and those of other hosts are unknown.
-        final boolean areCostsOfSent = sent > 0 && 0 == step.get(LoadCount.LATE_SUBSCRIBERS);
+        final boolean areCostsOfSent = sent > 0 && 0 == step.get(LoadKey.LATE_SUBSCRIBERS);
         if (servers.cpuNs() > 0 && areCostsOfSent)
         {
             json.put("serverCpuUs", round(servers.cpuNs() / NANOS_PER_MICRO / sent, 3));
@@ -149,10 +148,10 @@ final class Measurement implements AutoCloseable
         {
             result.throughput((double)(sent - control.lag()) * TimeUnit.SECONDS.toNanos(1) / elapsedNs);
         }
-        else if (0 == step.silenceNs())
+        else if (0 == step.get(LoadKey.SILENCE_NS))
         {
             // The single message after a silence has no rate.
-            result.rates(step.rate(), control.ofPublishers(Count.MILLI_RATE) / 1_000.0);
+            result.rates(step.get(LoadKey.RATE), control.ofPublishers(Count.MILLI_RATE) / 1_000.0);
             json.put("maxLatenessUs", round(control.ofPublishers(Count.MAX_LATENESS_NS) / NANOS_PER_MICRO, 1));
         }
     }
@@ -185,7 +184,7 @@ final class Measurement implements AutoCloseable
         {
             result.latency(LatencySummary.of(recorder.total()));
         }
-        if (step.has(LoadFlag.DETAILED))
+        if (step.has(LoadKey.DETAILED))
         {
             addPercentiles(result.json().putArray("percentilesUs"));
             addTimeline(result.json().putArray("timeline"));
@@ -231,8 +230,8 @@ final class Measurement implements AutoCloseable
 
     private long compilerNs()
     {
-        return step.has(LoadFlag.DETAILED) ?
-            ProcessCosts.compilerNs(SELF) + ProcessCosts.compilerNs(step.serverPids()) : 0;
+        return step.has(LoadKey.DETAILED) ?
+            ProcessCosts.compilerNs(SELF) + ProcessCosts.compilerNs(step.get(LoadKey.SERVER_PIDS)) : 0;
     }
 
     private Point newPoint()

@@ -7,8 +7,8 @@ import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.record.RecordView;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.perf.scenario.LoadText;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -38,7 +38,7 @@ final class MeetingTopic implements AutoCloseable, MessageHandler
     {
         this.onStatus = onStatus;
         this.onEcho = onEcho;
-        name = settings.get(LoadText.MEETING_TOPIC);
+        name = settings.get(LoadKey.MEETING_TOPIC);
         client = PerigeeTarget.connect(settings);
     }
 

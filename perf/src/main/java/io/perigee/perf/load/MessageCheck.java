@@ -1,6 +1,6 @@
 package io.perigee.perf.load;
 
-import io.perigee.perf.scenario.LoadCount;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.UseCase;
 import org.agrona.DirectBuffer;
@@ -40,8 +40,8 @@ final class MessageCheck implements LoadHandler
         this.onTimed = onTimed;
         streamsPerTopic = streamsPerTopic(settings);
         isOrdered = !settings.isRocketMq();
-        isQueueKnown = traffic.hasKeys() && (settings.isClassic() || settings.isRocketMq());
-        seenByProducer = new SeenNumbers[settings.get(LoadCount.PRODUCERS) * settings.get(LoadCount.PUBLISHER_HOSTS)];
+        isQueueKnown = traffic.hasKeys() && (settings.has(LoadKey.CLASSIC) || settings.isRocketMq());
+        seenByProducer = new SeenNumbers[settings.get(LoadKey.PRODUCERS) * settings.get(LoadKey.PUBLISHER_HOSTS)];
         Arrays.setAll(seenByProducer, (i) -> new SeenNumbers());
         minNumbers = new long[seenByProducer.length][traffic.topics() * streamsPerTopic];
     }
@@ -49,12 +49,12 @@ final class MessageCheck implements LoadHandler
     /** A stream is a queue. Consumers with watch lists share the queues, so each has streams of its own. */
     static int streamsPerTopic(final LoadSettings settings)
     {
-        if (UseCase.PUB_SUB != settings.useCase())
+        if (UseCase.PUB_SUB != settings.get(LoadKey.USE_CASE))
         {
             return Market.VENUES;
         }
-        return settings.get(LoadCount.QUEUES) *
-            (settings.get(LoadCount.WATCHED_KEYS) > 0 ? settings.get(LoadCount.CONSUMERS) : 1);
+        return settings.get(LoadKey.QUEUES) *
+            (settings.get(LoadKey.WATCHED_KEYS) > 0 ? settings.get(LoadKey.CONSUMERS) : 1);
     }
 
     @Override

@@ -10,7 +10,7 @@ import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
-import io.perigee.perf.scenario.LoadCount;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.UseCase;
 import io.perigee.testkit.process.RunException;
@@ -43,9 +43,9 @@ final class NatsTarget extends LoadTarget
     NatsTarget(final LoadSettings settings)
     {
         super(settings);
-        isMarket = UseCase.PUB_SUB != settings.useCase();
+        isMarket = UseCase.PUB_SUB != settings.get(LoadKey.USE_CASE);
         streams = isMarket ? Market.VENUES : traffic.topics();
-        members = Math.min(settings.get(LoadCount.CONSUMERS), traffic.queues());
+        members = Math.min(settings.get(LoadKey.CONSUMERS), traffic.queues());
         subjects = isMarket ? Market.keys(0, Market.KEYS) :
             IntStream.range(0, streams * members).mapToObj((i) -> name(i / members) + "." + i % members)
                 .toArray(String[]::new);
@@ -101,7 +101,7 @@ final class NatsTarget extends LoadTarget
     {
         final ThreadedSubscriber subscriber = new ThreadedSubscriber(!isMarket ? handler :
             (venue, buffer, offset, length) -> Market.deliver(venue, buffer, offset, length, handler));
-        final boolean isLate = index >= settings.subscribers() - settings.get(LoadCount.LATE_SUBSCRIBERS);
+        final boolean isLate = index >= settings.get(LoadKey.SUBSCRIBERS) - settings.get(LoadKey.LATE_SUBSCRIBERS);
         final Dispatcher dispatcher = receiver.createDispatcher();
         // The library drops the messages beyond its limits.
         dispatcher.setPendingLimits(0, 0);
@@ -135,7 +135,7 @@ final class NatsTarget extends LoadTarget
     {
         try
         {
-            return Nats.connect(Options.builder().server("nats://" + settings.nameserver())
+            return Nats.connect(Options.builder().server("nats://" + settings.get(LoadKey.NAMESERVER))
                 .maxMessagesInOutgoingQueue(0).build());
         }
         catch (final IOException | InterruptedException ex)

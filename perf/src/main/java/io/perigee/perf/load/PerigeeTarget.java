@@ -13,11 +13,9 @@ import io.perigee.client.TopicInfo;
 import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.Disturbance;
-import io.perigee.perf.scenario.LoadCount;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.perf.scenario.LoadText;
 import io.perigee.server.PerigeeServer;
 import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.RunException;
@@ -27,7 +25,6 @@ import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.CloseHelper;
 import org.agrona.collections.MutableReference;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -63,9 +60,9 @@ class PerigeeTarget extends LoadTarget
     PerigeeTarget(final LoadSettings settings)
     {
         super(settings);
-        topic = !settings.get(LoadText.TOPIC).isEmpty() ? settings.get(LoadText.TOPIC) :
+        topic = !settings.get(LoadKey.TOPIC).isEmpty() ? settings.get(LoadKey.TOPIC) :
             "perf-" + ProcessHandle.current().pid() + "-" + Long.toString(System.currentTimeMillis(), 36);
-        server = settings.isSingleJvm() ? EmbeddedServer.launch(settings) : null;
+        server = settings.has(LoadKey.SINGLE_JVM) ? EmbeddedServer.launch(settings) : null;
         client = connect(settings);
         try (Admin admin = firstBroker(client))
         {
@@ -74,7 +71,7 @@ class PerigeeTarget extends LoadTarget
                 admin.createTopic(topic(i), traffic.queues());
                 hasTopics = true;
             }
-            for (int i = 0; Disturbance.TOPICS == settings.during() && i < MORE_TOPICS; i++)
+            for (int i = 0; Disturbance.TOPICS == settings.get(LoadKey.DURING) && i < MORE_TOPICS; i++)
             {
                 admin.createTopic("perf-more-" + i, 1);
             }
@@ -86,30 +83,30 @@ class PerigeeTarget extends LoadTarget
             throw ex;
         }
         figures = new BrokerFigures(
-            brokerDriverDirectory, settings.has(LoadFlag.DETAILED) ? () -> firstBroker(client) : null);
+            brokerDriverDirectory, settings.has(LoadKey.DETAILED) ? () -> firstBroker(client) : null);
     }
 
     static PerigeeClient connect(final LoadSettings settings)
     {
         final AeronClientContext aeronContext = new AeronClientContext();
-        if (!settings.has(LoadFlag.ANY_CARRIER))
+        if (!settings.has(LoadKey.ANY_CARRIER))
         {
             aeronContext.set(
-                CHANNEL, Carrier.UDP == settings.carrier() ? ChannelPreference.UDP : ChannelPreference.IPC);
+                CHANNEL, Carrier.UDP == settings.get(LoadKey.CARRIER) ? ChannelPreference.UDP : ChannelPreference.IPC);
         }
-        if (settings.isIdleChosen())
+        if (settings.has(LoadKey.IDLE_CHOSEN))
         {
-            aeronContext.driver().set(IDLE_STRATEGY, settings.idle());
+            aeronContext.driver().set(IDLE_STRATEGY, settings.get(LoadKey.IDLE));
         }
         final ClientContext context = new ClientContext();
-        if (settings.has(LoadFlag.SECURE))
+        if (settings.has(LoadKey.SECURE))
         {
-            context.credentials(Path.of(settings.credentials()));
+            context.credentials(settings.get(LoadKey.CREDENTIALS));
         }
         return PerigeeClient.connect(context
-            .nameServers(settings.nameserver())
+            .nameServers(settings.get(LoadKey.NAMESERVER))
             .clientId("perf-" + ProcessHandle.current().pid())
-            .maxInFlight(Math.max(settings.window(), context.get(ClientContext.MAX_IN_FLIGHT)))
+            .maxInFlight(Math.max(settings.get(LoadKey.WINDOW), context.get(ClientContext.MAX_IN_FLIGHT)))
             .aeronContext(aeronContext));
     }
 
@@ -152,15 +149,15 @@ class PerigeeTarget extends LoadTarget
     @Override
     public LoadPublisher newPublisher(final AckListener ackListener)
     {
-        final boolean isIdempotent = settings.has(LoadFlag.MIXED) || survivesElections();
+        final boolean isIdempotent = settings.has(LoadKey.MIXED) || survivesElections();
         final Publisher publisher = isIdempotent ?
             client.addIdempotentPublisher(topic, "", QUEUE_ID) : client.addPublisher(topic, QUEUE_ID);
         publisher.awaitConnected(CONNECT_TIMEOUT);
         // An idempotent publisher has a limit of its own.
-        if (!isIdempotent && publisher.maxInFlight() < settings.window() / settings.get(LoadCount.PRODUCERS))
+        if (!isIdempotent && publisher.maxInFlight() < settings.get(LoadKey.WINDOW) / settings.get(LoadKey.PRODUCERS))
         {
             throw new RunException("the broker grants a window of " + publisher.maxInFlight() + ", not of " +
-                settings.window() + ": lower the window");
+                settings.get(LoadKey.WINDOW) + ": lower the window");
         }
         return new PerigeePublisher(publisher, attributesOf(publisher), ackListener, survivesElections());
     }
@@ -168,10 +165,10 @@ class PerigeeTarget extends LoadTarget
     @Override
     public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
-        final PerigeeSubscriber subscriber = new PerigeeSubscriber(settings.has(LoadFlag.DIRECT));
-        final boolean isWatching = settings.get(LoadCount.WATCHED_KEYS) > 0;
+        final PerigeeSubscriber subscriber = new PerigeeSubscriber(settings.has(LoadKey.DIRECT));
+        final boolean isWatching = settings.get(LoadKey.WATCHED_KEYS) > 0;
         final int members = Math.min(
-            settings.get(LoadCount.CONSUMERS), isWatching ? settings.get(LoadCount.WATCHED_KEYS) : traffic.queues());
+            settings.get(LoadKey.CONSUMERS), isWatching ? settings.get(LoadKey.WATCHED_KEYS) : traffic.queues());
         final TrafficAttributes attributes =
             TrafficAttributes.areNeeded(traffic) ? new TrafficAttributes(traffic) : null;
         for (int i = 0; i < traffic.topics() * members; i++)
@@ -188,7 +185,7 @@ class PerigeeTarget extends LoadTarget
     @Override
     public List<String> dataPathThreads()
     {
-        return Carrier.UDP == settings.carrier() ? RawAeron.DRIVER_THREADS : List.of();
+        return Carrier.UDP == settings.get(LoadKey.CARRIER) ? RawAeron.DRIVER_THREADS : List.of();
     }
 
     @Override
@@ -200,7 +197,7 @@ class PerigeeTarget extends LoadTarget
     @Override
     public AllocationSnapshot slaveAllocation()
     {
-        if (0 == settings.slaves() + settings.replicas())
+        if (0 == settings.get(LoadKey.SLAVES) + settings.get(LoadKey.REPLICAS))
         {
             return AllocationSnapshot.NONE;
         }
@@ -255,7 +252,7 @@ class PerigeeTarget extends LoadTarget
     /** Whether the publisher reconnects and repeats its sends, so that an election is latency, and not a failure. */
     boolean survivesElections()
     {
-        return settings.has(LoadFlag.IDEMPOTENT);
+        return settings.has(LoadKey.IDEMPOTENT);
     }
 
     /** Null if the publisher sends only bodies. */
@@ -315,7 +312,7 @@ class PerigeeTarget extends LoadTarget
     private Subscription subscription(final int topicIndex, final int member, final int members)
     {
         final Subscription subscription = new Subscription().topic(topic(topicIndex)).fromEarliest();
-        final int watchedKeys = settings.get(LoadCount.WATCHED_KEYS);
+        final int watchedKeys = settings.get(LoadKey.WATCHED_KEYS);
         final IntStream share =
             IntStream.range(0, watchedKeys > 0 ? watchedKeys : traffic.queues()).filter((i) -> member == i % members);
         if (watchedKeys > 0)
@@ -326,13 +323,13 @@ class PerigeeTarget extends LoadTarget
         {
             share.forEach(subscription::queue);
         }
-        return settings.has(LoadFlag.DIRECT) ? subscription.directRead(true) : subscription;
+        return settings.has(LoadKey.DIRECT) ? subscription.directRead(true) : subscription;
     }
 
     /** The data of a broker that the rig has started is deleted with its directory. */
     private void release()
     {
-        if (hasTopics && null == server && settings.serverPids().isEmpty())
+        if (hasTopics && null == server && settings.get(LoadKey.SERVER_PIDS).isEmpty())
         {
             deleteAll(client, topic);
         }

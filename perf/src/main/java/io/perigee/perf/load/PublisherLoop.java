@@ -5,8 +5,7 @@ import io.perigee.perf.load.LoadControl.Phase;
 import io.perigee.perf.load.Progress.Count;
 import io.perigee.perf.scenario.IdleStrategies;
 import io.perigee.perf.scenario.LatencyRecorder;
-import io.perigee.perf.scenario.LoadCount;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Sizes;
 import io.perigee.perf.scenario.Workload;
@@ -100,12 +99,12 @@ final class PublisherLoop implements Runnable
         this.recorder = recorder;
         this.ackRecorder = ackRecorder;
         nextStep = settings;
-        idleStrategy = IdleStrategies.byName(settings.idle());
+        idleStrategy = IdleStrategies.of(settings);
         isSleeping = target.needsCores();
-        delayNs = settings.delayNs();
-        final int threads = settings.get(LoadCount.THREADS);
-        loopCount = threads * settings.get(LoadCount.PUBLISHER_HOSTS);
-        producers = new Producer[(settings.get(LoadCount.PRODUCERS) + threads - 1 - index % threads) / threads];
+        delayNs = settings.get(LoadKey.DELAY_NS);
+        final int threads = settings.get(LoadKey.THREADS);
+        loopCount = threads * settings.get(LoadKey.PUBLISHER_HOSTS);
+        producers = new Producer[(settings.get(LoadKey.PRODUCERS) + threads - 1 - index % threads) / threads];
         maxLag = maxLag(settings);
         control.addPublisher(progress);
     }
@@ -144,18 +143,18 @@ final class PublisherLoop implements Runnable
 
     private static long maxLag(final LoadSettings settings)
     {
-        if (settings.get(LoadCount.MAX_LAG) > 0)
+        if (settings.get(LoadKey.MAX_LAG) > 0)
         {
-            return settings.get(LoadCount.MAX_LAG);
+            return settings.get(LoadKey.MAX_LAG);
         }
-        return Workload.E2E == settings.workload() || settings.subscribers() > 1 ?
-            Math.max(settings.window(), MAX_LAG_BYTES / Sizes.of(settings).max()) : Long.MAX_VALUE / 4;
+        return Workload.E2E == settings.get(LoadKey.WORKLOAD) || settings.get(LoadKey.SUBSCRIBERS) > 1 ?
+            Math.max(settings.get(LoadKey.WINDOW), MAX_LAG_BYTES / Sizes.of(settings).max()) : Long.MAX_VALUE / 4;
     }
 
     private void connect()
     {
-        final int threads = settings.get(LoadCount.THREADS);
-        final int first = index / threads * settings.get(LoadCount.PRODUCERS) + index % threads;
+        final int threads = settings.get(LoadKey.THREADS);
+        final int first = index / threads * settings.get(LoadKey.PRODUCERS) + index % threads;
         final UnsafeBuffer bodies = traffic.newBodies();
         for (int i = 0; i < producers.length && control.isRunning(); i++)
         {
@@ -163,7 +162,7 @@ final class PublisherLoop implements Runnable
                 first + i * threads, bodies, Math.max(windowOf(settings), QUICK_WINDOW), ackRecorder, target);
             Arrays.stream(producers, 0, i).forEach(Producer::poll);
         }
-        if (settings.has(LoadFlag.PLACED))
+        if (settings.has(LoadKey.PLACED))
         {
             HotThread.place();
         }
@@ -173,7 +172,7 @@ final class PublisherLoop implements Runnable
     /** The producers of a host divide the window. */
     private int windowOf(final LoadSettings step)
     {
-        return step.has(LoadFlag.SYNCHRONOUS) ? 1 : Math.max(1, step.window() / step.get(LoadCount.PRODUCERS));
+        return step.has(LoadKey.SYNCHRONOUS) ? 1 : Math.max(1, step.get(LoadKey.WINDOW) / step.get(LoadKey.PRODUCERS));
     }
 
     private long shareOf(final long total)
@@ -183,31 +182,33 @@ final class PublisherLoop implements Runnable
 
     private void runStep(final LoadSettings step)
     {
-        final long rate = step.isOpenLoop() ? step.rate() : LoadSettings.MAX_RATE;
-        final boolean isBurst = settings.has(LoadFlag.BURST);
+        final long rate = step.isOpenLoop() ? step.get(LoadKey.RATE) : LoadSettings.MAX_RATE;
+        final boolean isBurst = settings.has(LoadKey.BURST);
         // The first loads are at full load, whose timed messages other hosts must be able to return.
-        sampling = new Sampling(step.hasSeveralHosts() ? step.copy().rate(LoadSettings.MAX_RATE) : step);
-        if (settings.workload().isTimed() && 0 == sent && step.warmupNs() > 0 && !settings.isRocketMq() && !isBurst)
+        sampling = new Sampling(step.hasSeveralHosts() ? step.copy().with(LoadKey.RATE, LoadSettings.MAX_RATE) : step);
+        if (settings.get(LoadKey.WORKLOAD).isTimed() && 0 == sent && step.get(LoadKey.WARMUP_NS) > 0 &&
+            !settings.isRocketMq() && !isBurst)
         {
             warmUpQuickly();
         }
         window = windowOf(step);
-        final long fullNs = step.has(LoadFlag.FULL_WARMUP) && 0 == step.get(LoadCount.BACKLOG) ? step.warmupNs() : 0;
+        final long fullNs = step.has(LoadKey.FULL_WARMUP) && 0 == step.get(LoadKey.BACKLOG) ?
+            step.get(LoadKey.WARMUP_NS) : 0;
         load(LoadSettings.MAX_RATE, fullNs, 0);
         sampling = new Sampling(step);
-        load(isBurst ? LIGHT_RATE : rate, 0 == fullNs ? step.warmupNs() : fullNs / 10, 0);
-        load(LoadSettings.MAX_RATE, 0, step.get(LoadCount.BACKLOG));
+        load(isBurst ? LIGHT_RATE : rate, 0 == fullNs ? step.get(LoadKey.WARMUP_NS) : fullNs / 10, 0);
+        load(LoadSettings.MAX_RATE, 0, step.get(LoadKey.BACKLOG));
         progress.set(Count.LOADS_DONE, progress.get(Count.LOADS_DONE) + 1);
 
         awaitPhase(Phase.MEASURE);
-        if (step.silenceNs() > 0)
+        if (step.get(LoadKey.SILENCE_NS) > 0)
         {
             sendOnSchedule(rate, LAST_SILENCE_NS, 1);
             awaitSettled();
         }
         else
         {
-            load(rate, step.durationNs(), step.messages());
+            load(rate, step.get(LoadKey.DURATION_NS), step.get(LoadKey.MESSAGES));
         }
         progress.set(Count.LOADS_DONE, progress.get(Count.LOADS_DONE) + 1);
     }
@@ -220,7 +221,7 @@ final class PublisherLoop implements Runnable
     {
         window = Math.max(windowOf(settings), QUICK_WINDOW);
         final int messages = Math.min(QUICK_MESSAGES, QUICK_BYTES / Sizes.of(settings).max());
-        sendByWindow(settings.warmupNs() / 2, Math.max(1, shareOf(messages)));
+        sendByWindow(settings.get(LoadKey.WARMUP_NS) / 2, Math.max(1, shareOf(messages)));
         awaitSettled();
     }
 
@@ -241,8 +242,8 @@ final class PublisherLoop implements Runnable
     {
         // The loops take turns within the spacing of the whole load.
         final long startNs = System.nanoTime() + startInNs + index * TimeUnit.SECONDS.toNanos(1) / rate;
-        schedule = new Schedule(startNs, Math.max(1, shareOf(rate)), settings.get(LoadCount.BURST_SIZE));
-        isDense = schedule.count(TIMER_SLACK_NS * 2) > settings.get(LoadCount.BURST_SIZE);
+        schedule = new Schedule(startNs, Math.max(1, shareOf(rate)), settings.get(LoadKey.BURST_SIZE));
+        isDense = schedule.count(TIMER_SLACK_NS * 2) > settings.get(LoadKey.BURST_SIZE);
         maxLatenessNs = 0;
         final long begin = sent;
         final long end = durationNs > 0 ? begin + schedule.count(durationNs) : begin;

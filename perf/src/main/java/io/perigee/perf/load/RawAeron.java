@@ -10,6 +10,8 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.BufferClaim;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.IdleStrategies;
+import io.perigee.perf.scenario.LoadKey;
+import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.testkit.process.RunException;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
@@ -43,24 +45,26 @@ final class RawAeron
     {
     }
 
-    static MediaDriver launchDriver(final String directory, final String idle)
+    /** A driver for the load itself, beside that of its server, as a client of Perigee over UDP has one. */
+    static MediaDriver launchClientDriver(final LoadSettings settings)
     {
-        return MediaDriver.launch(driverContext(directory, idle));
+        return MediaDriver.launch(
+            driverContext(settings).aeronDirectoryName(settings.get(LoadKey.AERON_DIRECTORY) + "-client"));
     }
 
     /** Aeron's own driver on one thread, with the socket buffers and timeouts of Perigee's. */
-    static MediaDriver.Context driverContext(final String directory, final String idle)
+    static MediaDriver.Context driverContext(final LoadSettings settings)
     {
         final MediaDriverContext product = new MediaDriverContext();
         final int receiveBufferLength = EmbeddedDriver.grantedBufferLength(product.get(SOCKET_BUFFER_LENGTH), true);
         final int sendBufferLength = EmbeddedDriver.grantedBufferLength(product.get(SOCKET_BUFFER_LENGTH), false);
         return new MediaDriver.Context()
-            .aeronDirectoryName(directory)
+            .aeronDirectoryName(settings.get(LoadKey.AERON_DIRECTORY))
             .dirDeleteOnStart(true)
             .dirDeleteOnShutdown(true)
             .warnIfDirectoryExists(false)
             .threadingMode(ThreadingMode.SHARED)
-            .sharedIdleStrategy(IdleStrategies.byName(idle))
+            .sharedIdleStrategy(IdleStrategies.of(settings))
             .asyncExecutorEnabled(false)
             .termBufferSparseFile(product.get(IS_SPARSE))
             .timerIntervalNs(product.get(TIMER_INTERVAL))
@@ -83,32 +87,25 @@ final class RawAeron
     }
 
     /**
-     * A channel for one direction of the echo.
+     * The URI of a channel for one direction of the echo.
      *
-     * @param carrier of messages.
-     * @param port    of the receiving side, for UDP.
-     * @return its URI.
+     * @param port of the receiving side, for UDP.
      */
-    static String channel(final Carrier carrier, final int port)
+    static String channel(final LoadSettings settings, final LoadKey<Integer> port)
     {
         final ChannelUriStringBuilder channel = new ChannelUriStringBuilder()
             .termLength(new AeronServerContext().get(AeronServerContext.ACK_TERM_LENGTH));
-        return Carrier.IPC == carrier ?
+        return Carrier.IPC == settings.get(LoadKey.CARRIER) ?
             channel.media(CommonContext.IPC_MEDIA).mtu(AeronServerContext.IPC_MTU_LENGTH).build() :
-            channel.media(CommonContext.UDP_MEDIA).mtu(UDP_MTU_LENGTH).endpoint("127.0.0.1:" + port).build();
+            channel.media(CommonContext.UDP_MEDIA).mtu(UDP_MTU_LENGTH).endpoint("127.0.0.1:" + settings.get(port))
+                .build();
     }
 
-    /**
-     * The receiving side of such a channel.
-     *
-     * @param carrier of messages.
-     * @param port    of the receiving side, for UDP.
-     * @return its URI.
-     */
-    static String receivingChannel(final Carrier carrier, final int port)
+    /** The URI of the receiving side of such a channel. */
+    static String receivingChannel(final LoadSettings settings, final LoadKey<Integer> port)
     {
-        return Carrier.IPC == carrier ?
-            "aeron:ipc" : "aeron:udp?rejoin=false|endpoint=127.0.0.1:" + port;
+        return Carrier.IPC == settings.get(LoadKey.CARRIER) ?
+            "aeron:ipc" : "aeron:udp?rejoin=false|endpoint=127.0.0.1:" + settings.get(port);
     }
 
     /**

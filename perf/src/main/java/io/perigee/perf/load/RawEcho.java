@@ -11,6 +11,7 @@ import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.aeron.logbuffer.Header;
 import io.perigee.perf.scenario.IdleStrategies;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -32,13 +33,13 @@ final class RawEcho implements AutoCloseable
 
     RawEcho(final LoadSettings settings)
     {
-        driver = RawAeron.launchDriver(settings.aeronDirectory(), settings.idle());
-        aeron = RawAeron.connect(settings.aeronDirectory());
+        driver = MediaDriver.launch(RawAeron.driverContext(settings));
+        aeron = RawAeron.connect(settings.get(LoadKey.AERON_DIRECTORY));
         subscription = aeron.addSubscription(
-            RawAeron.receivingChannel(settings.carrier(), settings.pingPort()), RawAeron.PING_STREAM_ID);
+            RawAeron.receivingChannel(settings, LoadKey.PING_PORT), RawAeron.PING_STREAM_ID);
         publication = aeron.addExclusivePublication(
-            RawAeron.channel(settings.carrier(), settings.pongPort()), RawAeron.PONG_STREAM_ID);
-        idleStrategy = IdleStrategies.byName(settings.idle());
+            RawAeron.channel(settings, LoadKey.PONG_PORT), RawAeron.PONG_STREAM_ID);
+        idleStrategy = IdleStrategies.of(settings);
         thread = new Thread(this::run, "perf-echo");
         thread.start();
     }

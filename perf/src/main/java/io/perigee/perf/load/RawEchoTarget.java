@@ -6,12 +6,12 @@ import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.logbuffer.BufferClaim;
 import io.perigee.perf.scenario.Carrier;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.testkit.process.RunException;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -29,28 +29,19 @@ final class RawEchoTarget extends LoadTarget
     {
         super(settings);
         this.control = control;
-        echo = settings.isSingleJvm() ? new RawEcho(settings) : null;
-        if (Carrier.UDP == settings.carrier() && !settings.isSingleJvm())
-        {
-            // A client of Perigee over UDP has a driver of its own, too.
-            final Path directory = Path.of(settings.aeronDirectory() + "-client");
-            driver = RawAeron.launchDriver(directory.toString(), settings.idle());
-            aeron = RawAeron.connect(directory.toString());
-        }
-        else
-        {
-            driver = null;
-            aeron = RawAeron.connect(settings.aeronDirectory());
-        }
+        echo = settings.has(LoadKey.SINGLE_JVM) ? new RawEcho(settings) : null;
+        driver = Carrier.UDP == settings.get(LoadKey.CARRIER) && null == echo ?
+            RawAeron.launchClientDriver(settings) : null;
+        aeron = RawAeron.connect(null == driver ? settings.get(LoadKey.AERON_DIRECTORY) : driver.aeronDirectoryName());
     }
 
     @Override
     public LoadPublisher newPublisher(final AckListener ackListener)
     {
         final ExclusivePublication publication = aeron.addExclusivePublication(
-            RawAeron.channel(settings.carrier(), settings.pingPort()), RawAeron.PING_STREAM_ID);
+            RawAeron.channel(settings, LoadKey.PING_PORT), RawAeron.PING_STREAM_ID);
         await(publication::isConnected, "the echo did not answer");
-        if (settings.sizeBytes() > publication.maxMessageLength())
+        if (settings.get(LoadKey.SIZE_BYTES) > publication.maxMessageLength())
         {
             throw new RunException("raw Aeron takes messages of up to " + publication.maxMessageLength() +
                 " bytes with the terms that Perigee uses; Perigee sends larger ones in parts");
@@ -62,7 +53,7 @@ final class RawEchoTarget extends LoadTarget
     public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
         final Subscription subscription = aeron.addSubscription(
-            RawAeron.receivingChannel(settings.carrier(), settings.pongPort()), RawAeron.PONG_STREAM_ID);
+            RawAeron.receivingChannel(settings, LoadKey.PONG_PORT), RawAeron.PONG_STREAM_ID);
         await(subscription::isConnected, "the echo did not connect back");
         return new AeronSubscriber(subscription, null, handler);
     }

@@ -1,7 +1,6 @@
 package io.perigee.perf.load;
 
-import io.perigee.perf.scenario.LoadCount;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.protocol.ClusterName;
 import io.perigee.testkit.process.Deadline;
@@ -46,8 +45,8 @@ final class RocketMqTarget extends LoadTarget
     {
         super(settings);
         topics = IntStream.range(0, traffic.topics()).mapToObj((i) -> "perf-" + i).toArray(String[]::new);
-        isTuned = !settings.has(LoadFlag.CLIENT_DEFAULTS);
-        isSynchronous = settings.has(LoadFlag.SYNCHRONOUS);
+        isTuned = !settings.has(LoadKey.CLIENT_DEFAULTS);
+        isSynchronous = settings.has(LoadKey.SYNCHRONOUS);
         final DefaultMQProducer admin = startProducer(ClusterName.DEFAULT);
         try
         {
@@ -78,11 +77,11 @@ final class RocketMqTarget extends LoadTarget
     public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
         final ThreadedSubscriber subscriber = new ThreadedSubscriber(handler);
-        final int members = settings.get(LoadCount.CONSUMERS);
+        final int members = settings.get(LoadKey.CONSUMERS);
         return subscriber.open(topics.length, members, (topic, member) ->
         {
             final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(topics[topic] + "-group-" + index);
-            consumer.setNamesrvAddr(settings.nameserver());
+            consumer.setNamesrvAddr(settings.get(LoadKey.NAMESERVER));
             // Consumers with the same instance name share their connections.
             consumer.setInstanceName("member-" + member);
             consumer.setAllocateMessageQueueStrategy(new FixedShare(member, members));
@@ -113,7 +112,7 @@ final class RocketMqTarget extends LoadTarget
     private DefaultMQProducer startProducer(final String... awaitedTopics)
     {
         final DefaultMQProducer producer = new DefaultMQProducer("perf-" + producerCount.incrementAndGet());
-        producer.setNamesrvAddr(settings.nameserver());
+        producer.setNamesrvAddr(settings.get(LoadKey.NAMESERVER));
         if (isTuned)
         {
             producer.setSendMsgTimeout((int)TIMEOUT.toMillis());
@@ -137,7 +136,7 @@ final class RocketMqTarget extends LoadTarget
         {
             if (!Deadline.after(TIMEOUT).await(() -> hasRoute(producer, topic)))
             {
-                throw new RunException(settings.nameserver() + " has no route for " + topic);
+                throw new RunException(settings.get(LoadKey.NAMESERVER) + " has no route for " + topic);
             }
         }
     }

@@ -2,7 +2,7 @@ package io.perigee.perf.load;
 
 import io.perigee.perf.load.LoadControl.Phase;
 import io.perigee.perf.load.Progress.Count;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.testkit.process.RunException;
 
@@ -39,10 +39,11 @@ public final class RunWatch
     RunWatch(final LoadSettings settings, final LoadControl control)
     {
         this.control = control;
-        servers = settings.serverPids().stream().flatMap((pid) -> ProcessHandle.of(pid).stream()).toList();
-        data = settings.dataDirectory().toFile();
+        servers = settings.get(LoadKey.SERVER_PIDS).stream().flatMap((pid) -> ProcessHandle.of(pid).stream()).toList();
+        data = settings.get(LoadKey.DATA_DIRECTORY).toFile();
         this.settings = settings;
-        isLong = settings.warmupNs() + settings.durationNs() > LONG_RUN_NS || settings.has(LoadFlag.LATE_COUNTS);
+        isLong = settings.get(LoadKey.WARMUP_NS) + settings.get(LoadKey.DURATION_NS) > LONG_RUN_NS ||
+            settings.has(LoadKey.LATE_COUNTS);
     }
 
     void check(final long nowNs)
@@ -80,8 +81,8 @@ public final class RunWatch
     {
         final long count = control.ofPublishers(Count.SETTLED);
         final long seconds = TimeUnit.NANOSECONDS.toSeconds(nowNs - phaseNs);
-        final long planned =
-            TimeUnit.NANOSECONDS.toSeconds(Phase.MEASURE == phase ? settings.durationNs() : settings.warmupNs());
+        final long planned = TimeUnit.NANOSECONDS.toSeconds(
+            settings.get(Phase.MEASURE == phase ? LoadKey.DURATION_NS : LoadKey.WARMUP_NS));
         System.out.printf(Locale.ROOT, "%s%-7s  %d%s s  %,.0f stored/s  lag %,d%n", PROGRESS,
             phase.name().toLowerCase(Locale.ROOT), seconds,
             Phase.CONNECT == phase || seconds > planned ? "" : " of " + planned,

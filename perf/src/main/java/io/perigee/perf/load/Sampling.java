@@ -1,9 +1,7 @@
 package io.perigee.perf.load;
 
-import io.perigee.perf.scenario.LoadCount;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.perf.scenario.LoadText;
 
 /**
  * Chooses the messages that are timed. At full load, reading the clock for each message would cost more than the
@@ -22,8 +20,8 @@ final class Sampling
 
     Sampling(final LoadSettings settings)
     {
-        isTimed = settings.workload().isTimed() && settings.get(LoadText.ROLE).isEmpty();
-        shift = settings.get(LoadCount.SUBSCRIBER_HOSTS) > 0 ? echoShift(settings) : shift(settings);
+        isTimed = settings.get(LoadKey.WORKLOAD).isTimed() && settings.get(LoadKey.ROLE).isEmpty();
+        shift = settings.get(LoadKey.SUBSCRIBER_HOSTS) > 0 ? echoShift(settings) : shift(settings);
     }
 
     boolean isTimed(final long number)
@@ -33,14 +31,15 @@ final class Sampling
 
     private static int shift(final LoadSettings settings)
     {
-        final boolean isFullLoad = settings.isOpenLoop() ? settings.rate() > MAX_FULLY_TIMED_RATE :
-            settings.window() > 1 << FULL_LOAD_SHIFT && !settings.has(LoadFlag.SYNCHRONOUS);
+        final boolean isFullLoad = settings.isOpenLoop() ? settings.get(LoadKey.RATE) > MAX_FULLY_TIMED_RATE :
+            settings.get(LoadKey.WINDOW) > 1 << FULL_LOAD_SHIFT && !settings.has(LoadKey.SYNCHRONOUS);
         return isFullLoad && !settings.isRocketMq() ? FULL_LOAD_SHIFT : 0;
     }
 
     private static int echoShift(final LoadSettings settings)
     {
-        final long echoes = settings.rate() * settings.subscribers() / settings.get(LoadCount.PUBLISHER_HOSTS);
+        final long echoes = settings.get(LoadKey.RATE) * settings.get(LoadKey.SUBSCRIBERS) /
+            settings.get(LoadKey.PUBLISHER_HOSTS);
         return settings.isOpenLoop() ?
             Long.SIZE - Long.numberOfLeadingZeros(Math.max(0, echoes - 1) / MAX_ECHO_RATE) : FULL_LOAD_ECHO_SHIFT;
     }

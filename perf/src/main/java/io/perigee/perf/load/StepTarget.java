@@ -10,6 +10,7 @@ import io.perigee.client.StepHandler;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.record.RecordView;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
 import org.agrona.CloseHelper;
@@ -33,7 +34,7 @@ final class StepTarget extends PerigeeTarget
     @Override
     public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
-        return new OutputReader(Peer.PLAIN == settings.peer() ? new PlainStage() : new StepStage(), handler);
+        return new OutputReader(Peer.PLAIN == settings.get(LoadKey.PEER) ? new PlainStage() : new StepStage(), handler);
     }
 
     private interface Stage extends AutoCloseable

@@ -3,7 +3,7 @@ package io.perigee.perf.load;
 import io.perigee.client.HotThread;
 import io.perigee.perf.load.Progress.Count;
 import io.perigee.perf.scenario.IdleStrategies;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
@@ -54,9 +54,9 @@ final class SubscriberLoop implements Runnable
         this.indexes = indexes;
         this.target = target;
         this.control = control;
-        idleStrategy = IdleStrategies.byName(settings.idle());
+        idleStrategy = IdleStrategies.of(settings);
         // A classic consumer has threads of its own, which follow the placed publisher.
-        isPlaced = settings.has(LoadFlag.PLACED) && !settings.isClassic();
+        isPlaced = settings.has(LoadKey.PLACED) && !settings.has(LoadKey.CLASSIC);
         subscribers = new LoadSubscriber[indexes.length];
         checks = new MessageCheck[indexes.length];
         Arrays.setAll(checks, (i) -> new MessageCheck(settings, target.traffic, onTimed));

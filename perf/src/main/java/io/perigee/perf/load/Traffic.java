@@ -1,8 +1,7 @@
 package io.perigee.perf.load;
 
-import io.perigee.perf.scenario.LoadCount;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.perf.scenario.LoadText;
 import io.perigee.perf.scenario.Sizes;
 import io.perigee.testkit.process.RunException;
 import org.agrona.DirectBuffer;
@@ -46,12 +45,12 @@ final class Traffic
 
     Traffic(final LoadSettings settings)
     {
-        topics = settings.get(LoadCount.TOPICS);
-        queues = settings.get(LoadCount.QUEUES);
-        keys = settings.get(LoadCount.KEYS);
-        watchedKeys = settings.get(LoadCount.WATCHED_KEYS);
-        tags = settings.get(LoadCount.TAGS);
-        payloadCount = settings.get(LoadCount.PAYLOADS);
+        topics = settings.get(LoadKey.TOPICS);
+        queues = settings.get(LoadKey.QUEUES);
+        keys = settings.get(LoadKey.KEYS);
+        watchedKeys = settings.get(LoadKey.WATCHED_KEYS);
+        tags = settings.get(LoadKey.TAGS);
+        payloadCount = settings.get(LoadKey.PAYLOADS);
         final Sizes sizes = Sizes.of(settings);
         maxLength = sizes.max();
         lengths = new int[sizes.min() == maxLength ? 1 : 1 << LENGTH_BITS];
@@ -132,7 +131,7 @@ final class Traffic
 
     int key(final long sequence)
     {
-        return (int)(LoadCount.UNIQUE == keys ?
+        return (int)(LoadKey.UNIQUE == keys ?
             inTopic(sequence) + (producer(sequence) * GOLDEN_RATIO >>> 32) : inTopic(sequence) % keys);
     }
 
@@ -238,11 +237,11 @@ final class Traffic
     /** The seed is fixed, so that all hosts have the same payloads. */
     private byte[] newPayloads(final LoadSettings settings)
     {
-        if (!settings.get(LoadText.PAYLOAD_FILE).isEmpty())
+        if (!settings.get(LoadKey.PAYLOAD_FILE).isEmpty())
         {
             try
             {
-                return Arrays.copyOf(Files.readAllBytes(Path.of(settings.get(LoadText.PAYLOAD_FILE))), maxLength);
+                return Arrays.copyOf(Files.readAllBytes(Path.of(settings.get(LoadKey.PAYLOAD_FILE))), maxLength);
             }
             catch (final IOException ex)
             {
@@ -250,7 +249,7 @@ final class Traffic
             }
         }
         final byte[] bytes = new byte[payloadCount * maxLength];
-        final long randomLength = (long)maxLength * settings.get(LoadCount.RANDOM_PERCENT) / 100;
+        final long randomLength = (long)maxLength * settings.get(LoadKey.RANDOM_PERCENT) / 100;
         final SplittableRandom random = new SplittableRandom(0);
         for (int i = 0; i < bytes.length; i++)
         {

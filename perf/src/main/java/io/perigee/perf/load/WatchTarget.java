@@ -11,7 +11,7 @@ import io.perigee.client.Subscription;
 import io.perigee.common.message.MessageConst;
 import io.perigee.perf.process.BrokerMetrics;
 import io.perigee.perf.scenario.Carrier;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.UseCase;
@@ -51,15 +51,16 @@ final class WatchTarget extends PerigeeTarget
     {
         super(settings);
         final AeronClientContext aeron = new AeronClientContext().set(AeronClientContext.CHANNEL,
-            Carrier.UDP == settings.carrier() ? ChannelPreference.UDP : ChannelPreference.IPC);
-        crowd = !settings.has(LoadFlag.SHARED_LINKS) ? client() : PerigeeClient.connect(new ClientContext()
-            .nameServers(settings.nameserver()).set(ClientContext.LINKS, LinkSharing.SHARED).aeronContext(aeron));
+            Carrier.UDP == settings.get(LoadKey.CARRIER) ? ChannelPreference.UDP : ChannelPreference.IPC);
+        crowd = !settings.has(LoadKey.SHARED_LINKS) ? client() : PerigeeClient.connect(new ClientContext()
+            .nameServers(settings.get(LoadKey.NAMESERVER)).set(ClientContext.LINKS, LinkSharing.SHARED)
+            .aeronContext(aeron));
     }
 
     @Override
     public LoadSubscriber newSubscriber(final int index, final LoadHandler handler)
     {
-        return switch (settings.useCase())
+        return switch (settings.get(LoadKey.USE_CASE))
         {
             case KEYS -> venues((venue) -> market().keys(Market.keysOf(venue)), handler);
             case TAGS -> venues((venue) -> market().tags(Market.keysOf(venue)), handler);
@@ -74,7 +75,7 @@ final class WatchTarget extends PerigeeTarget
     public void endMeasurement(final LoadResult result, final long messages)
     {
         super.endMeasurement(result, messages);
-        final BrokerMetrics metrics = BrokerMetrics.read(settings.nameserver());
+        final BrokerMetrics metrics = BrokerMetrics.read(settings.get(LoadKey.NAMESERVER));
         final long sent = metrics.sum("perigee_topic_sent_messages_total", '"' + topic() + '"');
         final long wanted = metrics.sum("perigee_topic_stored_messages_total", '"' + topic() + '"');
         if (sent < wanted || 0 == wanted)
@@ -95,7 +96,7 @@ final class WatchTarget extends PerigeeTarget
     Attributes attributesOf(final Publisher publisher)
     {
         final OutgoingMessage message = new OutgoingMessage();
-        if (UseCase.TAGS == settings.useCase())
+        if (UseCase.TAGS == settings.get(LoadKey.USE_CASE))
         {
             final String[] tags = Market.keys(0, Market.KEYS);
             return (buffer, offset, length) ->

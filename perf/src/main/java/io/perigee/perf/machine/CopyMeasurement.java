@@ -1,5 +1,6 @@
 package io.perigee.perf.machine;
 
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import org.agrona.BufferUtil;
@@ -30,7 +31,7 @@ public final class CopyMeasurement
         from.setMemory(0, BUFFER_LENGTH, (byte)1);
         to.setMemory(0, BUFFER_LENGTH, (byte)2);
 
-        final int length = settings.sizeBytes();
+        final int length = settings.get(LoadKey.SIZE_BYTES);
         final int stride = (length + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
         final int count = BUFFER_LENGTH / stride;
         long bestNs = Long.MAX_VALUE;
@@ -44,7 +45,7 @@ public final class CopyMeasurement
             bestNs = Math.min(bestNs, System.nanoTime() - beginNs);
         }
 
-        final LoadResult result = new LoadResult(settings.workload().label());
+        final LoadResult result = new LoadResult(settings);
         result.json().put("bytes", length);
         result.json().put("nanosPerCopy", Math.round(10.0 * bestNs / count) / 10.0);
         return result.throughput((double)count * TimeUnit.SECONDS.toNanos(1) / bestNs).judge();

@@ -5,6 +5,7 @@ import io.perigee.journal.storage.StorageFile;
 import io.perigee.perf.scenario.IdleStrategies;
 import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import org.HdrHistogram.Histogram;
@@ -48,18 +49,18 @@ public final class ForceMeasurement
     public ForceMeasurement(final LoadSettings settings)
     {
         this.settings = settings;
-        this.record = new byte[settings.forceBytes()];
+        this.record = new byte[settings.get(LoadKey.FORCE_BYTES)];
         this.recordBuffer = ByteBuffer.allocateDirect(record.length);
         this.pages = ByteBuffer.allocateDirect(record.length + 3 * PAGE_LENGTH).alignedSlice(PAGE_LENGTH);
     }
 
     public LoadResult run()
     {
-        final LoadResult result = new LoadResult(settings.workload().label());
+        final LoadResult result = new LoadResult(settings);
         result.json().put("bytes", record.length);
         final double bestMicros = measureWays(result, "best", "", 0);
         result.json().put("bestP50Us", bestMicros);
-        final long periodNs = TimeUnit.SECONDS.toNanos(1) / Math.max(1, settings.rate());
+        final long periodNs = TimeUnit.SECONDS.toNanos(1) / Math.max(1, settings.get(LoadKey.RATE));
         if (periodNs >= 2 * bestMicros * NANOS_PER_MICRO && periodNs <= MAX_PERIOD_NS)
         {
             result.json().put("bestAtRateP50Us", measureWays(result, "bestAtRate", "AtRate", periodNs));
@@ -97,7 +98,7 @@ public final class ForceMeasurement
 
     private Histogram measure(final Way way, final long periodNs)
     {
-        final Path file = settings.dataDirectory().resolve("force-" + way.label);
+        final Path file = settings.get(LoadKey.DATA_DIRECTORY).resolve("force-" + way.label);
         try
         {
             fill(file);
@@ -137,7 +138,7 @@ public final class ForceMeasurement
         final long periodNs) throws IOException
     {
         final Histogram histogram = LatencyRecorder.newHistogram();
-        final IdleStrategy idleStrategy = IdleStrategies.byName(settings.idle());
+        final IdleStrategy idleStrategy = IdleStrategies.of(settings);
         final long endNs = System.nanoTime() + WAY_DURATION_NS;
         long nextNs = System.nanoTime();
         int offset = 0;

@@ -37,7 +37,7 @@ public final class HandoffMeasurement
 
     public LoadResult run()
     {
-        final LoadResult result = new LoadResult(settings.workload().label());
+        final LoadResult result = new LoadResult(settings);
         pass(WARMUP_NS, 0);
         final long beginNs = System.nanoTime();
         pass(DURATION_NS, 0);
@@ -72,7 +72,7 @@ public final class HandoffMeasurement
 
     private void produce(final RingBuffer<Event> ring, final long durationNs, final long gapNs)
     {
-        final IdleStrategy idleStrategy = IdleStrategies.byName(settings.idle());
+        final IdleStrategy idleStrategy = IdleStrategies.of(settings);
         final long beginNs = System.nanoTime();
         long nextNs = beginNs;
         while (System.nanoTime() - beginNs < durationNs)
@@ -103,7 +103,7 @@ public final class HandoffMeasurement
 
     private void consume(final RingBuffer<Event> ring, final Sequence consumed, final boolean isTimed)
     {
-        final IdleStrategy idleStrategy = IdleStrategies.byName(settings.idle());
+        final IdleStrategy idleStrategy = IdleStrategies.of(settings);
         long next = consumed.get() + 1;
         boolean isRunning = true;
         while (isRunning)

@@ -1,5 +1,6 @@
 package io.perigee.perf.machine;
 
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
@@ -33,13 +35,13 @@ public final class PageCacheMeasurement
     public LoadResult run()
     {
         final ByteBuffer zeros = ByteBuffer.allocateDirect(WRITE_LENGTH);
-        final long durationNs = Math.min(MAX_DURATION_NS, settings.durationNs());
-        final long maxLength = Math.min(MAX_LENGTH, settings.dataDirectory().toFile().getUsableSpace() / 2);
+        final long durationNs = Math.min(MAX_DURATION_NS, settings.get(LoadKey.DURATION_NS));
+        final long maxLength = Math.min(MAX_LENGTH, settings.get(LoadKey.DATA_DIRECTORY).toFile().getUsableSpace() / 2);
         final long startNs = System.nanoTime();
         long length = 0;
         long elapsedNs;
-        try (FileChannel channel =
-            FileChannel.open(settings.dataDirectory().resolve("page-cache"), CREATE_NEW, WRITE, DELETE_ON_CLOSE))
+        final Path file = settings.get(LoadKey.DATA_DIRECTORY).resolve("page-cache");
+        try (FileChannel channel = FileChannel.open(file, CREATE_NEW, WRITE, DELETE_ON_CLOSE))
         {
             do
             {
@@ -54,9 +56,9 @@ public final class PageCacheMeasurement
         }
 
         final double bytesPerSecond = (double)length * TimeUnit.SECONDS.toNanos(1) / elapsedNs;
-        final LoadResult result = new LoadResult(settings.workload().label());
-        result.json().put("recordBytes", settings.forceBytes());
+        final LoadResult result = new LoadResult(settings);
+        result.json().put("recordBytes", settings.get(LoadKey.FORCE_BYTES));
         result.json().put("megabytesPerSecond", Math.round(bytesPerSecond / BYTES_PER_MB));
-        return result.throughput(bytesPerSecond / settings.forceBytes()).judge();
+        return result.throughput(bytesPerSecond / settings.get(LoadKey.FORCE_BYTES)).judge();
     }
 }

@@ -25,9 +25,9 @@ public final class IdleStrategies
     }
 
     /** Create a strategy for one thread. */
-    public static IdleStrategy byName(final String name)
+    public static IdleStrategy of(final LoadSettings settings)
     {
-        return switch (BrokerContext.IDLE_STRATEGY.parse(name))
+        return switch (BrokerContext.IDLE_STRATEGY.parse(settings.get(LoadKey.IDLE)))
         {
             case SPIN -> BusySpinIdleStrategy.INSTANCE;
             case BACKOFF -> new Waiter(WaitPlan.BACKOFF);

@@ -16,10 +16,16 @@ import java.util.stream.Stream;
  */
 public final class LoadDescription
 {
+    /** Counts that a description has only if they differ from their defaults. */
+    private static final List<LoadKey<Integer>> COUNTS = List.of(LoadKey.TOPICS, LoadKey.QUEUES, LoadKey.PRODUCERS,
+        LoadKey.THREADS, LoadKey.CONSUMERS, LoadKey.KEYS, LoadKey.WATCHED_KEYS, LoadKey.TAGS, LoadKey.BURST_SIZE,
+        LoadKey.PAYLOADS, LoadKey.RANDOM_PERCENT, LoadKey.LATE_SUBSCRIBERS, LoadKey.BACKLOG, LoadKey.MAX_LAG,
+        LoadKey.PUBLISHER_HOSTS, LoadKey.SUBSCRIBER_HOSTS);
+
     /** The keys that describe the messages and clients. The others describe the set-up and the length of a run. */
     public static final List<String> LOAD_KEYS = Stream.concat(
         Stream.of("size", "sizes", "load", "subscribers", "useCase", "synchronous"),
-        Stream.of(LoadCount.values()).map(LoadDescription::key)).toList();
+        COUNTS.stream().map(LoadDescription::key)).toList();
     private static final double NANOS_PER_SECOND = 1e9;
 
     private LoadDescription()
@@ -35,68 +41,70 @@ public final class LoadDescription
     static ObjectNode toJson(final LoadSettings settings)
     {
         final ObjectNode node = JsonNodeFactory.instance.objectNode();
-        if (null != settings.peer())
+        if (null != settings.get(LoadKey.PEER))
         {
-            node.put("peer", settings.peer().label());
+            node.put("peer", settings.get(LoadKey.PEER).label());
         }
-        if (settings.replicas() > 0)
+        if (settings.get(LoadKey.REPLICAS) > 0)
         {
-            node.put("replicas", settings.replicas()).put("level", BrokerContext.LEVEL.format(settings.level()));
+            node.put("replicas", settings.get(LoadKey.REPLICAS))
+                .put("level", BrokerContext.LEVEL.format(settings.get(LoadKey.LEVEL)));
         }
         if (settings.isImpaired())
         {
-            node.put("roundTripUs", TimeUnit.NANOSECONDS.toMicros(settings.roundTripNs()))
-                .put("lossPercent", settings.lossPercent());
+            node.put("roundTripUs", TimeUnit.NANOSECONDS.toMicros(settings.get(LoadKey.ROUND_TRIP_NS)))
+                .put("lossPercent", settings.get(LoadKey.LOSS_PERCENT));
         }
-        if (settings.slaves() > 0)
+        if (settings.get(LoadKey.SLAVES) > 0)
         {
-            node.put("slaves", settings.slaves()).put("requiredSlaves", settings.requiredSlaves());
+            node.put("slaves", settings.get(LoadKey.SLAVES))
+                .put("requiredSlaves", settings.get(LoadKey.REQUIRED_SLAVES));
         }
-        if (settings.has(LoadFlag.SECURE))
+        if (settings.has(LoadKey.SECURE))
         {
             node.put("secure", true);
         }
-        if (settings.retentionBytes() > 0)
+        if (settings.get(LoadKey.RETENTION_BYTES) > 0)
         {
-            node.put("retentionBytes", settings.retentionBytes());
+            node.put("retentionBytes", settings.get(LoadKey.RETENTION_BYTES));
         }
         addApi(settings, node);
         addShape(settings, node);
         node.put("transport", settings.transportLabel());
-        node.put("size", settings.sizeBytes());
-        node.put("load", settings.has(LoadFlag.MIXED) ? "mixed" : "uniform");
-        node.put("subscribers", settings.subscribers());
-        node.put("direct", settings.has(LoadFlag.DIRECT));
-        node.put("placed", settings.has(LoadFlag.PLACED));
-        node.put("window", settings.window());
+        node.put("size", settings.get(LoadKey.SIZE_BYTES));
+        node.put("load", settings.has(LoadKey.MIXED) ? "mixed" : "uniform");
+        node.put("subscribers", settings.get(LoadKey.SUBSCRIBERS));
+        node.put("direct", settings.has(LoadKey.DIRECT));
+        node.put("placed", settings.has(LoadKey.PLACED));
+        node.put("window", settings.get(LoadKey.WINDOW));
         if (settings.isOpenLoop())
         {
-            node.put("rate", settings.rate());
+            node.put("rate", settings.get(LoadKey.RATE));
         }
-        if (0 < settings.messages())
+        if (0 < settings.get(LoadKey.MESSAGES))
         {
-            node.put("messages", settings.messages());
+            node.put("messages", settings.get(LoadKey.MESSAGES));
         }
         else
         {
-            node.put("durationSeconds", settings.durationNs() / NANOS_PER_SECOND);
+            node.put("durationSeconds", settings.get(LoadKey.DURATION_NS) / NANOS_PER_SECOND);
         }
-        node.put("warmupSeconds", settings.warmupNs() / NANOS_PER_SECOND);
-        node.put("idle", settings.idle());
-        node.put("singleJvm", settings.isSingleJvm());
-        node.put("scaled", settings.isScaled());
-        if (!settings.nameserver().isEmpty())
+        node.put("warmupSeconds", settings.get(LoadKey.WARMUP_NS) / NANOS_PER_SECOND);
+        node.put("idle", settings.get(LoadKey.IDLE));
+        node.put("singleJvm", settings.has(LoadKey.SINGLE_JVM));
+        node.put("scaled", settings.has(LoadKey.SCALED));
+        if (!settings.get(LoadKey.NAMESERVER).isEmpty())
         {
-            node.put("nameserver", settings.nameserver());
+            node.put("nameserver", settings.get(LoadKey.NAMESERVER));
         }
-        else if (!settings.workload().isEcho())
+        else if (!settings.get(LoadKey.WORKLOAD).isEcho())
         {
-            node.put("flush", settings.flush());
-            if (null != settings.during())
+            node.put("flush", settings.get(LoadKey.FLUSH));
+            if (null != settings.get(LoadKey.DURING))
             {
-                node.put("during", settings.during().label());
+                node.put("during", settings.get(LoadKey.DURING).label());
             }
-            node.put("threading", settings.threading());
+            node.put("threading", settings.get(LoadKey.THREADING));
             node.put("brokerGc", collector(settings));
         }
         return node;
@@ -104,48 +112,48 @@ public final class LoadDescription
 
     private static String collector(final LoadSettings settings)
     {
-        if (Peer.ROCKETMQ == settings.peer() || Peer.KAFKA == settings.peer())
+        if (Peer.ROCKETMQ == settings.get(LoadKey.PEER) || Peer.KAFKA == settings.get(LoadKey.PEER))
         {
             return "g1";
         }
-        final String jvm = settings.isEpsilon() ? "epsilon" : "serial";
-        return Peer.NATS == settings.peer() ? "go" : jvm;
+        final String jvm = settings.has(LoadKey.EPSILON) ? "epsilon" : "serial";
+        return Peer.NATS == settings.get(LoadKey.PEER) ? "go" : jvm;
     }
 
-    /** Defaults are left out, so that results of earlier versions can be compared. */
+    /** Defaults and the shape of the mixed load are left out, so that results of earlier versions can be compared. */
     private static void addShape(final LoadSettings settings, final ObjectNode node)
     {
-        Stream.of(LoadCount.values())
-            .filter((count) -> settings.get(count) != count.defaultValue(settings.has(LoadFlag.MIXED)))
+        COUNTS.stream()
+            .filter((count) -> !settings.has(LoadKey.MIXED) && !settings.get(count).equals(count.defaultValue()))
             .forEach((count) -> node.put(key(count), settings.get(count)));
         final Sizes sizes = Sizes.of(settings);
-        if (sizes.min() != sizes.max() && !settings.has(LoadFlag.MIXED))
+        if (sizes.min() != sizes.max() && !settings.has(LoadKey.MIXED))
         {
-            node.put("sizes", settings.get(LoadText.SIZES));
+            node.put("sizes", settings.get(LoadKey.SIZES));
         }
-        if (UseCase.PUB_SUB != settings.useCase())
+        if (UseCase.PUB_SUB != settings.get(LoadKey.USE_CASE))
         {
-            node.put("useCase", settings.useCase().label());
+            node.put("useCase", settings.get(LoadKey.USE_CASE).label());
         }
-        Stream.of(LoadFlag.SYNCHRONOUS, LoadFlag.IDEMPOTENT, LoadFlag.CLIENT_DEFAULTS, LoadFlag.LIVE, LoadFlag.MERGED,
-            LoadFlag.BURST, LoadFlag.SHARED_LINKS).filter(settings::has).forEach((flag) -> node.put(key(flag), true));
-        if (settings.silenceNs() > 0)
+        Stream.of(LoadKey.SYNCHRONOUS, LoadKey.IDEMPOTENT, LoadKey.CLIENT_DEFAULTS, LoadKey.LIVE, LoadKey.MERGED,
+            LoadKey.BURST, LoadKey.SHARED_LINKS).filter(settings::has).forEach((flag) -> node.put(key(flag), true));
+        if (settings.get(LoadKey.SILENCE_NS) > 0)
         {
-            node.put("silenceSeconds", settings.silenceNs() / NANOS_PER_SECOND);
+            node.put("silenceSeconds", settings.get(LoadKey.SILENCE_NS) / NANOS_PER_SECOND);
         }
-        if (!settings.get(LoadText.PAYLOAD_FILE).isEmpty())
+        if (!settings.get(LoadKey.PAYLOAD_FILE).isEmpty())
         {
-            node.put("payloadFile", Path.of(settings.get(LoadText.PAYLOAD_FILE)).getFileName().toString());
+            node.put("payloadFile", Path.of(settings.get(LoadKey.PAYLOAD_FILE)).getFileName().toString());
         }
-        if (!settings.get(LoadText.JVM_FLAGS).isEmpty())
+        if (!settings.get(LoadKey.JVM_FLAGS).isEmpty())
         {
-            node.put("flags", withoutSecrets(settings.get(LoadText.JVM_FLAGS)).replace('\n', ' '));
+            node.put("flags", withoutSecrets(settings.get(LoadKey.JVM_FLAGS)).replace('\n', ' '));
         }
     }
 
-    private static String key(final Enum<?> constant)
+    private static String key(final LoadKey<?> setting)
     {
-        return Pattern.compile("_(.)").matcher(constant.name().toLowerCase(Locale.ROOT))
+        return Pattern.compile("_(.)").matcher(setting.name().toLowerCase(Locale.ROOT))
             .replaceAll((letter) -> letter.group(1).toUpperCase(Locale.ROOT));
     }
 
@@ -155,9 +163,9 @@ public final class LoadDescription
         {
             node.put("api", Peer.ROCKETMQ.label());
         }
-        else if (settings.isClassic())
+        else if (settings.has(LoadKey.CLASSIC))
         {
-            node.put("api", settings.has(LoadFlag.POLLING) ? "classic-polling" : "classic");
+            node.put("api", settings.has(LoadKey.POLLING) ? "classic-polling" : "classic");
         }
     }
 }

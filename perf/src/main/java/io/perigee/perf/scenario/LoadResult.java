@@ -31,6 +31,11 @@ public final class LoadResult
         json.putObject("settings");
     }
 
+    public LoadResult(final LoadSettings settings)
+    {
+        this(settings.get(LoadKey.WORKLOAD).label());
+    }
+
     public LoadResult(final JsonNode json)
     {
         this.json = (ObjectNode)json;

@@ -17,14 +17,13 @@ public record LoadStep(long rate, int window)
 {
     public static final long FURTHER_WARMUP_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final String KEY = "further-steps";
     /** RocketMQ's client and the servers are partly recompiled when full load ends. */
     private static final int ROCKETMQ_WARMUP_DIVISOR = 10;
 
     /** The settings of a run with these steps. */
     public static LoadSettings combine(final LoadSettings settings, final List<LoadStep> steps)
     {
-        return steps.get(0).applyTo(settings).set(KEY,
+        return steps.get(0).applyTo(settings).with(LoadKey.FURTHER_STEPS,
             steps.stream().skip(1).map((step) -> step.rate + "/" + step.window).collect(Collectors.joining(" ")));
     }
 
@@ -32,7 +31,7 @@ public record LoadStep(long rate, int window)
     public static List<LoadSettings> split(final LoadSettings settings)
     {
         final List<LoadSettings> steps = new ArrayList<>(List.of(settings));
-        for (final String step : settings.text(KEY).split(" "))
+        for (final String step : settings.get(LoadKey.FURTHER_STEPS).split(" "))
         {
             if (!step.isEmpty())
             {
@@ -53,7 +52,7 @@ public record LoadStep(long rate, int window)
         }
 
         final OptionalLong rate = search.nextRate(results.stream().map(LoadResult::probe).toList());
-        return rate.isEmpty() ? null : new LoadStep(rate.getAsLong(), settings.window()).after(settings);
+        return rate.isEmpty() ? null : new LoadStep(rate.getAsLong(), settings.get(LoadKey.WINDOW)).after(settings);
     }
 
     /** A run has no more steps. */
@@ -65,12 +64,13 @@ public record LoadStep(long rate, int window)
 
     private LoadSettings after(final LoadSettings first)
     {
-        return applyTo(first).warmupNs(first.isRocketMq() ?
-            first.warmupNs() / ROCKETMQ_WARMUP_DIVISOR : Math.min(first.warmupNs(), FURTHER_WARMUP_NS));
+        return applyTo(first).with(LoadKey.WARMUP_NS, first.isRocketMq() ?
+            first.get(LoadKey.WARMUP_NS) / ROCKETMQ_WARMUP_DIVISOR :
+            Math.min(first.get(LoadKey.WARMUP_NS), FURTHER_WARMUP_NS));
     }
 
     private LoadSettings applyTo(final LoadSettings settings)
     {
-        return settings.copy().rate(rate).window(window);
+        return settings.copy().with(LoadKey.RATE, rate).with(LoadKey.WINDOW, window);
     }
 }

@@ -17,7 +17,6 @@ import java.util.function.Predicate;
  */
 public record RateSearch(long limitNs, long minRate, long maxRate)
 {
-    private static final String KEY = "rate-search";
     private static final int MAJORITY = 2;
     private static final int MAX_FAILED_RATES = 2;
     /** They narrow a factor of 2 to 9 %. */
@@ -43,7 +42,7 @@ public record RateSearch(long limitNs, long minRate, long maxRate)
     /** The search of a run; null if it has none. */
     public static RateSearch of(final LoadSettings settings)
     {
-        final String[] parts = settings.text(KEY).split(" ");
+        final String[] parts = settings.get(LoadKey.RATE_SEARCH).split(" ");
         return parts[0].isEmpty() ? null :
             new RateSearch(Long.parseLong(parts[0]), Long.parseLong(parts[1]), Long.parseLong(parts[2]));
     }
@@ -51,7 +50,8 @@ public record RateSearch(long limitNs, long minRate, long maxRate)
     /** The settings of a run whose steps this search chooses. */
     public LoadSettings applyTo(final LoadSettings settings)
     {
-        return settings.copy().rate(minRate).set(KEY, limitNs + " " + minRate + " " + maxRate);
+        return settings.copy().with(LoadKey.RATE, minRate)
+            .with(LoadKey.RATE_SEARCH, limitNs + " " + minRate + " " + maxRate);
     }
 
     public double limitUs()

@@ -24,19 +24,19 @@ public record Sizes(List<Range> ranges)
 
     public static Sizes of(final LoadSettings settings)
     {
-        if (settings.get(LoadText.SIZES).isEmpty())
+        if (settings.get(LoadKey.SIZES).isEmpty())
         {
-            final int size = settings.sizeBytes();
-            return new Sizes(List.of(settings.has(LoadFlag.MIXED) ? new Range(40, 400, 1) : new Range(size, size, 1)));
+            final int size = settings.get(LoadKey.SIZE_BYTES);
+            return new Sizes(List.of(settings.has(LoadKey.MIXED) ? new Range(40, 400, 1) : new Range(size, size, 1)));
         }
-        return new Sizes(Stream.of(settings.get(LoadText.SIZES).split(" "))
+        return new Sizes(Stream.of(settings.get(LoadKey.SIZES).split(" "))
             .map((range) -> Stream.of(range.split("[-:]")).mapToInt(Integer::parseInt).toArray())
             .map((parts) -> new Range(parts[0], parts[1], parts[2])).toList());
     }
 
     public LoadSettings applyTo(final LoadSettings settings)
     {
-        return settings.sizeBytes(mean()).with(LoadText.SIZES, ranges.stream()
+        return settings.with(LoadKey.SIZE_BYTES, mean()).with(LoadKey.SIZES, ranges.stream()
             .map((range) -> range.min + "-" + range.max + ":" + range.weight).collect(Collectors.joining(" ")));
     }
 

@@ -2,11 +2,9 @@ package io.perigee.perf.workload;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.perf.scenario.Carrier;
-import io.perigee.perf.scenario.LoadCount;
 import io.perigee.perf.scenario.LoadDescription;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.perf.scenario.LoadText;
 import io.perigee.perf.scenario.Sizes;
 import io.perigee.perf.scenario.Workload;
 import io.perigee.settings.Setting;
@@ -127,9 +125,11 @@ public final class Definition
      */
     public List<LoadSettings> loads(final String nameserver)
     {
-        final LoadSettings settings = new LoadSettings().workload(Workload.E2E).carrier(Carrier.IPC).flush("sync")
-            .sizeBytes(DEFAULT_SIZE_BYTES).window(DEFAULT_WINDOW).threading("shared").idle(null)
-            .nameserver(nameserver).with(LoadFlag.ANY_CARRIER, !nameserver.isEmpty());
+        final LoadSettings settings = new LoadSettings().with(LoadKey.WORKLOAD, Workload.E2E)
+            .with(LoadKey.CARRIER, Carrier.IPC).with(LoadKey.FLUSH, "sync")
+            .with(LoadKey.SIZE_BYTES, DEFAULT_SIZE_BYTES).with(LoadKey.WINDOW, DEFAULT_WINDOW)
+            .with(LoadKey.THREADING, "shared").with(LoadKey.IDLE, "yield")
+            .with(LoadKey.NAMESERVER, nameserver).with(LoadKey.ANY_CARRIER, !nameserver.isEmpty());
         for (final String key : WorkloadKeys.names())
         {
             try
@@ -149,8 +149,8 @@ public final class Definition
         complete(settings);
         final String rates = text("producerRate", DEFAULT_RATE);
         final boolean isBeyondReach = has("testDurationMinutes") && UNREACHABLE_RATE.equals(rates);
-        return WorkloadKeys.steps(isBeyondReach ? "max" : rates, settings.window()).stream().distinct()
-            .map((step) -> settings.copy().rate(step.rate()).window(step.window()))
+        return WorkloadKeys.steps(isBeyondReach ? "max" : rates, settings.get(LoadKey.WINDOW)).stream().distinct()
+            .map((step) -> settings.copy().with(LoadKey.RATE, step.rate()).with(LoadKey.WINDOW, step.window()))
             .map((load) -> WorkloadRules.check(this, load)).toList();
     }
 
@@ -173,29 +173,29 @@ public final class Definition
     {
         if (!has("window"))
         {
-            settings.window(Math.max(settings.get(LoadCount.PRODUCERS),
-                Math.min(DEFAULT_WINDOW, DEFAULT_WINDOW_BYTES / settings.sizeBytes())));
+            settings.with(LoadKey.WINDOW, Math.max(settings.get(LoadKey.PRODUCERS),
+                Math.min(DEFAULT_WINDOW, DEFAULT_WINDOW_BYTES / settings.get(LoadKey.SIZE_BYTES))));
         }
-        if (settings.get(LoadCount.BACKLOG) > 0 && !has("lateSubscriptions"))
+        if (settings.get(LoadKey.BACKLOG) > 0 && !has("lateSubscriptions"))
         {
-            settings.with(LoadCount.LATE_SUBSCRIBERS, settings.subscribers());
+            settings.with(LoadKey.LATE_SUBSCRIBERS, settings.get(LoadKey.SUBSCRIBERS));
         }
-        if (settings.has(LoadFlag.SYNCHRONOUS) && (settings.isClassic() || settings.isRocketMq()))
+        if (settings.has(LoadKey.SYNCHRONOUS) && (settings.has(LoadKey.CLASSIC) || settings.isRocketMq()))
         {
-            settings.with(LoadCount.THREADS, settings.get(LoadCount.PRODUCERS));
+            settings.with(LoadKey.THREADS, settings.get(LoadKey.PRODUCERS));
         }
         if (has("useRandomizedPayloads") ? !isSet("useRandomizedPayloads") : !has("randomBytesRatio"))
         {
-            settings.with(LoadCount.PAYLOADS, 1).with(LoadCount.RANDOM_PERCENT, 0);
+            settings.with(LoadKey.PAYLOADS, 1).with(LoadKey.RANDOM_PERCENT, 0);
             addPayloadFile(settings);
         }
         else if (!has("randomizedPayloadPoolSize"))
         {
-            settings.with(LoadCount.PAYLOADS,
+            settings.with(LoadKey.PAYLOADS,
                 Math.min(DEFAULT_PAYLOADS, WorkloadRules.MAX_PAYLOAD_BYTES / 4 / Sizes.of(settings).max()));
         }
         final List<String> flags = new ArrayList<>();
-        final int queues = settings.get(LoadCount.QUEUES);
+        final int queues = settings.get(LoadKey.QUEUES);
         for (final Setting<Integer> limit : List.of(BrokerContext.MAX_QUEUES_PER_TOPIC, BrokerContext.MAX_PULLS))
         {
             if (queues > limit.parse(limit.defaultText()))
@@ -204,7 +204,7 @@ public final class Definition
             }
         }
         perigeeSettings().forEach((key) -> flags.add("-D" + key + "=" + text(key, "").replace('\n', ' ')));
-        settings.with(LoadText.JVM_FLAGS, String.join("\n", flags));
+        settings.with(LoadKey.JVM_FLAGS, String.join("\n", flags));
     }
 
     /** The OpenMessaging Benchmark runs in the parent of its directory of workloads. */
@@ -225,6 +225,6 @@ public final class Definition
         final int length = Sizes.of(settings).max();
         require(found.length() >= length, place + "has " + found.length() + " bytes, but a message has " + length +
             ": lower messageSize, or name a longer file");
-        settings.with(LoadText.PAYLOAD_FILE, found.getPath());
+        settings.with(LoadKey.PAYLOAD_FILE, found.getPath());
     }
 }

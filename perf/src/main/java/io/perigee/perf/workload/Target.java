@@ -2,7 +2,7 @@ package io.perigee.perf.workload;
 
 import io.perigee.perf.process.PeerJars;
 import io.perigee.perf.scenario.Carrier;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
 
@@ -16,19 +16,19 @@ enum Target
 {
     /** The low-latency API. */
     PERIGEE((settings) -> {}),
-    CLASSIC((settings) -> settings.isClassic(true)),
-    CLASSIC_POLLING((settings) -> settings.isClassic(true).with(LoadFlag.POLLING, true)),
+    CLASSIC((settings) -> settings.with(LoadKey.CLASSIC, true)),
+    CLASSIC_POLLING((settings) -> settings.with(LoadKey.CLASSIC, true).with(LoadKey.POLLING, true)),
     /** Apache's client at Perigee's gateway. */
-    GATEWAY((settings) -> settings.rocketMqLib(PeerJars.FETCH)),
-    ROCKETMQ((settings) -> settings.rocketMqLib(PeerJars.FETCH).peer(Peer.ROCKETMQ)),
-    KAFKA((settings) -> settings.peerLib(PeerJars.FETCH).peer(Peer.KAFKA)),
-    NATS((settings) -> settings.peerLib(PeerJars.FETCH).peer(Peer.NATS)),
-    ARCHIVE((settings) -> settings.peer(Peer.ARCHIVE)),
-    CLUSTER((settings) -> settings.peer(Peer.CLUSTER).carrier(Carrier.UDP)),
+    GATEWAY((settings) -> settings.with(LoadKey.ROCKETMQ_LIB, PeerJars.FETCH)),
+    ROCKETMQ((settings) -> settings.with(LoadKey.ROCKETMQ_LIB, PeerJars.FETCH).with(LoadKey.PEER, Peer.ROCKETMQ)),
+    KAFKA((settings) -> settings.with(LoadKey.PEER_LIB, PeerJars.FETCH).with(LoadKey.PEER, Peer.KAFKA)),
+    NATS((settings) -> settings.with(LoadKey.PEER_LIB, PeerJars.FETCH).with(LoadKey.PEER, Peer.NATS)),
+    ARCHIVE((settings) -> settings.with(LoadKey.PEER, Peer.ARCHIVE)),
+    CLUSTER((settings) -> settings.with(LoadKey.PEER, Peer.CLUSTER).with(LoadKey.CARRIER, Carrier.UDP)),
     /** The low-latency API without the feature of a use case. */
-    PLAIN((settings) -> settings.peer(Peer.PLAIN)),
+    PLAIN((settings) -> settings.with(LoadKey.PEER, Peer.PLAIN)),
     /** The low-latency API, under another name beside a master with slaves. */
-    STANDALONE((settings) -> settings.peer(Peer.ALONE));
+    STANDALONE((settings) -> settings.with(LoadKey.PEER, Peer.ALONE));
 
     private final Consumer<LoadSettings> change;
 

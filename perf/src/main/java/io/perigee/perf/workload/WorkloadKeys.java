@@ -3,8 +3,7 @@ package io.perigee.perf.workload;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.IdleStrategies;
-import io.perigee.perf.scenario.LoadCount;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
 import io.perigee.perf.scenario.Quantity;
@@ -25,9 +24,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-
-import static io.perigee.perf.scenario.LoadCount.BACKLOG;
-import static io.perigee.perf.scenario.LoadCount.KEYS;
 
 /**
  * The keys of a workload, each with its effect on the settings of a run. They apply in the order of this table, so a
@@ -104,7 +100,7 @@ public final class WorkloadKeys
         return Stream.of(text.split(";", -1)).map((entry) -> entry.replaceFirst(" */ *s$", "").split("/", 2))
             .map((parts) -> new LoadStep(
                 "max".equalsIgnoreCase(parts[0].strip()) ? LoadSettings.MAX_RATE : count(parts[0], 0, 100_000_000),
-                1 == parts.length ? window : (int)count(parts[1], 1, MAX_WINDOW))).toList();
+                1 == parts.length ? window : count(parts[1], 1, MAX_WINDOW))).toList();
     }
 
     private static void addShape()
@@ -112,79 +108,81 @@ public final class WorkloadKeys
         // The reports, the comparisons and the payload read these themselves.
         Stream.of("name", "description", "figures", "payloadFile").forEach((key) -> add(key, (settings, text) -> {}));
         add("baseline", (settings, text) -> isTrue(text));
-        addCount("topics", LoadCount.TOPICS, 1, MAX_TOPICS);
-        addCount("partitionsPerTopic", LoadCount.QUEUES, 1, MAX_QUEUES);
-        addCount("producersPerTopic", LoadCount.PRODUCERS, 1, MAX_CLIENTS);
-        add("subscriptionsPerTopic", (settings, text) -> settings.subscribers((int)count(text, 0, MAX_CLIENTS))
-            .workload(0 == count(text, 0, MAX_CLIENTS) ? Workload.ACK : Workload.E2E));
-        add("consumerPerSubscription", (settings, text) -> settings.with(LoadCount.CONSUMERS,
-            Math.max(1, count(text, settings.workload().isReceiving() ? 1 : 0, MAX_CLIENTS))));
+        addCount("topics", LoadKey.TOPICS, 1, MAX_TOPICS);
+        addCount("partitionsPerTopic", LoadKey.QUEUES, 1, MAX_QUEUES);
+        addCount("producersPerTopic", LoadKey.PRODUCERS, 1, MAX_CLIENTS);
+        add("subscriptionsPerTopic", (settings, text) -> settings
+            .with(LoadKey.SUBSCRIBERS, Math.max(1, count(text, 0, MAX_CLIENTS)))
+            .with(LoadKey.WORKLOAD, 0 == count(text, 0, MAX_CLIENTS) ? Workload.ACK : Workload.E2E));
+        add("consumerPerSubscription", (settings, text) -> settings.with(LoadKey.CONSUMERS,
+            Math.max(1, count(text, settings.subscriptions() > 0 ? 1 : 0, MAX_CLIENTS))));
         add("messageSize", (settings, text) -> sizes(text).applyTo(settings));
         add("randomBytesRatio", (settings, text) ->
-            settings.with(LoadCount.RANDOM_PERCENT, Math.round(100 * decimal(text, 1))));
+            settings.with(LoadKey.RANDOM_PERCENT, (int)Math.round(100 * decimal(text, 1))));
         add("randomizedPayloadPoolSize", (settings, text) ->
-            settings.with(LoadCount.PAYLOADS, Math.max(1, count(text, 0, 1_000_000))));
+            settings.with(LoadKey.PAYLOADS, Math.max(1, count(text, 0, 1_000_000))));
         add("useRandomizedPayloads", (settings, text) -> isTrue(text));
-        add("keyDistributor", (settings, text) -> settings.with(KEYS, choice(text, Map.of(
-            "no_key", 0, "key_round_robin", ROUND_ROBIN_KEYS, "random_nano", LoadCount.UNIQUE))));
-        add("keys", (settings, text) ->
-            settings.with(KEYS, "unique".equalsIgnoreCase(text) ? LoadCount.UNIQUE : count(text, 0, 100_000_000)));
-        addCount("watchedKeys", LoadCount.WATCHED_KEYS, 0, 200_000);
-        addCount("tags", LoadCount.TAGS, 0, 1_000);
-        add("useCase", (settings, text) -> settings.useCase(choice(text, Stream.of(UseCase.values())
+        add("keyDistributor", (settings, text) -> settings.with(LoadKey.KEYS, choice(text, Map.of(
+            "no_key", 0, "key_round_robin", ROUND_ROBIN_KEYS, "random_nano", LoadKey.UNIQUE))));
+        add("keys", (settings, text) -> settings.with(LoadKey.KEYS,
+            "unique".equalsIgnoreCase(text) ? LoadKey.UNIQUE : count(text, 0, 100_000_000)));
+        addCount("watchedKeys", LoadKey.WATCHED_KEYS, 0, 200_000);
+        addCount("tags", LoadKey.TAGS, 0, 1_000);
+        add("useCase", (settings, text) -> settings.with(LoadKey.USE_CASE, choice(text, Stream.of(UseCase.values())
             .collect(Collectors.toMap(UseCase::label, Function.identity())))));
-        addCount("publisherHosts", LoadCount.PUBLISHER_HOSTS, 1, MAX_HOSTS);
-        addCount("subscriberHosts", LoadCount.SUBSCRIBER_HOSTS, 0, MAX_HOSTS);
+        addCount("publisherHosts", LoadKey.PUBLISHER_HOSTS, 1, MAX_HOSTS);
+        addCount("subscriberHosts", LoadKey.SUBSCRIBER_HOSTS, 0, MAX_HOSTS);
     }
 
     private static void addTiming()
     {
-        add("window", (settings, text) -> settings.window((int)count(text, 1, MAX_WINDOW)));
+        addCount("window", LoadKey.WINDOW, 1, MAX_WINDOW);
         add("producerRate", (settings, text) -> steps(text, 1));
-        addCount("burstSize", LoadCount.BURST_SIZE, 1, 1_000_000);
-        addFlag("synchronous", LoadFlag.SYNCHRONOUS);
-        addCount("publisherThreads", LoadCount.THREADS, 1, MAX_CLIENTS);
-        addCount("maxLag", LoadCount.MAX_LAG, 1, Integer.MAX_VALUE);
-        add("consumerBacklogSizeGB", (settings, text) -> settings.with(BACKLOG,
-            Math.min(Integer.MAX_VALUE, (long)(decimal(text, 1e6) * (1L << 30) / settings.sizeBytes()))));
-        addCount("backlog", BACKLOG, 0, Integer.MAX_VALUE);
+        addCount("burstSize", LoadKey.BURST_SIZE, 1, 1_000_000);
+        addFlag("synchronous", LoadKey.SYNCHRONOUS);
+        addCount("publisherThreads", LoadKey.THREADS, 1, MAX_CLIENTS);
+        addCount("maxLag", LoadKey.MAX_LAG, 1, Integer.MAX_VALUE);
+        add("consumerBacklogSizeGB", (settings, text) -> settings.with(LoadKey.BACKLOG,
+            (int)Math.min(Integer.MAX_VALUE, decimal(text, 1e6) * (1L << 30) / settings.get(LoadKey.SIZE_BYTES))));
+        addCount("backlog", LoadKey.BACKLOG, 0, Integer.MAX_VALUE);
         // Every message is checked, so a run always reads the whole backlog.
         add("backlogDrainRatio", (settings, text) -> decimal(text, 1));
-        addCount("lateSubscriptions", LoadCount.LATE_SUBSCRIBERS, 0, MAX_CLIENTS);
+        addCount("lateSubscriptions", LoadKey.LATE_SUBSCRIBERS, 0, MAX_CLIENTS);
         add("testDurationMinutes", (settings, text) -> duration(settings, minutesNs(text)));
         add("duration", (settings, text) -> duration(settings, timeNs(text)));
         add("warmupDurationMinutes", (settings, text) -> warmUp(settings, minutesNs(text)));
         add("warmup", (settings, text) -> warmUp(settings, timeNs(text)));
-        addFlag("lightWarmup", LoadFlag.BURST);
-        add("messages", (settings, text) -> settings.messages(count(text, 0, 1L << 40)));
-        add("silence", (settings, text) -> settings.silenceNs(timeNs(text)));
+        addFlag("lightWarmup", LoadKey.BURST);
+        add("messages", (settings, text) -> settings.with(LoadKey.MESSAGES, number(text, 0, 1L << 40)));
+        add("silence", (settings, text) -> settings.with(LoadKey.SILENCE_NS, timeNs(text)));
     }
 
     private static void addSetUp()
     {
-        add("flush", (settings, text) -> settings.flush(word(text, "sync", "async")));
-        add("transport", (settings, text) -> settings.with(LoadFlag.ANY_CARRIER, false)
-            .carrier(Carrier.valueOf(word(text, "ipc", "udp").toUpperCase(Locale.ROOT))));
-        add("threading", (settings, text) -> settings.threading(word(text, "shared", "dedicated")));
-        add("idle", (settings, text) -> settings.idle(word(text, IdleStrategies.NAMES.toArray(String[]::new))));
-        add("retention", (settings, text) -> settings.retentionBytes(Quantity.bytes(text)));
-        add("slaves", (settings, text) -> settings.slaves((int)count(text, 0, BrokerContext.MAX_SLAVES), 0));
-        add("replicas", (settings, text) -> settings.replicas((int)count(text, 0, Members.MAX_COUNT),
-            "sync".equals(settings.flush()) ? AckLevel.DURABLE : AckLevel.REPLICATED));
+        add("flush", (settings, text) -> settings.with(LoadKey.FLUSH, word(text, "sync", "async")));
+        add("transport", (settings, text) -> settings.with(LoadKey.ANY_CARRIER, false)
+            .with(LoadKey.CARRIER, Carrier.valueOf(word(text, "ipc", "udp").toUpperCase(Locale.ROOT))));
+        add("threading", (settings, text) -> settings.with(LoadKey.THREADING, word(text, "shared", "dedicated")));
+        add("idle", (settings, text) -> settings.with(LoadKey.IDLE_CHOSEN, true)
+            .with(LoadKey.IDLE, word(text, IdleStrategies.NAMES.toArray(String[]::new))));
+        add("retention", (settings, text) -> settings.with(LoadKey.RETENTION_BYTES, Quantity.bytes(text)));
+        addCount("slaves", LoadKey.SLAVES, 0, BrokerContext.MAX_SLAVES);
+        add("replicas", (settings, text) -> settings.with(LoadKey.REPLICAS, count(text, 0, Members.MAX_COUNT))
+            .with(LoadKey.LEVEL, "sync".equals(settings.get(LoadKey.FLUSH)) ? AckLevel.DURABLE : AckLevel.REPLICATED));
         add("level", WorkloadKeys::level);
-        add("roundTrip", (settings, text) -> settings.network(timeNs(text), 0));
-        add("loss", (settings, text) -> settings.network(settings.roundTripNs(), decimal(text.replace("%", ""), 20)));
+        add("roundTrip", (settings, text) -> settings.with(LoadKey.ROUND_TRIP_NS, timeNs(text)));
+        add("loss", (settings, text) -> settings.with(LoadKey.LOSS_PERCENT, decimal(text.replace("%", ""), 20)));
         add("target", (settings, text) -> choice(text, Stream.of(Target.values())
             .collect(Collectors.toMap(Target::label, Function.identity()))).applyTo(settings));
-        addFlag("idempotent", LoadFlag.IDEMPOTENT);
-        addFlag("direct", LoadFlag.DIRECT);
-        addFlag("placed", LoadFlag.PLACED);
-        addFlag("sharedLinks", LoadFlag.SHARED_LINKS);
-        addFlag("mirrored", LoadFlag.MIRRORED);
-        addFlag("live", LoadFlag.LIVE);
-        addFlag("merged", LoadFlag.MERGED);
-        addFlag("clientDefaults", LoadFlag.CLIENT_DEFAULTS);
-        add("allocation", (settings, text) -> settings.with(LoadFlag.WITHOUT_ALLOCATION, !isTrue(text)));
+        addFlag("idempotent", LoadKey.IDEMPOTENT);
+        addFlag("direct", LoadKey.DIRECT);
+        addFlag("placed", LoadKey.PLACED);
+        addFlag("sharedLinks", LoadKey.SHARED_LINKS);
+        addFlag("mirrored", LoadKey.MIRRORED);
+        addFlag("live", LoadKey.LIVE);
+        addFlag("merged", LoadKey.MERGED);
+        addFlag("clientDefaults", LoadKey.CLIENT_DEFAULTS);
+        add("allocation", (settings, text) -> settings.with(LoadKey.WITHOUT_ALLOCATION, !isTrue(text)));
     }
 
     private static void add(final String key, final BiConsumer<LoadSettings, String> setter)
@@ -192,12 +190,12 @@ public final class WorkloadKeys
         TABLE.put(key, setter);
     }
 
-    private static void addCount(final String key, final LoadCount count, final long min, final long max)
+    private static void addCount(final String key, final LoadKey<Integer> count, final int min, final int max)
     {
         add(key, (settings, text) -> settings.with(count, count(text, min, max)));
     }
 
-    private static void addFlag(final String key, final LoadFlag flag)
+    private static void addFlag(final String key, final LoadKey<Boolean> flag)
     {
         add(key, (settings, text) -> settings.with(flag, isTrue(text)));
     }
@@ -205,28 +203,28 @@ public final class WorkloadKeys
     private static void duration(final LoadSettings settings, final long timeNs)
     {
         require(timeNs > 0, "it must be more than 0");
-        settings.durationNs(timeNs);
+        settings.with(LoadKey.DURATION_NS, timeNs);
     }
 
     private static void warmUp(final LoadSettings settings, final long timeNs)
     {
-        settings.warmupNs(timeNs).with(LoadFlag.COLD, 0 == timeNs);
+        settings.with(LoadKey.WARMUP_NS, timeNs).with(LoadKey.COLD, 0 == timeNs);
     }
 
     private static void level(final LoadSettings settings, final String text)
     {
-        require(settings.replicas() + settings.slaves() > 0 || "master".equalsIgnoreCase(text),
+        require(settings.get(LoadKey.REPLICAS) + settings.get(LoadKey.SLAVES) > 0 || "master".equalsIgnoreCase(text),
             "it needs replicas or slaves");
-        if (settings.replicas() > 0)
+        if (settings.get(LoadKey.REPLICAS) > 0)
         {
             final String level = word(text, "durable", "replicated", "leader");
-            settings.replicas(settings.replicas(), BrokerContext.LEVEL.parse(level))
-                .flush("durable".equals(level) ? "sync" : "async");
+            settings.with(LoadKey.LEVEL, BrokerContext.LEVEL.parse(level))
+                .with(LoadKey.FLUSH, "durable".equals(level) ? "sync" : "async");
         }
         else
         {
             final boolean areRequired = "replicated".equals(word(text, "master", "replicated"));
-            settings.slaves(settings.slaves(), areRequired ? settings.slaves() : 0);
+            settings.with(LoadKey.REQUIRED_SLAVES, areRequired ? settings.get(LoadKey.SLAVES) : 0);
         }
     }
 
@@ -242,7 +240,7 @@ public final class WorkloadKeys
             require(LoadSettings.MIN_SIZE_BYTES <= min && min <= max && max <= MAX_SIZE_BYTES, "'" + weighted[0] +
                 "' is not a size, or a range such as 40-400, from " + LoadSettings.MIN_SIZE_BYTES + " bytes to 4MiB");
             return new Sizes.Range((int)min, (int)max,
-                1 == weighted.length ? 1 : (int)count(weighted[1].replace("%", ""), 1, 1_000_000));
+                1 == weighted.length ? 1 : count(weighted[1].replace("%", ""), 1, 1_000_000));
         }).toList());
     }
 
@@ -251,7 +249,12 @@ public final class WorkloadKeys
         return List.of("true", "yes", "on").contains(word(text, "true", "false", "yes", "no", "on", "off"));
     }
 
-    private static long count(final String text, final long min, final long max)
+    private static int count(final String text, final int min, final int max)
+    {
+        return (int)number(text, min, max);
+    }
+
+    private static long number(final String text, final long min, final long max)
     {
         require(!text.strip().matches("[1-9][0-9]{0,2}\\.000"),
             "'" + text.strip() + "' can mean a thousand times more or less: write it without the dot");

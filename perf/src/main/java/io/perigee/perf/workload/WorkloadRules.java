@@ -1,8 +1,7 @@
 package io.perigee.perf.workload;
 
 import io.perigee.perf.scenario.Carrier;
-import io.perigee.perf.scenario.LoadCount;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Sizes;
 import io.perigee.perf.scenario.UseCase;
@@ -14,17 +13,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import static io.perigee.perf.scenario.LoadCount.BACKLOG;
-import static io.perigee.perf.scenario.LoadCount.CONSUMERS;
-import static io.perigee.perf.scenario.LoadCount.KEYS;
-import static io.perigee.perf.scenario.LoadCount.LATE_SUBSCRIBERS;
-import static io.perigee.perf.scenario.LoadCount.PRODUCERS;
-import static io.perigee.perf.scenario.LoadCount.PUBLISHER_HOSTS;
-import static io.perigee.perf.scenario.LoadCount.QUEUES;
-import static io.perigee.perf.scenario.LoadCount.SUBSCRIBER_HOSTS;
-import static io.perigee.perf.scenario.LoadCount.THREADS;
-import static io.perigee.perf.scenario.LoadCount.TOPICS;
-import static io.perigee.perf.scenario.LoadCount.WATCHED_KEYS;
+import static io.perigee.perf.scenario.LoadKey.BACKLOG;
+import static io.perigee.perf.scenario.LoadKey.CONSUMERS;
+import static io.perigee.perf.scenario.LoadKey.KEYS;
+import static io.perigee.perf.scenario.LoadKey.LATE_SUBSCRIBERS;
+import static io.perigee.perf.scenario.LoadKey.PRODUCERS;
+import static io.perigee.perf.scenario.LoadKey.PUBLISHER_HOSTS;
+import static io.perigee.perf.scenario.LoadKey.QUEUES;
+import static io.perigee.perf.scenario.LoadKey.SUBSCRIBER_HOSTS;
+import static io.perigee.perf.scenario.LoadKey.THREADS;
+import static io.perigee.perf.scenario.LoadKey.TOPICS;
+import static io.perigee.perf.scenario.LoadKey.WATCHED_KEYS;
 
 /**
  * The rules between the keys of a workload, and the limits of the rig.
@@ -73,10 +72,10 @@ final class WorkloadRules
         require(clients <= MAX_CLIENTS, "has %,d consumers and producers, and the limit is %,d: " +
             "lower topics, subscriptionsPerTopic or consumerPerSubscription", clients, MAX_CLIENTS);
         final int watchers = load.get(WATCHED_KEYS) > 0 ? load.get(CONSUMERS) : 1;
-        require(queues * producers * load.subscribers() * watchers <= MAX_STREAMS,
+        require(queues * producers * load.get(LoadKey.SUBSCRIBERS) * watchers <= MAX_STREAMS,
             "has more than %,d pairs of a producer and a subscribed queue: lower one of them", MAX_STREAMS);
         // Each thread has a copy of the payloads.
-        final long payloadBytes = (load.get(THREADS) + 1L) * load.get(LoadCount.PAYLOADS) * Sizes.of(load).max();
+        final long payloadBytes = (load.get(THREADS) + 1L) * load.get(LoadKey.PAYLOADS) * Sizes.of(load).max();
         require(payloadBytes <= 4L * MAX_PAYLOAD_BYTES,
             "needs more than 512 MiB for its payloads: lower randomizedPayloadPoolSize");
     }
@@ -84,26 +83,25 @@ final class WorkloadRules
     private void checkShape()
     {
         require(load.get(THREADS) <= load.get(PRODUCERS), "has more publisherThreads than producersPerTopic");
-        require(load.get(PRODUCERS) <= load.window(), "has a window that is smaller than producersPerTopic");
-        require(!load.isOpenLoop() || load.rate() >= (long)load.get(THREADS) * load.get(PUBLISHER_HOSTS),
+        require(load.get(PRODUCERS) <= load.get(LoadKey.WINDOW), "has a window that is smaller than producersPerTopic");
+        require(!load.isOpenLoop() || load.get(LoadKey.RATE) >= (long)load.get(THREADS) * load.get(PUBLISHER_HOSTS),
             "has a producerRate below the number of its publisher threads");
-        require(load.isOpenLoop() ? 0 == load.messages() : 0 == load.silenceNs(),
+        require(load.isOpenLoop() ? 0 == load.get(LoadKey.MESSAGES) : 0 == load.get(LoadKey.SILENCE_NS),
             "cannot have messages at a rate, or a silence at full load: remove that key");
         require(0 == load.get(WATCHED_KEYS) || load.get(WATCHED_KEYS) <= load.get(KEYS) &&
-            LoadCount.UNIQUE != load.get(KEYS), "needs a number of keys that is at least watchedKeys");
-        final int subscriptions = load.workload().isReceiving() ? load.subscribers() : 0;
+            LoadKey.UNIQUE != load.get(KEYS), "needs a number of keys that is at least watchedKeys");
         final int late = load.get(LATE_SUBSCRIBERS);
-        require(late <= subscriptions && (0 == load.get(BACKLOG) || late > 0),
+        require(late <= load.subscriptions() && (0 == load.get(BACKLOG) || late > 0),
             "needs 1 to subscriptionsPerTopic lateSubscriptions for its backlog");
     }
 
     private void checkUseCase()
     {
-        final UseCase useCase = load.useCase();
+        final UseCase useCase = load.get(LoadKey.USE_CASE);
         if (UseCase.PUB_SUB != useCase)
         {
-            require(load.workload().isReceiving() && 1 == load.consumers() * load.get(QUEUES) * load.get(PRODUCERS) &&
-                0 == load.get(KEYS) + load.get(LoadCount.TAGS) + load.get(LATE_SUBSCRIBERS) && !load.hasSeveralHosts(),
+            require(load.subscriptions() > 0 && 1 == load.consumers() * load.get(QUEUES) * load.get(PRODUCERS) &&
+                0 == load.get(KEYS) + load.get(LoadKey.TAGS) + load.get(LATE_SUBSCRIBERS) && !load.hasSeveralHosts(),
                 "has the useCase %s, which takes one topic, queue, producer, subscription and host, and no keys",
                 useCase.label());
             require(Target.PERIGEE == target || Target.PLAIN == target ||
@@ -116,42 +114,46 @@ final class WorkloadRules
     private void checkTarget()
     {
         onlyFor(load.get(WATCHED_KEYS) > 0, "watchedKeys", Target.PERIGEE);
-        onlyFor(load.has(LoadFlag.DIRECT), "direct", Target.PERIGEE);
-        onlyFor(load.has(LoadFlag.MIRRORED), "mirrored", Target.PERIGEE);
-        onlyFor(load.has(LoadFlag.LIVE), "live", Target.ARCHIVE);
-        onlyFor(load.has(LoadFlag.MERGED), "merged", Target.CLUSTER);
-        onlyFor(load.has(LoadFlag.PLACED), "placed",
+        onlyFor(load.has(LoadKey.DIRECT), "direct", Target.PERIGEE);
+        onlyFor(load.has(LoadKey.MIRRORED), "mirrored", Target.PERIGEE);
+        onlyFor(load.has(LoadKey.LIVE), "live", Target.ARCHIVE);
+        onlyFor(load.has(LoadKey.MERGED), "merged", Target.CLUSTER);
+        onlyFor(load.has(LoadKey.PLACED), "placed",
             Target.PERIGEE, Target.CLASSIC, Target.CLASSIC_POLLING, Target.ARCHIVE);
-        onlyFor(load.replicas() > 0, "replicas",
+        onlyFor(load.get(LoadKey.REPLICAS) > 0, "replicas",
             Target.PERIGEE, Target.CLASSIC, Target.CLASSIC_POLLING, Target.CLUSTER);
-        onlyFor(load.slaves() > 0 || load.isImpaired() || !load.nameserver().isEmpty(),
+        onlyFor(load.get(LoadKey.SLAVES) > 0 || load.isImpaired() || !load.get(LoadKey.NAMESERVER).isEmpty(),
             "slaves, a delay, a loss or --nameserver", Target.PERIGEE, Target.CLASSIC, Target.CLASSIC_POLLING);
-        require(Target.CLUSTER != target || !load.workload().isReceiving() && load.replicas() > 0 &&
-            AckLevel.LEADER != load.level(), "needs subscriptionsPerTopic=0,replicas=3 for Aeron Cluster, which only " +
-            "acknowledges; its level is durable or replicated");
-        require(!load.has(LoadFlag.LIVE) || 0 == load.get(LATE_SUBSCRIBERS), "cannot read a live stream late");
+        require(Target.CLUSTER != target || 0 == load.subscriptions() && load.get(LoadKey.REPLICAS) > 0 &&
+            AckLevel.LEADER != load.get(LoadKey.LEVEL), "needs subscriptionsPerTopic=0,replicas=3 for Aeron Cluster, " +
+            "which only acknowledges; its level is durable or replicated");
+        require(!load.has(LoadKey.LIVE) || 0 == load.get(LATE_SUBSCRIBERS), "cannot read a live stream late");
     }
 
     private void checkServers()
     {
-        require(0 == load.slaves() || 0 == load.replicas(), "has slaves and replicas: keep one of them");
-        require(0 == load.retentionBytes() || 0 == load.replicas() && null == load.peer(),
-            "has a retention, which only a single broker of Perigee takes");
-        require(!load.has(LoadFlag.PLACED) || 0 == load.replicas() + load.slaves(), "can place only a single broker");
-        require(!load.isImpaired() || load.roundTripNs() <= MAX_ROUND_TRIP_NS &&
-            (Carrier.UDP == load.carrier() || load.has(LoadFlag.MIRRORED)),
+        require(0 == load.get(LoadKey.SLAVES) || 0 == load.get(LoadKey.REPLICAS),
+            "has slaves and replicas: keep one of them");
+        require(0 == load.get(LoadKey.RETENTION_BYTES) || 0 == load.get(LoadKey.REPLICAS) &&
+            null == load.get(LoadKey.PEER), "has a retention, which only a single broker of Perigee takes");
+        require(!load.has(LoadKey.PLACED) || 0 == load.get(LoadKey.REPLICAS) + load.get(LoadKey.SLAVES),
+            "can place only a single broker");
+        require(!load.isImpaired() || load.get(LoadKey.ROUND_TRIP_NS) <= MAX_ROUND_TRIP_NS &&
+            (Carrier.UDP == load.get(LoadKey.CARRIER) || load.has(LoadKey.MIRRORED)),
             "needs transport udp and a roundTrip of at most 500ms for its network");
-        require(load.nameserver().isEmpty() || 0 == load.replicas() + load.slaves() + load.retentionBytes() &&
-            !load.isImpaired(), "has replicas, slaves, a retention or a network, which a running broker does not take");
+        require(load.get(LoadKey.NAMESERVER).isEmpty() || !load.isImpaired() &&
+            0 == load.get(LoadKey.REPLICAS) + load.get(LoadKey.SLAVES) + load.get(LoadKey.RETENTION_BYTES),
+            "has replicas, slaves, a retention or a network, which a running broker does not take");
     }
 
     private void checkHosts()
     {
         if (load.hasSeveralHosts())
         {
-            require(!load.nameserver().isEmpty(), "has several hosts: start a broker, and name it with --nameserver");
+            require(!load.get(LoadKey.NAMESERVER).isEmpty(),
+                "has several hosts: start a broker, and name it with --nameserver");
             require(0 == load.get(LATE_SUBSCRIBERS), "cannot have late subscriptions on several hosts");
-            require(load.get(SUBSCRIBER_HOSTS) <= (load.workload().isReceiving() ? load.subscribers() : 0),
+            require(load.get(SUBSCRIBER_HOSTS) <= load.subscriptions(),
                 "has more subscriberHosts than subscriptionsPerTopic");
         }
     }

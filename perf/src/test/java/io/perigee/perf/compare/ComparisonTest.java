@@ -1,6 +1,7 @@
 package io.perigee.perf.compare;
 
 import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
@@ -143,10 +144,10 @@ class ComparisonTest
     private LoadResult run(final Side side, final LoadSettings settings)
     {
         runs.add(side.title());
-        final boolean isArchive = null != settings.peer();
+        final boolean isArchive = null != settings.get(LoadKey.PEER);
         final List<LoadResult> steps = LoadStep.split(settings).stream().map((step) -> new LoadResult("e2e")
             .throughput(1e6 * (isArchive ? 2 : runs.size()))
-            .latency(new LatencySummary(Map.of("p50", step.rate() / (isArchive ? 500.0 : 1000.0),
+            .latency(new LatencySummary(Map.of("p50", step.get(LoadKey.RATE) / (isArchive ? 500.0 : 1000.0),
             "p99", isArchive ? 1000.0 : 2000.0, "p999", 3000.0, "max", 4000.0)))
             .judge(isArchive ? archiveFailure : "")).toList();
         steps.forEach((step) -> step.json().put("idleCpuPercent", 6));

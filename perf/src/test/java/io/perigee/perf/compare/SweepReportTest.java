@@ -1,6 +1,7 @@
 package io.perigee.perf.compare;
 
 import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
@@ -74,7 +75,7 @@ class SweepReportTest
     {
         final List<Row> table = Rows.sweeps(limitNs, 10_000, 80_000);
         final Comparison comparison = new Comparison(table, directory, "sweep.md",
-            (side, settings) -> run(settings, null == settings.peer() ? ownKnee : peerKnee),
+            (side, settings) -> run(settings, null == settings.get(LoadKey.PEER) ? ownKnee : peerKnee),
             new PrintWriter(Writer.nullWriter()));
         comparison.measure(
             table.stream().filter((row) -> "raft-durable".equals(row.name())).toList(), new Method(1, 1, "a"), 5);
@@ -86,8 +87,8 @@ class SweepReportTest
         final List<LoadResult> steps = new ArrayList<>();
         for (LoadSettings step = settings; null != step; step = LoadStep.next(settings, steps))
         {
-            steps.add(new LoadResult("ack").rates(step.rate(), step.rate())
-                .latency(new LatencySummary(Map.of("p99", step.rate() <= knee ? 900.0 : 90_000.0))).judge());
+            steps.add(new LoadResult("ack").rates(step.get(LoadKey.RATE), step.get(LoadKey.RATE))
+                .latency(new LatencySummary(Map.of("p99", step.get(LoadKey.RATE) <= knee ? 900.0 : 90_000.0))).judge());
         }
         steps.stream().skip(1).forEach(steps.get(0)::addStep);
         return steps.get(0).conclude(RateSearch.of(settings));

@@ -1,5 +1,6 @@
 package io.perigee.perf.compare;
 
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +34,7 @@ class UseCaseRowsTest
         final Map<String, Long> warmUps = new HashMap<>();
         final Comparison comparison = new Comparison(rows, null, "", (side, settings) ->
         {
-            warmUps.put(side.title(), settings.warmupNs());
+            warmUps.put(side.title(), settings.get(LoadKey.WARMUP_NS));
             return new LoadResult("e2e").judge();
         }, new PrintWriter(new StringWriter()));
 

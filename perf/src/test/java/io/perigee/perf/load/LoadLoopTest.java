@@ -3,8 +3,7 @@ package io.perigee.perf.load;
 import io.perigee.perf.load.LoadControl.Phase;
 import io.perigee.perf.load.Progress.Count;
 import io.perigee.perf.scenario.LatencyRecorder;
-import io.perigee.perf.scenario.LoadCount;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Workload;
 import org.agrona.DirectBuffer;
@@ -22,7 +21,8 @@ class LoadLoopTest
     private final LoadControl control = new LoadControl();
     private final LatencyRecorder recorder = new LatencyRecorder();
     private final LoadSettings settings = new LoadSettings()
-        .workload(Workload.ACK).sizeBytes(16).window(4).idle("yield").durationNs(10_000_000);
+        .with(LoadKey.WORKLOAD, Workload.ACK).with(LoadKey.SIZE_BYTES, 16).with(LoadKey.WINDOW, 4)
+        .with(LoadKey.IDLE, "yield").with(LoadKey.IDLE_CHOSEN, true).with(LoadKey.DURATION_NS, 10_000_000L);
     private final List<Long> sequences = new ArrayList<>();
     private final List<Long> stampsNs = new ArrayList<>();
 
@@ -43,7 +43,7 @@ class LoadLoopTest
     void shouldTimeEachAcknowledgementOfANarrowWindow()
     {
         final long beginNs = System.nanoTime();
-        run(settings.window(1));
+        run(settings.with(LoadKey.WINDOW, 1));
 
         assertEquals(0, sentInWarmUp);
         assertEquals(sequences.size(), recorder.total().getTotalCount());
@@ -54,7 +54,7 @@ class LoadLoopTest
     void shouldCountRefusalsAndNotTimeThem()
     {
         isStored = false;
-        run(settings.messages(10));
+        run(settings.with(LoadKey.MESSAGES, 10L));
 
         assertEquals(10, control.ofPublishers(Count.REFUSED));
         assertEquals(0, recorder.total().getTotalCount());
@@ -63,7 +63,7 @@ class LoadLoopTest
     @Test
     void shouldSendOnlyALightLoadBeforeABurst()
     {
-        run(settings.with(LoadFlag.BURST, true).warmupNs(20_000_000).messages(1_000));
+        run(settings.with(LoadKey.BURST, true).with(LoadKey.WARMUP_NS, 20_000_000L).with(LoadKey.MESSAGES, 1_000L));
 
         assertEquals(20, sentInWarmUp);
         assertEquals(1_020, control.ofPublishers(Count.SENT));
@@ -72,7 +72,7 @@ class LoadLoopTest
     @Test
     void shouldTimeOneMessageIn64OfAWideWindow()
     {
-        run(settings.window(4096).messages(6_400));
+        run(settings.with(LoadKey.WINDOW, 4096).with(LoadKey.MESSAGES, 6_400L));
 
         assertEquals(100, recorder.total().getTotalCount());
     }
@@ -80,7 +80,7 @@ class LoadLoopTest
     @Test
     void shouldGiveABurstOneIntendedTimeAndKeepTheRate()
     {
-        run(settings.rate(2_000).window(64).with(LoadCount.BURST_SIZE, 5));
+        run(settings.with(LoadKey.RATE, 2_000L).with(LoadKey.WINDOW, 64).with(LoadKey.BURST_SIZE, 5));
 
         assertEquals(20, stampsNs.size());
         assertEquals(List.of(0L, 2_500_000L, 5_000_000L, 7_500_000L),
@@ -90,7 +90,8 @@ class LoadLoopTest
     @Test
     void shouldNumberTheMessagesOfEachProducerAndStoreTheBacklogFirst()
     {
-        run(settings.window(64).messages(3).with(LoadCount.PRODUCERS, 3).with(LoadCount.BACKLOG, 3));
+        run(settings.with(LoadKey.WINDOW, 64).with(LoadKey.MESSAGES, 3L).with(LoadKey.PRODUCERS, 3)
+            .with(LoadKey.BACKLOG, 3));
 
         assertEquals(3, sentInWarmUp);
         assertEquals(List.of("0/0", "1/0", "2/0", "0/1", "1/1", "2/1"),
@@ -101,7 +102,7 @@ class LoadLoopTest
     void shouldGiveUpARateThatIsBeyondReach()
     {
         isTaking = false;
-        run(settings.rate(1_000));
+        run(settings.with(LoadKey.RATE, 1_000L));
 
         assertEquals(0, control.ofPublishers(Count.MILLI_RATE));
     }

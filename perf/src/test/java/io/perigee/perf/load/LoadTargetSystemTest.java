@@ -4,11 +4,10 @@ import io.perigee.client.Admin;
 import io.perigee.client.PerigeeClient;
 import io.perigee.perf.process.Topology;
 import io.perigee.perf.scenario.Carrier;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
-import io.perigee.perf.scenario.LoadText;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.RateSearch;
 import io.perigee.perf.scenario.UseCase;
@@ -58,10 +57,10 @@ class LoadTargetSystemTest
         final int sizeBytes)
     {
         final LoadSettings settings = newSettings()
-            .workload(workload)
-            .carrier(carrier)
-            .flush(flush)
-            .sizeBytes(sizeBytes);
+            .with(LoadKey.WORKLOAD, workload)
+            .with(LoadKey.CARRIER, carrier)
+            .with(LoadKey.FLUSH, flush)
+            .with(LoadKey.SIZE_BYTES, sizeBytes);
 
         final LoadResult result;
         try (LoadTarget target = isArchive ? new ArchiveTarget(settings) : new ClassicTarget(settings))
@@ -76,8 +75,9 @@ class LoadTargetSystemTest
     @Test
     void shouldDeliverEverythingToLiveSubscribersOfTheArchive()
     {
-        final LoadSettings settings = newSettings().sizeBytes(100)
-            .workload(Workload.E2E).carrier(Carrier.IPC).flush("async").with(LoadFlag.LIVE, true).subscribers(3);
+        final LoadSettings settings = newSettings().with(LoadKey.SIZE_BYTES, 100)
+            .with(LoadKey.WORKLOAD, Workload.E2E).with(LoadKey.CARRIER, Carrier.IPC).with(LoadKey.FLUSH, "async")
+            .with(LoadKey.LIVE, true).with(LoadKey.SUBSCRIBERS, 3);
 
         final LoadResult result;
         try (LoadTarget target = new ArchiveTarget(settings))
@@ -92,8 +92,10 @@ class LoadTargetSystemTest
     void shouldCheckTheMixedLoadAtEachSubscriberInEachStep()
     {
         final LoadSettings settings = LoadStep.combine(
-            newSettings().workload(Workload.E2E).carrier(Carrier.IPC).flush("async").with(LoadFlag.MIXED, true)
-            .with(LoadFlag.WITHOUT_ALLOCATION, true).subscribers(2),
+            newSettings().with(LoadKey.WORKLOAD, Workload.E2E).with(LoadKey.CARRIER, Carrier.IPC)
+            .with(LoadKey.FLUSH, "async").with(LoadKey.MIXED, true).with(LoadKey.QUEUES, 16)
+            .with(LoadKey.KEYS, LoadKey.UNIQUE).with(LoadKey.TAGS, 8)
+            .with(LoadKey.WITHOUT_ALLOCATION, true).with(LoadKey.SUBSCRIBERS, 2),
             List.of(new LoadStep(LoadSettings.MAX_RATE, 256), new LoadStep(LoadSettings.MAX_RATE, 128)));
 
         final LoadResult result;
@@ -111,11 +113,12 @@ class LoadTargetSystemTest
     @CsvSource({"STEPS,", "STEPS, PLAIN", "LOG_ORDER,", "LOG_ORDER, PLAIN", "SERVICE,", "REQUESTS,"})
     void shouldCarryEveryMessageOfAUseCase(final UseCase useCase, final Peer peer)
     {
-        final LoadSettings settings = newSettings().sizeBytes(100).workload(Workload.E2E).carrier(Carrier.IPC)
-            .flush("async").with(LoadFlag.WITHOUT_ALLOCATION, true).useCase(useCase);
+        final LoadSettings settings = newSettings().with(LoadKey.SIZE_BYTES, 100).with(LoadKey.WORKLOAD, Workload.E2E)
+            .with(LoadKey.CARRIER, Carrier.IPC)
+            .with(LoadKey.FLUSH, "async").with(LoadKey.WITHOUT_ALLOCATION, true).with(LoadKey.USE_CASE, useCase);
 
         final LoadResult result =
-            LoadProcess.runLoad(null == peer ? settings : settings.peer(peer), new LoadControl());
+            LoadProcess.runLoad(null == peer ? settings : settings.with(LoadKey.PEER, peer), new LoadControl());
         assertEquals("", result.failure());
         assertEquals(500, result.json().path("received").asLong());
     }
@@ -123,8 +126,8 @@ class LoadTargetSystemTest
     @Test
     void shouldRepeatTheInputsOfAServiceInANewTerm()
     {
-        final LoadSettings settings = newSettings().isSingleJvm(false).carrier(Carrier.UDP).flush("async")
-            .serverPids(List.of(ProcessHandle.current().pid()));
+        final LoadSettings settings = newSettings().with(LoadKey.SINGLE_JVM, false).with(LoadKey.CARRIER, Carrier.UDP)
+            .with(LoadKey.FLUSH, "async").with(LoadKey.SERVER_PIDS, List.of(ProcessHandle.current().pid()));
         final UnsafeBuffer input = new UnsafeBuffer(new byte[100]);
         final MutableInteger stored = new MutableInteger();
         try (PerigeeServer first = EmbeddedServer.launch(settings);
@@ -148,8 +151,10 @@ class LoadTargetSystemTest
     void shouldTakeItsStepsFromASearch()
     {
         final RateSearch search = new RateSearch(1, 1000, 1000);
-        final LoadSettings settings = search.applyTo(newSettings().sizeBytes(100).workload(Workload.E2E)
-            .carrier(Carrier.IPC).flush("async").warmupNs(0).durationNs(TimeUnit.MILLISECONDS.toNanos(10)));
+        final LoadSettings settings =
+            search.applyTo(newSettings().with(LoadKey.SIZE_BYTES, 100).with(LoadKey.WORKLOAD, Workload.E2E)
+            .with(LoadKey.CARRIER, Carrier.IPC).with(LoadKey.FLUSH, "async").with(LoadKey.WARMUP_NS, 0L)
+            .with(LoadKey.DURATION_NS, TimeUnit.MILLISECONDS.toNanos(10)));
 
         final LoadResult result;
         try (LoadTarget target = new ArchiveTarget(settings))
@@ -171,7 +176,7 @@ class LoadTargetSystemTest
         """)
     void shouldCarryAWorkloadAndLeaveNothingAtARunningBroker(final String keys)
     {
-        final LoadSettings broker = newSettings().flush("async");
+        final LoadSettings broker = newSettings().with(LoadKey.FLUSH, "async");
         try (PerigeeServer server = EmbeddedServer.launch(broker))
         {
             final LoadResult result = LoadProcess.runLoad(workload(broker, keys), new LoadControl());
@@ -189,7 +194,7 @@ class LoadTargetSystemTest
     @Test
     void shouldJoinSeveralHostsAndTimeRoundTrips()
     {
-        final LoadSettings broker = newSettings().flush("async");
+        final LoadSettings broker = newSettings().with(LoadKey.FLUSH, "async");
         try (PerigeeServer server = EmbeddedServer.launch(broker))
         {
             final LoadSettings first = workload(broker, "publisherHosts=2,subscriberHosts=2,subscriptionsPerTopic=3," +
@@ -210,7 +215,7 @@ class LoadTargetSystemTest
     @Test
     void shouldEndTheRunOfAllHostsWithTheFailureOfOne()
     {
-        final LoadSettings broker = newSettings().flush("async");
+        final LoadSettings broker = newSettings().with(LoadKey.FLUSH, "async");
         try (PerigeeServer server = EmbeddedServer.launch(broker))
         {
             final LoadSettings load = workload(broker, "subscriberHosts=1,messages=0,producerRate=100,duration=1h");
@@ -231,7 +236,7 @@ class LoadTargetSystemTest
     private static CompletableFuture<LoadResult> join(
         final LoadSettings load, final String role, final LoadControl control)
     {
-        final LoadSettings own = load.copy().with(LoadText.ROLE, role);
+        final LoadSettings own = load.copy().with(LoadKey.ROLE, role);
         return CompletableFuture.supplyAsync(
             () -> LoadProcess.runLoad(own, control), (task) -> new Thread(task).start());
     }
@@ -239,14 +244,14 @@ class LoadTargetSystemTest
     private LoadSettings workload(final LoadSettings broker, final String keys)
     {
         return WorkloadFile.shipped("sweep").get(0).with("window=64,messages=500,warmup=100ms,idle=backoff," + keys)
-            .loads(broker.nameserver()).get(0).resultDirectory(directory).with(LoadFlag.DETAILED, true)
-            .with(LoadText.MEETING_TOPIC, "perf-meeting");
+            .loads(broker.get(LoadKey.NAMESERVER)).get(0).with(LoadKey.RESULT_DIRECTORY, directory)
+            .with(LoadKey.DETAILED, true).with(LoadKey.MEETING_TOPIC, "perf-meeting");
     }
 
     private static void assertNothingIsLeft(final LoadSettings broker, final PerigeeServer server)
     {
         assertNull(server.fault());
-        try (PerigeeClient client = PerigeeTarget.connect(broker.copy().carrier(Carrier.IPC));
+        try (PerigeeClient client = PerigeeTarget.connect(broker.copy().with(LoadKey.CARRIER, Carrier.IPC));
             Admin admin = PerigeeTarget.firstBroker(client))
         {
             assertEquals(List.of(), admin.listTopics().stream().filter((it) -> it.name().contains("perf")).toList());
@@ -258,16 +263,16 @@ class LoadTargetSystemTest
     {
         final Topology topology = new Topology(1, 1);
         return new LoadSettings()
-            .window(64)
-            .messages(500)
-            .warmupNs(TimeUnit.MILLISECONDS.toNanos(100))
-            .idle("backoff")
-            .threading("shared")
-            .isSingleJvm(true)
-            .echoPorts(topology.firstPort(), topology.firstPort() + 1)
-            .nameserver(topology.nameServers())
-            .aeronDirectory(directory.resolve("driver").toString())
-            .dataDirectory(directory.resolve("data"))
-            .resultDirectory(directory);
+            .with(LoadKey.WINDOW, 64)
+            .with(LoadKey.MESSAGES, 500L)
+            .with(LoadKey.WARMUP_NS, TimeUnit.MILLISECONDS.toNanos(100))
+            .with(LoadKey.IDLE, "backoff").with(LoadKey.IDLE_CHOSEN, true)
+            .with(LoadKey.THREADING, "shared")
+            .with(LoadKey.SINGLE_JVM, true)
+            .with(LoadKey.PING_PORT, topology.firstPort()).with(LoadKey.PONG_PORT, topology.firstPort() + 1)
+            .with(LoadKey.NAMESERVER, topology.nameServers())
+            .with(LoadKey.AERON_DIRECTORY, directory.resolve("driver").toString())
+            .with(LoadKey.DATA_DIRECTORY, directory.resolve("data"))
+            .with(LoadKey.RESULT_DIRECTORY, directory);
     }
 }

@@ -1,7 +1,6 @@
 package io.perigee.perf.load;
 
-import io.perigee.perf.scenario.LoadCount;
-import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Sizes;
 import io.perigee.perf.scenario.UseCase;
@@ -27,7 +26,8 @@ class MessageCheckTest
 {
     private static final int COUNT = 10_000;
 
-    private final LoadSettings settings = new LoadSettings().workload(Workload.E2E).sizeBytes(100);
+    private final LoadSettings settings = new LoadSettings().with(LoadKey.WORKLOAD, Workload.E2E)
+        .with(LoadKey.SIZE_BYTES, 100);
 
     private Traffic traffic;
     private UnsafeBuffer bodies;
@@ -36,7 +36,8 @@ class MessageCheckTest
     @Test
     void shouldUseAllQueuesTagsAndLengthsOfTheMixedLoad()
     {
-        start(settings.with(LoadFlag.MIXED, true));
+        start(settings.with(LoadKey.MIXED, true).with(LoadKey.QUEUES, 16).with(LoadKey.KEYS, LoadKey.UNIQUE)
+            .with(LoadKey.TAGS, 8));
 
         final IntSummaryStatistics lengths = IntStream.range(0, COUNT).map(traffic::length).summaryStatistics();
         assertEquals(List.of(40, 400), List.of(lengths.getMin(), lengths.getMax()));
@@ -58,7 +59,7 @@ class MessageCheckTest
     @Test
     void shouldCheckTheOrderWithinEachQueueAndProducerOnly()
     {
-        start(settings.with(LoadCount.TOPICS, 3).with(LoadCount.QUEUES, 4).with(LoadCount.PRODUCERS, 2));
+        start(settings.with(LoadKey.TOPICS, 3).with(LoadKey.QUEUES, 4).with(LoadKey.PRODUCERS, 2));
 
         LongStream.range(0, COUNT).flatMap((i) -> LongStream.of(Traffic.firstSequence(1) + i, i)).boxed()
             .sorted(Comparator.comparing(this::stream).reversed()).forEach(this::receive);
@@ -72,7 +73,7 @@ class MessageCheckTest
     @Test
     void shouldFindADuplicateInAnotherQueueAndAMessageInAnotherTopic()
     {
-        start(settings.with(LoadCount.TOPICS, 2).with(LoadCount.QUEUES, 2));
+        start(settings.with(LoadKey.TOPICS, 2).with(LoadKey.QUEUES, 2));
 
         receive(4);
         check.onMessage(1, bodies, 0, 100);
@@ -84,7 +85,7 @@ class MessageCheckTest
     @Test
     void shouldFindEachChangedByteAfterTheStamp()
     {
-        start(settings.sizeBytes(45).with(LoadCount.PAYLOADS, 7).with(LoadCount.RANDOM_PERCENT, 50));
+        start(settings.with(LoadKey.SIZE_BYTES, 45).with(LoadKey.PAYLOADS, 7).with(LoadKey.RANDOM_PERCENT, 50));
 
         for (int i = Traffic.SEQUENCE_OFFSET; i < 45; i++)
         {
@@ -100,7 +101,7 @@ class MessageCheckTest
     @Test
     void shouldExpectOnlyTheWatchedKeys()
     {
-        start(settings.with(LoadCount.TOPICS, 2).with(LoadCount.KEYS, 10).with(LoadCount.WATCHED_KEYS, 3));
+        start(settings.with(LoadKey.TOPICS, 2).with(LoadKey.KEYS, 10).with(LoadKey.WATCHED_KEYS, 3));
 
         IntStream.range(0, 103).filter((i) -> traffic.key(i) < 3).forEach(this::receive);
 
@@ -129,7 +130,7 @@ class MessageCheckTest
     @Test
     void shouldCountAnInputWhenBothOutputsHaveArrived()
     {
-        start(settings.useCase(UseCase.STEPS));
+        start(settings.with(LoadKey.USE_CASE, UseCase.STEPS));
         final OutputPairs pairs = new OutputPairs(traffic, check);
 
         pairs.onMessage(1, body(0), 0, 100);
@@ -145,7 +146,7 @@ class MessageCheckTest
     @Test
     void shouldAcceptAMessageOnceAndOnlyFromTheSubscriberOfItsVenue()
     {
-        start(settings.useCase(UseCase.KEYS));
+        start(settings.with(LoadKey.USE_CASE, UseCase.KEYS));
 
         LongStream.of(1, 0, 1).forEach((it) -> Market.deliver(Market.venue(it), body(it), 0, 100, check));
         Market.deliver(Market.venue(3), body(2), 0, 100, check);

@@ -1,6 +1,7 @@
 package io.perigee.perf.report;
 
 import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.MedianInterval;
@@ -68,10 +69,11 @@ class ReportTest
         final Results first = results("a", settings, 1);
 
         assertHas(assertThrows(IllegalArgumentException.class,
-            () -> Report.ofSaved(first, results("b", settings.copy().sizeBytes(99).rate(7), 1))).getMessage(),
+            () -> Report.ofSaved(first,
+            results("b", settings.copy().with(LoadKey.SIZE_BYTES, 99).with(LoadKey.RATE, 7L), 1))).getMessage(),
             "different workloads (messageSize 200 against 99; 5,000 messages/s against 7 messages/s)");
 
-        final Results second = results("b", settings.copy().flush("async"), 1);
+        final Results second = results("b", settings.copy().with(LoadKey.FLUSH, "async"), 1);
         ((ObjectNode)second.json()).putObject("environment").put("version", "0.4.0");
         assertHas(Report.ofSaved(first, second).text(), "flush sync against async; version default against 0.4.0");
     }
@@ -123,8 +125,8 @@ class ReportTest
         final ObjectNode json = JsonNodeFactory.instance.objectNode();
         for (final double p50Us : p50sUs)
         {
-            final LoadResult run = new LoadResult("e2e").settings(load.toJson()).rates(load.rate(), load.rate())
-                .latency(new LatencySummary(Map.of("p50", p50Us, "p99", 100.0))).judge();
+            final LoadResult run = new LoadResult("e2e").settings(load.toJson()).rates(load.get(LoadKey.RATE),
+                load.get(LoadKey.RATE)).latency(new LatencySummary(Map.of("p50", p50Us, "p99", 100.0))).judge();
             run.json().putArray("timeline").addObject().put("second", 1).put("lengthSeconds", 1).put("storedRate", 9)
                 .set("latencyUs", run.json().get("latencyUs"));
             json.withArray("/runs").add(run.json());

@@ -19,36 +19,37 @@ class LoadSettingsTest
     {
         final Path file = directory.resolve("load.properties");
         new LoadSettings()
-            .workload(Workload.ACK)
-            .carrier(Carrier.UDP)
-            .rate(50_000)
-            .sizeBytes(100)
-            .durationNs(20_000_000_000L)
-            .isSingleJvm(true)
-            .nameserver("127.0.0.1:9876")
-            .dataDirectory(directory)
+            .with(LoadKey.WORKLOAD, Workload.ACK)
+            .with(LoadKey.CARRIER, Carrier.UDP)
+            .with(LoadKey.RATE, 50_000L)
+            .with(LoadKey.SIZE_BYTES, 100)
+            .with(LoadKey.DURATION_NS, 20_000_000_000L)
+            .with(LoadKey.SINGLE_JVM, true)
+            .with(LoadKey.NAMESERVER, "127.0.0.1:9876")
+            .with(LoadKey.DATA_DIRECTORY, directory)
             .write(file);
 
         final LoadSettings settings = LoadSettings.read(file);
-        assertEquals(Workload.ACK, settings.workload());
-        assertEquals(Carrier.UDP, settings.carrier());
-        assertEquals(50_000, settings.rate());
-        assertEquals(100, settings.sizeBytes());
-        assertEquals(20_000_000_000L, settings.durationNs());
-        assertTrue(settings.isSingleJvm());
-        assertEquals("127.0.0.1:9876", settings.nameserver());
-        assertEquals(directory, settings.dataDirectory());
-        assertEquals(0, settings.messages());
+        assertEquals(Workload.ACK, settings.get(LoadKey.WORKLOAD));
+        assertEquals(Carrier.UDP, settings.get(LoadKey.CARRIER));
+        assertEquals(50_000, settings.get(LoadKey.RATE));
+        assertEquals(100, settings.get(LoadKey.SIZE_BYTES));
+        assertEquals(20_000_000_000L, settings.get(LoadKey.DURATION_NS));
+        assertTrue(settings.has(LoadKey.SINGLE_JVM));
+        assertEquals("127.0.0.1:9876", settings.get(LoadKey.NAMESERVER));
+        assertEquals(directory, settings.get(LoadKey.DATA_DIRECTORY));
+        assertEquals(0, settings.get(LoadKey.MESSAGES));
     }
 
     @Test
     void shouldNotShareChangesWithACopy()
     {
-        final LoadSettings settings = new LoadSettings().workload(Workload.E2E).carrier(Carrier.IPC).rate(1);
-        settings.copy().rate(2);
+        final LoadSettings settings = new LoadSettings().with(LoadKey.WORKLOAD, Workload.E2E)
+            .with(LoadKey.CARRIER, Carrier.IPC).with(LoadKey.RATE, 1L);
+        settings.copy().with(LoadKey.RATE, 2L);
 
-        assertEquals(1, settings.rate());
-        assertFalse(settings.isEpsilon());
+        assertEquals(1, settings.get(LoadKey.RATE));
+        assertFalse(settings.has(LoadKey.EPSILON));
         assertEquals("ipc", settings.toJson().path("transport").asString());
     }
 }

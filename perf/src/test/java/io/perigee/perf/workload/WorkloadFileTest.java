@@ -1,8 +1,7 @@
 package io.perigee.perf.workload;
 
-import io.perigee.perf.scenario.LoadCount;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.perf.scenario.LoadText;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,12 +59,13 @@ class WorkloadFileTest
     {
         final LoadSettings load = read(CLEAN, StandardCharsets.UTF_8);
 
-        assertEquals(List.of(2, 16, 10_000, 4, 5, 1 << 20, 3), Stream.of(LoadCount.TOPICS, LoadCount.QUEUES,
-            LoadCount.KEYS, LoadCount.CONSUMERS, LoadCount.PRODUCERS, LoadCount.BACKLOG, LoadCount.LATE_SUBSCRIBERS)
+        assertEquals(List.of(2, 16, 10_000, 4, 5, 1 << 20, 3), Stream.of(LoadKey.TOPICS, LoadKey.QUEUES,
+            LoadKey.KEYS, LoadKey.CONSUMERS, LoadKey.PRODUCERS, LoadKey.BACKLOG, LoadKey.LATE_SUBSCRIBERS)
             .map(load::get).toList());
-        assertEquals(List.of(50_000L, TimeUnit.MINUTES.toNanos(15)), List.of(load.rate(), load.durationNs()));
-        assertEquals("sync", load.flush());
-        assertTrue(load.get(LoadText.PAYLOAD_FILE).endsWith("kilobyte.data"));
+        assertEquals(List.of(50_000L, TimeUnit.MINUTES.toNanos(15)),
+            List.of(load.get(LoadKey.RATE), load.get(LoadKey.DURATION_NS)));
+        assertEquals("sync", load.get(LoadKey.FLUSH));
+        assertTrue(load.get(LoadKey.PAYLOAD_FILE).endsWith("kilobyte.data"));
     }
 
     @Test

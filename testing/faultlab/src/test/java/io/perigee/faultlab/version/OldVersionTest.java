@@ -11,6 +11,7 @@ import io.perigee.faultlab.FaultlabCommand;
 import io.perigee.faultlab.process.BrokerCluster;
 import io.perigee.faultlab.process.BrokerSettings;
 import io.perigee.perf.load.LoadProcess;
+import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.Workload;
 import io.perigee.perf.workload.WorkloadFile;
 import io.perigee.server.terminal.ExitCode;
@@ -87,8 +88,8 @@ class OldVersionTest
         {
             final Path file = directory.resolve("load.properties");
             WorkloadFile.shipped("compare").get(0).loads("").get(0)
-                .workload(Workload.SOAK).messages(100).window(10).nameserver(cluster.nameServers())
-                .resultDirectory(directory).write(file);
+                .with(LoadKey.WORKLOAD, Workload.SOAK).with(LoadKey.MESSAGES, 100L).with(LoadKey.WINDOW, 10)
+                .with(LoadKey.NAMESERVER, cluster.nameServers()).with(LoadKey.RESULT_DIRECTORY, directory).write(file);
             Shell.run(JavaCommand.of(old.distribution().resolve("lib/*") + File.pathSeparator +
                 System.getProperty("java.class.path"), List.of(), LoadProcess.class.getName(), List.of(file + "")));
 
