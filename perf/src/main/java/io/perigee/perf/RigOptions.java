@@ -188,7 +188,7 @@ final class RigOptions extends RunOptions
                 require(!isUsed(names.get(0)), names.get(0) + " and " + other + " exclude each other"));
         }
         Stream.of(REFUSALS.getOrDefault(workload, "").split(" ")).forEach((name) -> require(!isUsed(name),
-            name + " is not an option of " + (Workload.ECHO == workload ? "an echo of raw Aeron" : workload.label())));
+            name + " is not an option of " + (Workload.ECHO == workload ? "limits or a control" : workload.label())));
 
         require(!isScaled || isSingleJvm, "--scaled needs --single-jvm, because it measures the core of one process");
         require(null == api || isSecure || !isUsed("--transport"),

@@ -53,7 +53,8 @@ final class RigReport
         for (final RunSeries side : sides)
         {
             // A workload would count such a run, so the table has it.
-            side.results().stream().filter(LoadResult::isOnlyLate).forEach((run) -> add("FAILED: %s", run.failure()));
+            side.results().stream().filter(LoadResult::isOnlyLate)
+                .forEach((run) -> add("FAILED: %s: %s", side(side.settings()), run.failure()));
             addVerdict(side.isFailed());
         }
     }

@@ -82,7 +82,7 @@ class RigReportTest
         report.addTable(series);
 
         assertEquals(1, finish());
-        assertTrue(out.toString().contains("FAILED: the rate was 995.0/s instead of 1000/s"), out.toString());
+        assertTrue(out.toString().contains("FAILED: Perigee: the rate was 995.0/s instead of 1000/s"), out.toString());
         assertTrue(out.toString().contains("A run failed: no throughput"), out.toString());
     }
 
