@@ -20,6 +20,7 @@ public final class LoadResult
     /** Fewer messages are not enough to measure allocations. */
     public static final long MIN_ALLOCATION_MESSAGES = 1_000_000;
 
+    private static final String LOST = " messages did not arrive";
     private static final String RATE_MISSED = "the rate was ";
 
     private final ObjectNode json;
@@ -65,10 +66,12 @@ public final class LoadResult
         return json.at(pointer).asDouble(Double.NaN);
     }
 
+    /** Set the settings as a report shows them. A loss is then put down to their retention, if they have one. */
     public LoadResult settings(final ObjectNode settings)
     {
         json.set("settings", settings);
-        return this;
+        return settings.has("retentionBytes") && failure().endsWith(LOST) ?
+            judge(failure() + ": the retention may have deleted them unread, so raise it") : this;
     }
 
     public LoadResult rates(final long target, final double achieved)
@@ -237,7 +240,9 @@ public final class LoadResult
         final long lost = json.path("lost").asLong();
         if (0 != lost)
         {
-            return lost + " of " + json.path("sent").asLong() + " messages did not arrive";
+            // A late subscription can also lose messages that were sent before the measurement.
+            final long sent = json.path("sent").asLong();
+            return lost + (lost > sent ? "" : " of " + sent) + LOST;
         }
         if (0 != json.path("refused").asLong())
         {

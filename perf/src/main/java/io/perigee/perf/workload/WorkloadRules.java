@@ -136,6 +136,9 @@ final class WorkloadRules
             "has slaves and replicas: keep one of them");
         require(0 == load.get(LoadKey.RETENTION_BYTES) || 0 == load.get(LoadKey.REPLICAS) &&
             null == load.get(LoadKey.PEER), "has a retention, which only a single broker of Perigee takes");
+        require(0 == load.get(LoadKey.RETENTION_BYTES) ||
+            (long)load.get(BACKLOG) * load.get(LoadKey.SIZE_BYTES) < load.get(LoadKey.RETENTION_BYTES),
+            "has a backlog that its retention would delete: raise the retention, or lower the backlog");
         require(!load.has(LoadKey.PLACED) || 0 == load.get(LoadKey.REPLICAS) + load.get(LoadKey.SLAVES),
             "can place only a single broker");
         require(!load.isImpaired() || load.get(LoadKey.ROUND_TRIP_NS) <= MAX_ROUND_TRIP_NS &&

@@ -4,6 +4,7 @@ import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -38,6 +39,16 @@ class LoadResultTest
         assertTrue(result.isFailed());
         assertEquals("1 of 1000 messages did not arrive", result.failure());
         assertEquals(1, result.json().path("lost").asLong());
+    }
+
+    @Test
+    void shouldNameTheRetentionIfMessagesOfABacklogAreLost()
+    {
+        final LoadResult result = passing().counts(1_000, -500, 0).judge();
+        result.settings(JsonNodeFactory.instance.objectNode().put("retentionBytes", 1));
+
+        assertEquals("1500 messages did not arrive: the retention may have deleted them unread, so raise it",
+            result.failure());
     }
 
     @Test

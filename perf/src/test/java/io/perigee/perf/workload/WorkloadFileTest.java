@@ -109,6 +109,7 @@ class WorkloadFileTest
         target: kafka\\nkeys: 9\\nwatchedKeys: 1    | has watchedKeys, which the target kafka lacks
         target: cluster                           | needs subscriptionsPerTopic=0,replicas=3
         useCase: steps\\ntopics: 2                 | takes one topic
+        backlog: 2m\\nretention: 64m              | has a backlog that its retention would delete
         subscriberHosts: 1                        | name it with --nameserver
         """)
     void shouldNameTheCause(final String text, final String sentence)
