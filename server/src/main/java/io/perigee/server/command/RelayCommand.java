@@ -58,8 +58,8 @@ final class RelayCommand implements Callable<Integer>
     private final Terminal terminal;
 
     @Parameters(
-        paramLabel = "TOPIC[=COPY]", split = ",", arity = "1..*",
-        description = "Topics of the source. A copy has the same name unless one follows.")
+        paramLabel = "TOPIC", split = ",", arity = "1..*",
+        description = "Topics of the source. TOPIC=COPY gives a copy another name.")
     private List<String> topics;
 
     @Option(names = {"-n", "--nameserver"}, paramLabel = "HOST[:PORT]", description = ClientOptions.NAMESERVER_TEXT)
