@@ -9,6 +9,7 @@ import org.agrona.CloseHelper;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -24,6 +25,9 @@ final class GroupNetwork implements AutoCloseable
     static final int CLIENTS = 100;
 
     private static final Pattern COUNTER = Pattern.compile("packets (\\d+) bytes \\d+ (drop|dup)");
+    /** Eight columns for received packets come before the sent bytes and packets. */
+    private static final Pattern SENT = Pattern.compile("perigee\\d+:(?: *\\d+\\b){8} +(\\d+) +(\\d+)");
+    private static final int HEADERS_LENGTH = 14 + 20 + 8;
 
     private Namespaces namespaces;
 
@@ -63,6 +67,17 @@ final class GroupNetwork implements AutoCloseable
     List<String> prefix(final int id)
     {
         return namespaces.prefix(id);
+    }
+
+    /** The bytes that a member has sent in datagrams, without the headers of Ethernet, IP and UDP. */
+    long sentBytes(final int id)
+    {
+        final Matcher device = SENT.matcher(namespaces.run(id, "cat", "/proc/net/dev"));
+        if (!device.find())
+        {
+            throw new RunException("member " + id + " has no link to the router");
+        }
+        return Long.parseLong(device.group(1)) - HEADERS_LENGTH * Long.parseLong(device.group(2));
     }
 
     /** Replace all rules of the router at once. */

@@ -83,18 +83,18 @@ public final class RelaySpeedCommand extends ExperimentCommand
                     new Topology(1, 1, (id) -> null == network ? Topology.HOST : network.host(1), null);
                 final BrokerSettings source = new BrokerSettings(directory.resolve("source/data"), far, Topology::dev)
                     .prefix(null == network ? List.of() : network.prefix(1));
-                measure(source, null == network ? ChannelPreference.AUTO : ChannelPreference.UDP, directory);
+                measure(source, network, directory);
             }
         };
     }
 
-    private void measure(
-        final BrokerSettings source, final ChannelPreference channel, final TemporaryDirectory directory)
+    /** @param network between the source and the others; null for shared memory. */
+    private void measure(final BrokerSettings source, final GroupNetwork network, final TemporaryDirectory directory)
     {
         final BrokerSettings target = new BrokerSettings(directory.resolve("target/data"));
         try (BrokerProcess first = start(source);
             BrokerProcess second = start(target);
-            PerigeeClient from = connect(source, channel);
+            PerigeeClient from = connect(source, null == network ? ChannelPreference.AUTO : ChannelPreference.UDP);
             PerigeeClient to = connect(target, ChannelPreference.AUTO))
         {
             final RelaySetup setup = new RelaySetup("relay", from.context(), "b0", to.context(), "b0",
@@ -102,6 +102,7 @@ public final class RelaySpeedCommand extends ExperimentCommand
             for (int round = 0; round <= rounds; round++)
             {
                 final double written = write(from);
+                final long sentBefore = null == network ? 0 : network.sentBytes(1);
                 final long bytesBefore = allocatedBytes();
                 final double copied = copy(setup);
                 first.checkAlive();
@@ -109,6 +110,12 @@ public final class RelaySpeedCommand extends ExperimentCommand
                 System.out.printf(Locale.ROOT, "%s: written %,.0f/s, copied %,.0f/s (%.1f MB/s of bodies), " +
                     "ratio %.2f; %,d bytes allocated with the start%n", 0 == round ? "warm-up" : "round " + round,
                     written, copied, copied * bodyLength / 1e6, copied / written, allocatedBytes() - bytesBefore);
+                if (null != network)
+                {
+                    final double length = (double)(network.sentBytes(1) - sentBefore) / count;
+                    System.out.printf(Locale.ROOT, "  the link has carried %.0f bytes for a message: %.1f MB/s%n",
+                        length, copied * length / 1e6);
+                }
             }
         }
     }
