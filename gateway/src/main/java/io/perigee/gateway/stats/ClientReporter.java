@@ -15,8 +15,10 @@ import io.perigee.protocol.ErrorCode;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -30,6 +32,8 @@ public final class ClientReporter
 
     /** The rows that the broker may have, by their keys. */
     private final Map<Long, ClientRow> reported = new HashMap<>();
+    /** The keys of rows for which the broker may have had no room. Only a frame of them is repeated each second. */
+    private final Set<Long> unlisted = new LinkedHashSet<>();
     private final Loop loop;
     private final String brokerName;
     private final BrokerClients clients;
@@ -102,7 +106,7 @@ public final class ClientReporter
             final List<ClientRow> frame = ClientRow.firstFrame(changes);
             changes = changes.subList(frame.size(), changes.size());
             unansweredCount++;
-            session.report(frame).whenComplete((orders, failure) -> onAnswer(sessionId, orders, failure));
+            session.report(frame).whenComplete((orders, failure) -> onAnswer(sessionId, frame, orders, failure));
         }
         while (!changes.isEmpty());
     }
@@ -116,6 +120,7 @@ public final class ClientReporter
             if (!row.equals(reported.remove(row.key())) || needsAll)
             {
                 changed.add(row);
+                unlisted.remove(row.key());
             }
         }
         final List<ClientRow> changes = new ArrayList<>();
@@ -123,11 +128,18 @@ public final class ClientReporter
         changes.addAll(changed);
         reported.clear();
         rows.forEach((row) -> reported.put(row.key(), row));
+        unlisted.retainAll(reported.keySet());
+        for (final ClientRow row : ClientRow.firstFrame(unlisted.stream().map(reported::get).toList()))
+        {
+            changes.add(row);
+            unlisted.remove(row.key());
+        }
 
         return changes;
     }
 
-    private void onAnswer(final long sessionId, final ClientCalls.Orders orders, final Throwable failure)
+    private void onAnswer(
+        final long sessionId, final List<ClientRow> frame, final ClientCalls.Orders orders, final Throwable failure)
     {
         unansweredCount--;
         if (null == failure)
@@ -135,7 +147,7 @@ public final class ClientReporter
             orders.disconnected().forEach(clients::disconnect);
             if (!orders.hasRoom())
             {
-                currentSessionId = 0;
+                frame.forEach((row) -> unlisted.add(row.key()));
                 warn("lists only " + ClientRow.MAX_GATEWAY_ROWS + " connections of gateways; the others are served");
             }
             return;
