@@ -115,9 +115,9 @@ public enum ErrorCode
     ROUTE_INCOMPLETE(1023, "the NameServer does not have all brokers yet",
         "It has just started, or the topic is being created. Try again: brokers register within their " +
         "perigee.registration.beat.interval."),
-    /** A SQL filter has an error. */
+    /** The client that is to be disconnected has no connection. */
     CLIENT_NOT_FOUND(1026, "no such client is connected", "Use a name or an id that 'perigee clients' lists."),
-
+    /** A SQL filter has an error. */
     FILTER_INVALID(1040, "the SQL filter is not valid", "Correct it at the position that the message names."),
     /** A SQL filter is too long, too deep or too slow. */
     FILTER_TOO_COMPLEX(1041, "the SQL filter exceeds a limit",
@@ -215,10 +215,10 @@ public enum ErrorCode
     INDEX_NOT_READY(2013, "the broker is still rebuilding its key index", "Search again in a moment."),
     /** A later epoch of the producer has sent messages. */
     PRODUCER_REPLACED(2014, "another instance of the producer has taken over", "Stop this one."),
-    /** The properties of a half message are not valid. */
+    /** An administrator has ended the session. */
     DISCONNECTED(2015, "an administrator has disconnected the client",
         "It connects again by itself. The audit log of a secured broker names the administrator."),
-
+    /** The properties of a half message are not valid. */
     TRANSACTION_INVALID(2025, "the producer group or the immunity time of a transaction is not valid",
         "Use up to 120 characters of a-z A-Z 0-9 % | - _, and a CHECK_IMMUNITY_TIME_IN_SECONDS from 0 to 259200."),
     /** The half message is being read from the disk. Clients repeat their request by themselves. */

@@ -44,7 +44,8 @@ final class ClientDisconnectRequest extends Request
     @Override
     public String changeDetail()
     {
-        return "client " + client.id() + " of process " + client.processId() + " at " + client.host();
+        return "client " + client.id() + " of process " + client.processId() + " at " + client.host() +
+            (client.user().isEmpty() ? "" : ", as " + client.user());
     }
 
     @Override

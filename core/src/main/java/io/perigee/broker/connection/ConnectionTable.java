@@ -121,7 +121,8 @@ public final class ConnectionTable implements Feature
 
     private static boolean uses(final ClientRow row, final String topic)
     {
-        return row.names(ClientRow.WRITES).contains(topic) || row.names(ClientRow.READS).contains(topic);
+        return row.names().contains(topic) &&
+            (row.names(ClientRow.WRITES).contains(topic) || row.names(ClientRow.READS).contains(topic));
     }
 
     /** A slave copies the log on the delivery lane, and names no version. A session that has pulled is a client's. */

@@ -358,6 +358,10 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         {
             pull.lag.onReport(pull, reportDecoder.nextQueueOffset(), nowNs());
         }
+        else if (0 == reportDecoder.pullId())
+        {
+            session.onStoppedLag(reportDecoder.nextQueueOffset(), nowNs());
+        }
     }
 
     private void endAll(final ErrorCode status)

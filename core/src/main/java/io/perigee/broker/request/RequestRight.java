@@ -25,7 +25,7 @@ public enum RequestRight
     SEARCH(false),
     MONITOR(false),
 
-    /** No user has it, but a gateway needs no token. */
+    /** Gateways and admins have it; without credentials, any client. */
     GATEWAY(false),
     MANAGE_TOPIC(true),
     /** Manage for the group; the topic must be visible, if the request has one. */

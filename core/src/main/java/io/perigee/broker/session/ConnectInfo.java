@@ -43,8 +43,7 @@ public record ConnectInfo(ClientName client, ClientRow.Link link, int schemaVers
         }
         return switch (schemaVersion)
         {
-            case 14 -> "perigee-java/0.5";
-            case 13 -> "perigee-java/0.4";
+            case 13, 14 -> "perigee-java/0.4";
             case 12 -> "perigee-java/0.3";
             default -> "perigee-java/0.2 or older";
         };

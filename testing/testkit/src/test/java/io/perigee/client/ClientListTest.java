@@ -116,6 +116,63 @@ class ClientListTest
         assertEquals(List.of("half"), names(list("").stream().filter((client) -> client.backlog() > 0).toList()));
     }
 
+    @PerigeeSimulation(topics = "orders:1")
+    void shouldKeepTheLagOfASlowReaderForLongerThanALongPoll()
+    {
+        subscribe("slow", new Subscription().topic("orders"), () -> 0);
+        subscribe("slow-in-log-order", new Subscription().topic("orders").inLogOrder(), () -> 0);
+        send(20);
+        cluster.advance(Duration.ofSeconds(40));
+        send(5);
+        cluster.advance(SAMPLES);
+
+        assertEquals(25, find("slow").traffic().lag());
+        assertTrue(find("slow-in-log-order").traffic().lagBytes() > 25 * 100);
+    }
+
+    @PerigeeSimulation(topics = "orders:1")
+    void shouldCountTheLagBehindAnInputThatAlwaysFails()
+    {
+        final PerigeeClient client = connect("stuck");
+        final ClientCounters counters = client.counters();
+        final Processor processor = client.addProcessor(new Subscription().topic("orders").group("g"));
+        processor.awaitConnected(TIMEOUT);
+        cluster.poll(client, () ->
+        {
+            try
+            {
+                return processor.poll((input, step) -> Integer.parseInt("no number"), 10);
+            }
+            catch (final NumberFormatException ex)
+            {
+                return 1;
+            }
+        });
+        send(1);
+        cluster.advance(TIMEOUT);
+        send(29);
+        cluster.advance(SAMPLES);
+
+        for (int second = 0; second < 20; second++)
+        {
+            assertEquals(List.of(30L, 30L), List.of(find("stuck").traffic().lag(), counters.lag()));
+            cluster.advance(Duration.ofSeconds(1));
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders:1", replicas = 1)
+    void shouldCountNoReconnectForAnAdminThatIsRarelyUsed()
+    {
+        try (Admin admin = operator.admin())
+        {
+            admin.describeTopic("orders");
+            cluster.advance(TIMEOUT);
+            admin.describeTopic("orders");
+        }
+
+        assertEquals(0, operator.counters().reconnects());
+    }
+
     @PerigeeSimulation(topics = "orders:1", replicas = 1)
     void shouldCountTheMessagesThatASilentClientHasNotRead()
     {

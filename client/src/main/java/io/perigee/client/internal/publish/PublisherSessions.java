@@ -43,7 +43,7 @@ final class PublisherSessions implements ConnectionHandler
      */
     PublisherSessions(final ClientContext context, final String topic, final String brokerName, final SendCopies copies)
     {
-        connection = new Connection(context, topic, brokerName, Connection.MASTER, this);
+        connection = new Connection(context, topic, brokerName, Connection.MASTER, this).countReconnects();
         session = connection.session();
         session.bulk(true);
         topics = new TopicLookups(context, connection);

@@ -56,6 +56,7 @@ public final class Connection
     private BrokerInfo broker;
     private boolean hasStarted;
     private boolean hadSession;
+    private boolean countsReconnects;
     private long pauseEndNs;
     private long pollTimeNs;
     private int failures;
@@ -100,6 +101,13 @@ public final class Connection
         this.handler = handler;
         this.session = session;
         this.calls = new Calls(session, namespace(), context.nanoClock());
+    }
+
+    /** For an owner that polls all the time. The session of any other expires between its calls. */
+    public Connection countReconnects()
+    {
+        countsReconnects = true;
+        return this;
     }
 
     public int poll(final long nowNs, final int frameLimit)
@@ -345,7 +353,7 @@ public final class Connection
             clearFault();
         }
         choice.onConnected(broker);
-        if (hadSession)
+        if (hadSession && countsReconnects)
         {
             context.monitor().counters().onReconnect();
         }

@@ -37,7 +37,6 @@ abstract class SessionPair implements ConnectionHandler
     /** While messages flow, the request lane has nothing urgent, and is kept off the hot path. */
     private static final long REQUEST_POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(500);
 
-    /** A subscriber is behind if none of its polls in this time has run out of messages. */
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long SAMPLE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -66,7 +65,8 @@ abstract class SessionPair implements ConnectionHandler
         levels = counters.addLevels();
         listener = subscription.listener();
         topics = new SubscriberTopics(subscription.topics());
-        connection = new Connection(context, topics.topics()[0].name(), subscription.broker(), brokerId, this);
+        connection = new Connection(context, topics.topics()[0].name(), subscription.broker(), brokerId, this)
+            .countReconnects();
         session = connection.session();
         describing = connection.calls().bind(this::onDescription);
         requestPollNs = clock.nanoTime();
@@ -92,7 +92,11 @@ abstract class SessionPair implements ConnectionHandler
     /** The subscriber has started to read. The listener is called next. */
     abstract void onConnected();
 
-    /** Called once a second while the subscriber is connected, so that the broker can list its lag. */
+    /**
+     * Called once a second while the subscriber is connected, so that the broker can list its lag.
+     *
+     * @param isBehind whether no poll of that second has run out of messages.
+     */
     abstract void reportProgress(boolean isBehind);
 
     /** Write the levels that the application watches. */

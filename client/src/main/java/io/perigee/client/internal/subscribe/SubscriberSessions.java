@@ -228,7 +228,7 @@ final class SubscriberSessions extends SessionPair
     void reportProgress(final boolean isBehind)
     {
         delivery.pulls().reportProgress(isBehind);
-        if (counters.isWatched() && endQueries.isEmpty())
+        if (endQueries.isEmpty())
         {
             queryEnds(isBehind);
         }
@@ -246,12 +246,13 @@ final class SubscriberSessions extends SessionPair
         out.inFlight(commits.inFlight());
     }
 
-    /** Each frame names the end of its queue, but a slow reader gets old frames, and a full cache none. */
+    /** Each frame names the end of its queue, but a slow reader gets old frames, and a full or stopped one none. */
     private void queryEnds(final boolean isBehind)
     {
         for (final QueueSubscription queue : topics.queues())
         {
-            if (0 != queue.pull().id() && (isBehind || queue.pull().keptBytes() > 0))
+            if (queue.isStopped() ||
+                counters.isWatched() && 0 != queue.pull().id() && (isBehind || queue.pull().keptBytes() > 0))
             {
                 endQueries.add(queue, connection.calls().requests()
                     .offsetQuery(queue.topic().topicId(), queue.queueId(), 0, RequestProxy.OFFSET_MAX));

@@ -13,6 +13,9 @@ import org.agrona.collections.Long2ObjectHashMap;
  */
 public final class DeliverySession extends Session
 {
+    /** Keeps the sum of a client's sessions from overflowing. */
+    private static final long MAX_STOPPED_LAG = 1L << 48;
+
     /** The pulls that have not ended, by the client's ids. */
     public final Long2ObjectHashMap<PullSession> pulls = new Long2ObjectHashMap<>();
     /** Those of them that wait for a turn of catch-up work. */
@@ -37,6 +40,8 @@ public final class DeliverySession extends Session
     public int refusedFilterBytes;
 
     private final TopicTable topics;
+    private long stoppedLag;
+    private long stoppedReportNs;
 
     public DeliverySession(final Link link, final TopicTable topics, final long nowNs)
     {
@@ -65,10 +70,17 @@ public final class DeliverySession extends Session
         return isDenied(changedList) || lists.values().stream().anyMatch(this::isDenied);
     }
 
+    /** The client has so many messages left in queues that it does not pull at present. */
+    public void onStoppedLag(final long lag, final long nowNs)
+    {
+        stoppedLag = Math.min(Math.max(0, lag), MAX_STOPPED_LAG);
+        stoppedReportNs = nowNs;
+    }
+
     @Override
     protected int sampleLag(final long nowNs, final long silenceNs)
     {
-        long lag = 0;
+        long lag = PullLag.isCurrent(stoppedReportNs, nowNs, silenceNs) ? stoppedLag : 0;
         long lagBytes = 0;
         for (final PullSession pull : pulls.values())
         {

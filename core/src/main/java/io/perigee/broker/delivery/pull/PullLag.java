@@ -40,6 +40,18 @@ public final class PullLag
         }
     }
 
+    /** Whether the client has reported that it has not handled all that was sent. */
+    boolean isClientBehind()
+    {
+        return unhandled > 0;
+    }
+
+    /** Whether a report of that time still holds. */
+    static boolean isCurrent(final long reportNs, final long nowNs, final long silenceNs)
+    {
+        return nowNs - silenceNs - reportNs < REPORT_LIFE_NS;
+    }
+
     /** Returns the lag, in the unit of the source. The pull is not over. */
     long sample(final PullSession pull, final long nowNs, final long silenceNs)
     {
@@ -47,7 +59,7 @@ public final class PullLag
         final long sentOffset = sentOffset(pull, endOffset);
         heardOffset = silenceNs < SILENCE_NS ? sampledOffset : heardOffset;
         sampledOffset = sentOffset;
-        unhandled = nowNs - silenceNs - reportNs < REPORT_LIFE_NS ? unhandled : 0;
+        unhandled = isCurrent(reportNs, nowNs, silenceNs) ? unhandled : 0;
 
         return endOffset - (silenceNs < SILENCE_NS ? sentOffset : Math.min(heardOffset, sentOffset)) + unhandled;
     }

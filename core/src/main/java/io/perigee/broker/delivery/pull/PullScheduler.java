@@ -487,7 +487,8 @@ public final class PullScheduler
         }
 
         pull.source().onTick(nowNs);
-        if (pull.isLongPollOver(nowNs))
+        // The end would wait behind the unhandled messages, and until then the client's lag would have no pull.
+        if (pull.isLongPollOver(nowNs) && !pull.lag.isClientBehind())
         {
             end(pull, ErrorCode.LONG_POLL_EXPIRED);
         }

@@ -62,19 +62,18 @@ public final class ClientList
         final List<ClientInfo> found =
             byId.isEmpty() ? all.stream().filter((client) -> idOrName.equals(client.name())).toList() : byId;
         final String quoted = "'" + Table.printable(idOrName) + "'";
-        if (found.isEmpty())
-        {
-            replicas.checkAllAnswered("no client " + quoted + " was found");
-            throw new CommandException(ErrorCode.CLIENT_NOT_FOUND, "no client " + quoted + " is connected",
-                "See:  " + Terminal.COMMAND + " clients");
-        }
         if (found.size() > 1)
         {
             throw new CommandException(ErrorCode.REQUEST_INVALID, found.size() + " clients have the name " + quoted,
                 "Use one of their ids: " + shown(found.stream().map(ClientInfo::id).toList()));
         }
 
-        replicas.request((admin) -> admin.disconnectClient(found.get(0)));
+        if (found.isEmpty() || !replicas.request((admin) -> admin.disconnectClient(found.get(0))).containsValue(true))
+        {
+            replicas.checkAllAnswered("no client " + quoted + " was disconnected");
+            throw new CommandException(ErrorCode.CLIENT_NOT_FOUND, "no client " + quoted + " is connected",
+                "See:  " + Terminal.COMMAND + " clients");
+        }
         return found.get(0);
     }
 

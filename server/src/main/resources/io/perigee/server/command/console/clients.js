@@ -8,7 +8,7 @@ import * as format from './format.js';
 
 const SHOWN_NAMES = 3;
 
-const text = (value) => value ? format.printable(value) : format.text(null);
+const text = (value) => value ? format.printable(value).replaceAll('\n', '\\u000a') : format.text(null);
 const joined = (items) => items.length === 0 ? format.text(null) : items.map((item, i) => [i > 0 && ', ', item]);
 const links = (view) => (names) => joined(names.map((name) => link(href(view, {name}), text(name))));
 const firstTopics = (names) =>

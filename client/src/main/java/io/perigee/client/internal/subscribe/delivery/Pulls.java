@@ -235,9 +235,10 @@ public final class Pulls
         return true;
     }
 
-    /** Report the queues whose messages wait in the link or in the application, as far as there is room. */
+    /** Report the queues whose messages wait in the link, in the application or for a retry, if there is room. */
     public void reportProgress(final boolean isBehind)
     {
+        long stoppedLag = 0;
         for (final QueueSubscription queue : queues)
         {
             final Pull pull = queue.pull();
@@ -246,6 +247,11 @@ public final class Pulls
             {
                 requests(queue).reportProgress(pull.id(), queue.position().nextOffset() - pull.keptMessages());
             }
+            stoppedLag += queue.isStopped() ? queue.lag() : 0;
+        }
+        if (stoppedLag > 0)
+        {
+            requests.reportProgress(0, stoppedLag);
         }
     }
 

@@ -173,6 +173,13 @@ public final class QueueSubscription extends PullCursor
             0 : Math.max(0, Math.max(maxOffset, queriedEnd) - resumeOffset()) + pull.keptMessages();
     }
 
+    /** Whether a refusal or a failed input keeps the queue from being pulled, although its end may be queried. */
+    public boolean isStopped()
+    {
+        return 0 == pull.id() && State.NOT_OWNED != state && ErrorCode.ACCESS_DENIED != refusal &&
+            (isPaused() || ErrorCode.OK != refusal);
+    }
+
     public long missedMessages()
     {
         return missedMessages;

@@ -243,7 +243,10 @@ public final class SubscriberProxy extends RequestProxy
         return write(directReportEncoder.encodedLength());
     }
 
-    /** Report how far the application has handled the messages of a pull. An older broker has no use for it. */
+    /**
+     * Report how far the application has handled the messages of a pull. An older broker has no use for it. With the
+     * pull id 0, the offset is the number of messages that are left in stopped queues.
+     */
     public void reportProgress(final long pullId, final long handledOffset)
     {
         if (session().handshake().schemaVersion() >= ClientRow.SCHEMA_VERSION)
