@@ -1,8 +1,8 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
-import io.perigee.client.internal.Guard;
-import io.perigee.client.internal.TopicFilter;
+import io.perigee.client.internal.shared.Guard;
+import io.perigee.client.internal.shared.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Obstacle;

@@ -1,9 +1,9 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
-import io.perigee.client.internal.SharedDefaults;
-import io.perigee.client.internal.message.HostAddress;
-import io.perigee.client.internal.thread.ClientRuntime;
+import io.perigee.client.internal.classic.message.HostAddress;
+import io.perigee.client.internal.shared.SharedDefaults;
+import io.perigee.client.internal.shared.thread.ClientRuntime;
 import io.perigee.settings.Setting;
 
 import java.nio.file.Path;

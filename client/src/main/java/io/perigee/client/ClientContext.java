@@ -1,9 +1,9 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
-import io.perigee.client.internal.ClientMonitor;
-import io.perigee.client.internal.NameServerAddresses;
-import io.perigee.client.internal.SharedDefaults;
+import io.perigee.client.internal.shared.ClientMonitor;
+import io.perigee.client.internal.shared.NameServerAddresses;
+import io.perigee.client.internal.shared.SharedDefaults;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.ClientTransport;

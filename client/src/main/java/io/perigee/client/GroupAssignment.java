@@ -1,9 +1,9 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
-import io.perigee.client.internal.OrderlyLeases;
-import io.perigee.client.internal.TopicFilter;
-import io.perigee.client.internal.start.TopicStart;
+import io.perigee.client.internal.shared.OrderlyLeases;
+import io.perigee.client.internal.shared.TopicFilter;
+import io.perigee.client.internal.shared.start.TopicStart;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.ArrayList;

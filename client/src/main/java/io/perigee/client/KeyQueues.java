@@ -1,6 +1,6 @@
 package io.perigee.client;
 
-import io.perigee.client.internal.Utf8Hash;
+import io.perigee.client.internal.shared.Utf8Hash;
 import org.agrona.DirectBuffer;
 
 /**

@@ -1,6 +1,6 @@
 package io.perigee.client;
 
-import io.perigee.client.internal.AccessRefusals;
+import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
 

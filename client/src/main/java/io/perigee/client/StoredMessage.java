@@ -1,6 +1,6 @@
 package io.perigee.client;
 
-import io.perigee.client.internal.CompressedRecords;
+import io.perigee.client.internal.shared.CompressedRecords;
 import io.perigee.journal.record.RecordView;
 import org.agrona.concurrent.UnsafeBuffer;
 

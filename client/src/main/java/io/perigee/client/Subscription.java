@@ -1,10 +1,10 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
-import io.perigee.client.internal.Names;
-import io.perigee.client.internal.TagFilter;
-import io.perigee.client.internal.TopicFilter;
-import io.perigee.client.internal.WindowMapper;
+import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.TagFilter;
+import io.perigee.client.internal.shared.TopicFilter;
+import io.perigee.client.internal.shared.WindowMapper;
 import io.perigee.common.message.MessageConst;
 import io.perigee.protocol.ErrorCode;
 

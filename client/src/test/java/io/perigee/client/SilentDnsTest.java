@@ -1,6 +1,6 @@
 package io.perigee.client;
 
-import io.perigee.client.internal.NameServerAddresses;
+import io.perigee.client.internal.shared.NameServerAddresses;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.HostNames;
 import io.perigee.transport.session.NameServerQuery;

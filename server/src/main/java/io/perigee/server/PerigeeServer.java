@@ -4,7 +4,7 @@ import io.perigee.broker.Broker;
 import io.perigee.broker.BrokerLauncher;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.MasterAccess;
-import io.perigee.client.internal.NameServerAddresses;
+import io.perigee.client.internal.shared.NameServerAddresses;
 import io.perigee.journal.JournalContext;
 import io.perigee.nameserver.NameServerCounters;
 import io.perigee.nameserver.RegistrationAgent;

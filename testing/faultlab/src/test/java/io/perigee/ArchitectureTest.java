@@ -7,7 +7,7 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.perigee.client.annotation.Internal;
-import io.perigee.client.internal.thread.ClientRuntime;
+import io.perigee.client.internal.shared.thread.ClientRuntime;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ abstract class ArchitectureTest
             .should().accessClassesThat().haveSimpleName("KeyQueues")
             .because("a sender gets the queue of a key from KeyRoute or from PublishedTopic.queueOfKey"));
         check(noClasses().that().haveNameNotMatching(".*\\.(TopicLookup|KeyRoutes)")
-            .should().callMethod("io.perigee.client.internal.KeyRoute", "withinBroker",
+            .should().callMethod("io.perigee.client.internal.shared.KeyRoute", "withinBroker",
             "org.agrona.DirectBuffer", "int", "int", "int")
             .because("only these check that no other broker has queues for last values of the topic"));
     }
@@ -144,28 +144,38 @@ abstract class ArchitectureTest
     }
 
     @Test
+    void shouldDivideTheMachineryOfTheClientInThreeGroups()
+    {
+        check(classes().that().resideInAPackage(INTERNAL + "..").and().doNotHaveSimpleName("package-info")
+            .should().resideInAnyPackage(INTERNAL + ".shared..", INTERNAL + ".lowlatency..", INTERNAL + ".classic.."));
+        check(noClasses().that().resideInAnyPackage(INTERNAL + ".shared..", INTERNAL + ".lowlatency..")
+            .should().dependOnClassesThat().resideInAPackage(INTERNAL + ".classic..")
+            .because("the classic API is built on the low-latency API"));
+    }
+
+    @Test
     void shouldDivideClientInLayers()
     {
-        check(layeredArchitecture().consideringOnlyDependenciesInAnyPackage(INTERNAL + ".*..")
-            .layer("session").definedBy(INTERNAL + ".session")
-            .layer("publish").definedBy(INTERNAL + ".publish")
-            .layer("admin").definedBy(INTERNAL + ".admin")
-            .layer("subscribe").definedBy(INTERNAL + ".subscribe")
-            .layer("delivery").definedBy(INTERNAL + ".subscribe.delivery")
-            .layer("queue").definedBy(INTERNAL + ".subscribe.queue")
-            .layer("start").definedBy(INTERNAL + ".start")
-            .layer("producer").definedBy(INTERNAL + ".producer")
-            .layer("consumer").definedBy(INTERNAL + ".consumer")
-            .layer("dispatch").definedBy(INTERNAL + ".consumer.dispatch")
-            .layer("request").definedBy(INTERNAL + ".request")
-            .layer("reply").definedBy(INTERNAL + ".reply")
-            .layer("service").definedBy(INTERNAL + ".service")
-            .layer("relay").definedBy(INTERNAL + ".relay")
-            .layer("transaction").definedBy(INTERNAL + ".transaction")
-            .layer("hook").definedBy(INTERNAL + ".hook")
-            .layer("thread").definedBy(INTERNAL + ".thread")
-            .layer("message").definedBy(INTERNAL + ".message")
-            .layer("testing").definedBy(INTERNAL + ".testing")
+        check(layeredArchitecture().consideringOnlyDependenciesInAnyPackage(INTERNAL + ".*.*..")
+            .layer("session").definedBy(INTERNAL + ".lowlatency.session")
+            .layer("publish").definedBy(INTERNAL + ".lowlatency.publish")
+            .layer("admin").definedBy(INTERNAL + ".lowlatency.admin")
+            .layer("subscribe").definedBy(INTERNAL + ".lowlatency.subscribe")
+            .layer("delivery").definedBy(INTERNAL + ".lowlatency.subscribe.delivery")
+            .layer("queue").definedBy(INTERNAL + ".lowlatency.subscribe.queue")
+            .layer("start").definedBy(INTERNAL + ".shared.start")
+            .layer("producer").definedBy(INTERNAL + ".classic.producer")
+            .layer("consumer").definedBy(INTERNAL + ".classic.consumer")
+            .layer("dispatch").definedBy(INTERNAL + ".classic.consumer.dispatch")
+            .layer("request").definedBy(INTERNAL + ".lowlatency.request")
+            .layer("reply").definedBy(INTERNAL + ".shared.reply")
+            .layer("service").definedBy(INTERNAL + ".lowlatency.service")
+            .layer("relay").definedBy(INTERNAL + ".lowlatency.relay")
+            .layer("transaction").definedBy(INTERNAL + ".lowlatency.transaction")
+            .layer("hook").definedBy(INTERNAL + ".classic.hook")
+            .layer("thread").definedBy(INTERNAL + ".shared.thread")
+            .layer("message").definedBy(INTERNAL + ".classic.message")
+            .layer("testing").definedBy(INTERNAL + ".shared.testing")
             .whereLayer("session").mayNotAccessAnyLayer()
             .whereLayer("publish").mayOnlyAccessLayers("session")
             .whereLayer("admin").mayOnlyAccessLayers("transaction", "session")
@@ -194,8 +204,8 @@ abstract class ArchitectureTest
     @Test
     void shouldNotAskWhetherAClientIsSimulated()
     {
-        check(noClasses().that().resideOutsideOfPackages(INTERNAL + ".testing", "io.perigee.testkit..")
-            .should().dependOnClassesThat().haveNameMatching(INTERNAL + ".testing.Simulat.*")
+        check(noClasses().that().resideOutsideOfPackages(INTERNAL + ".shared.testing", "io.perigee.testkit..")
+            .should().dependOnClassesThat().haveNameMatching(INTERNAL + ".shared.testing.Simulat.*")
             .because("a client gets time, threads and waits from its runtime"));
         check(noClasses().that(DescribedPredicate.describe("test the type of a runtime", (final JavaClass type) ->
             type.getInstanceofChecks().stream()
@@ -386,9 +396,9 @@ abstract class ArchitectureTest
     @Test
     void shouldUseOpenTracingInItsHooksOnly()
     {
-        check(noClasses().that().resideOutsideOfPackages("io.perigee.client.trace.hook", INTERNAL + ".opentracing")
-            .should().dependOnClassesThat()
-            .resideInAnyPackage("io.opentracing..", "io.perigee.client.trace.hook", INTERNAL + ".opentracing")
+        final String[] hooks = {"io.perigee.client.trace.hook", INTERNAL + ".classic.opentracing"};
+        check(noClasses().that().resideOutsideOfPackages(hooks)
+            .should().dependOnClassesThat(resideInAnyPackage(hooks).or(resideInAPackage("io.opentracing..")))
             .because("only applications that use these hooks have the library"));
     }
 
@@ -456,9 +466,9 @@ abstract class ArchitectureTest
             {
                 return SliceIdentifier.of("RocketMQ's shape");
             }
-            // The package of the client's API holds the entry point and, with "internal", the types of all layers.
+            // The package of the client's API holds the entry point and, with "shared", the types of all layers.
             return SliceIdentifier.of(javaClass.getSimpleName().equals("PerigeeClient") ?
-                javaClass.getName() : javaClass.getPackageName().replaceFirst("\\.internal$", ""));
+                javaClass.getName() : javaClass.getPackageName().replaceFirst("\\.internal\\.shared$", ""));
         }
 
         @Override

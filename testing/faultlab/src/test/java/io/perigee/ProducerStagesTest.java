@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
  */
 abstract class ProducerStagesTest
 {
-    private static final String PACKAGE = "io.perigee.client.internal.producer";
+    private static final String PACKAGE = "io.perigee.client.internal.classic.producer";
 
     @Test
     void shouldHaveNoCyclesBetweenTheClassesOfTheProducer()

@@ -26,20 +26,15 @@ final class ProductionCode
         "io.perigee.client.common..", "io.perigee.client.consumer..", "io.perigee.client.exception..",
         "io.perigee.client.producer..", "io.perigee.common..", "io.perigee.remoting..",
         "io.perigee.client.utils", "io.perigee.logging..",
-        "io.perigee.client.trace.hook", "io.perigee.client.internal.opentracing",
-        "io.perigee.client.hook", "io.perigee.client.impl..", "io.perigee.client.internal.hook",
-        "io.perigee.client.internal.consumer..", "io.perigee.client.internal.message..",
-        "io.perigee.client.internal.producer..")
+        "io.perigee.client.trace.hook", "io.perigee.client.hook", "io.perigee.client.impl..",
+        "io.perigee.client.internal.classic..")
         .or(topLevelNames("io.perigee.client.", Set.of(
             "ClientConfig", "MQAdmin", "QueryResult", "Validators")))
         .as("RocketMQ-shaped classes");
 
     /** The machinery of the low-latency client, which only {@code PerigeeClient} creates. */
-    static final DescribedPredicate<JavaClass> CLIENT_LAYERS = resideInAnyPackage(
-        "io.perigee.client.internal.session..", "io.perigee.client.internal.publish..",
-        "io.perigee.client.internal.service", "io.perigee.client.internal.relay",
-        "io.perigee.client.internal.subscribe..", "io.perigee.client.internal.admin..",
-        "io.perigee.client.internal.request", "io.perigee.client.internal.transaction")
+    static final DescribedPredicate<JavaClass> CLIENT_LAYERS =
+        resideInAnyPackage("io.perigee.client.internal.lowlatency..")
         .as("layers of the client");
 
     /** Superclasses that hold methods of the API. A program built against 0.2 may name {@code MQAdminMethods}. */
@@ -50,29 +45,32 @@ final class ProductionCode
 
     /** Internal types of the client that other modules may use. */
     static final DescribedPredicate<JavaClass> CLIENT_SHARED = topLevelNames("io.perigee.client.internal.", Set.of(
-        "NameServerAddresses", "Names", "TagFilter", "BodyCompression", "testing.ClientObserver",
-        "testing.SimulatedProcess", "testing.SimulatorThread", "thread.ClientRuntime", "reply.Replies",
-        "producer.RecallHandle", "service.ArchiveReplay", "service.Replay", "service.ServiceSetup",
-        "relay.OriginMark", "relay.Relay", "relay.RelayFault", "relay.RelaySetup", "relay.RelayStatus", "relay.Reset"))
+        "classic.producer.RecallHandle", "lowlatency.relay.OriginMark", "lowlatency.relay.Relay",
+        "lowlatency.relay.RelayFault", "lowlatency.relay.RelaySetup", "lowlatency.relay.RelayStatus",
+        "lowlatency.relay.Reset", "lowlatency.service.ArchiveReplay", "lowlatency.service.Replay",
+        "lowlatency.service.ServiceSetup", "shared.BodyCompression", "shared.NameServerAddresses", "shared.Names",
+        "shared.TagFilter", "shared.reply.Replies", "shared.testing.ClientObserver",
+        "shared.testing.SimulatedProcess", "shared.testing.SimulatorThread", "shared.thread.ClientRuntime"))
         .as("shared types of the client");
 
     /** Further ones for the gateway: the client's calls, send queue, pull stream and message formats. */
     static final DescribedPredicate<JavaClass> CLIENT_FOR_GATEWAY = topLevelNames("io.perigee.client.internal.", Set.of(
-        "AccessRefusals", "KeyRoute", "Namespace", "TopicFilter", "TopicRoutes", "TransactionSession",
-        "admin.AccessCalls", "admin.FailoverCalls", "admin.GroupCalls", "admin.QueueCalls", "admin.TopicCalls",
-        "admin.ClientCalls", "admin.TransactionCalls",
-        "session.Call", "session.Deadline", "session.RequestProxy", "session.Result",
-        "session.Sessions", "producer.HalfMessage", "producer.MessageAttributes",
-        "producer.SendQueue", "publish.BrokerPublisher", "reply.ReplyInbox",
-        "subscribe.delivery.QueueRead", "subscribe.delivery.QueueReads"))
+        "classic.producer.HalfMessage", "classic.producer.MessageAttributes", "classic.producer.SendQueue",
+        "lowlatency.admin.AccessCalls", "lowlatency.admin.ClientCalls", "lowlatency.admin.FailoverCalls",
+        "lowlatency.admin.GroupCalls", "lowlatency.admin.QueueCalls", "lowlatency.admin.TopicCalls",
+        "lowlatency.admin.TransactionCalls", "lowlatency.publish.BrokerPublisher", "lowlatency.session.Call",
+        "lowlatency.session.Deadline", "lowlatency.session.RequestProxy", "lowlatency.session.Result",
+        "lowlatency.session.Sessions", "lowlatency.subscribe.delivery.QueueRead",
+        "lowlatency.subscribe.delivery.QueueReads", "shared.AccessRefusals", "shared.KeyRoute", "shared.Namespace",
+        "shared.TopicFilter", "shared.TopicRoutes", "shared.TransactionSession", "shared.reply.ReplyInbox"))
         .as("types of the client for the gateway");
 
     /** The layer between the journal and real files; a client's stored offsets, mapped window and host's devices. */
     static final DescribedPredicate<JavaClass> FILE_ACCESS = topLevelNames("io.perigee.journal.storage.",
         Set.of("FileStorageIo", "MappedStorageFile", "StorageErrors"))
-        .or(topLevelNames("io.perigee.client.internal.consumer.", Set.of("LocalOffsets")))
-        .or(topLevelNames("io.perigee.client.internal.message.", Set.of("HostAddress")))
-        .or(topLevelNames("io.perigee.client.internal.subscribe.delivery.", Set.of("FileWindowMapper")))
+        .or(topLevelNames("io.perigee.client.internal.classic.consumer.", Set.of("LocalOffsets")))
+        .or(topLevelNames("io.perigee.client.internal.classic.message.", Set.of("HostAddress")))
+        .or(topLevelNames("io.perigee.client.internal.lowlatency.subscribe.delivery.", Set.of("FileWindowMapper")))
         .as("file access");
 
     /**
@@ -89,36 +87,36 @@ final class ProductionCode
      * </ul>
      */
     static final Set<String> THREADED_CLIENT = Set.of(
-        "io.perigee.client.internal.thread.ClientRuntime",
-        "io.perigee.client.internal.thread.SystemRuntime",
-        "io.perigee.client.internal.consumer.MessageReturn",
-        "io.perigee.client.internal.testing.SimulatorThread",
-        "io.perigee.client.internal.thread.ClientThreads",
-        "io.perigee.client.internal.thread.IoThreads",
-        "io.perigee.client.internal.thread.MonitorThread",
-        "io.perigee.client.internal.ClientMonitor",
-        "io.perigee.client.internal.thread.AdminAgent",
-        "io.perigee.client.internal.thread.SharedRunner",
-        "io.perigee.client.internal.thread.SharedTable",
-        "io.perigee.client.internal.thread.SharedTransport",
-        "io.perigee.client.internal.thread.TaskThreads",
-        "io.perigee.client.internal.thread.Workers",
-        "io.perigee.client.internal.consumer.dispatch.ConsumeThreads",
+        "io.perigee.client.internal.shared.thread.ClientRuntime",
+        "io.perigee.client.internal.shared.thread.SystemRuntime",
+        "io.perigee.client.internal.classic.consumer.MessageReturn",
+        "io.perigee.client.internal.shared.testing.SimulatorThread",
+        "io.perigee.client.internal.shared.thread.ClientThreads",
+        "io.perigee.client.internal.shared.thread.IoThreads",
+        "io.perigee.client.internal.shared.thread.MonitorThread",
+        "io.perigee.client.internal.shared.ClientMonitor",
+        "io.perigee.client.internal.shared.thread.AdminAgent",
+        "io.perigee.client.internal.shared.thread.SharedRunner",
+        "io.perigee.client.internal.shared.thread.SharedTable",
+        "io.perigee.client.internal.shared.thread.SharedTransport",
+        "io.perigee.client.internal.shared.thread.TaskThreads",
+        "io.perigee.client.internal.shared.thread.Workers",
+        "io.perigee.client.internal.classic.consumer.dispatch.ConsumeThreads",
         "io.perigee.client.consumer.DefaultLitePullConsumer",
         "io.perigee.client.consumer.DefaultMQPullConsumer",
         "io.perigee.client.consumer.DefaultMQPushConsumer",
-        "io.perigee.client.internal.consumer.dispatch.OrderlyDispatcher",
-        "io.perigee.client.internal.consumer.dispatch.PollDispatcher",
-        "io.perigee.client.internal.consumer.QueueChangeMonitor",
-        "io.perigee.client.internal.consumer.dispatch.QueueWindow",
-        "io.perigee.client.internal.consumer.RunningConsumer",
-        "io.perigee.client.internal.producer.ClientInstance",
+        "io.perigee.client.internal.classic.consumer.dispatch.OrderlyDispatcher",
+        "io.perigee.client.internal.classic.consumer.dispatch.PollDispatcher",
+        "io.perigee.client.internal.classic.consumer.QueueChangeMonitor",
+        "io.perigee.client.internal.classic.consumer.dispatch.QueueWindow",
+        "io.perigee.client.internal.classic.consumer.RunningConsumer",
+        "io.perigee.client.internal.classic.producer.ClientInstance",
         "io.perigee.client.producer.DefaultMQProducer",
-        "io.perigee.client.internal.producer.InFlightLimit",
-        "io.perigee.client.internal.producer.PendingRequest",
-        "io.perigee.client.internal.producer.ReplyAgent",
-        "io.perigee.client.internal.producer.SendOperation",
-        "io.perigee.client.internal.producer.TopicRoute",
+        "io.perigee.client.internal.classic.producer.InFlightLimit",
+        "io.perigee.client.internal.classic.producer.PendingRequest",
+        "io.perigee.client.internal.classic.producer.ReplyAgent",
+        "io.perigee.client.internal.classic.producer.SendOperation",
+        "io.perigee.client.internal.classic.producer.TopicRoute",
         "io.perigee.client.producer.TransactionMQProducer",
         "io.perigee.common.message.MessageClientIDSetter");
 

@@ -4,12 +4,12 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.QueueOffsets;
 import io.perigee.client.Validators;
 import io.perigee.client.exception.MQClientException;
-import io.perigee.client.internal.consumer.ConsumerWatches;
-import io.perigee.client.internal.consumer.QueueChangeMonitor;
-import io.perigee.client.internal.consumer.RunningConsumer;
-import io.perigee.client.internal.consumer.SubscriptionExpression;
-import io.perigee.client.internal.consumer.dispatch.PollDispatcher;
-import io.perigee.client.internal.consumer.dispatch.QueueWindow;
+import io.perigee.client.internal.classic.consumer.ConsumerWatches;
+import io.perigee.client.internal.classic.consumer.QueueChangeMonitor;
+import io.perigee.client.internal.classic.consumer.RunningConsumer;
+import io.perigee.client.internal.classic.consumer.SubscriptionExpression;
+import io.perigee.client.internal.classic.consumer.dispatch.PollDispatcher;
+import io.perigee.client.internal.classic.consumer.dispatch.QueueWindow;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 

@@ -1,7 +1,7 @@
 package io.perigee.client.consumer;
 
 import io.perigee.client.exception.MQClientException;
-import io.perigee.client.internal.consumer.ConsumerOptions;
+import io.perigee.client.internal.classic.consumer.ConsumerOptions;
 
 /**
  * Settings of a lite pull consumer, with RocketMQ's names and defaults.

@@ -5,10 +5,10 @@ import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
 import io.perigee.client.consumer.listener.StepListener;
 import io.perigee.client.exception.MQClientException;
-import io.perigee.client.internal.consumer.ConsumerOptions;
+import io.perigee.client.internal.classic.consumer.ConsumerOptions;
 import io.perigee.transport.thread.PlacementSettings;
 
-import static io.perigee.client.internal.consumer.ConsumerOptions.NO_LIMIT;
+import static io.perigee.client.internal.classic.consumer.ConsumerOptions.NO_LIMIT;
 
 /**
  * The settings of a push consumer, with RocketMQ's names and defaults. Changing them after the consumer has started has

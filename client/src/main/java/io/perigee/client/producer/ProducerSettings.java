@@ -5,9 +5,9 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.Validators;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQClientException;
-import io.perigee.client.internal.producer.ClientInstance;
-import io.perigee.client.internal.thread.ClientRuntime;
-import io.perigee.client.internal.thread.SharedTransport;
+import io.perigee.client.internal.classic.producer.ClientInstance;
+import io.perigee.client.internal.shared.thread.ClientRuntime;
+import io.perigee.client.internal.shared.thread.SharedTransport;
 import io.perigee.common.compression.CompressionType;
 import io.perigee.transport.thread.PlacementSettings;
 

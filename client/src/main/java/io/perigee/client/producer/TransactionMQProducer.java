@@ -1,7 +1,7 @@
 package io.perigee.client.producer;
 
 import io.perigee.client.exception.MQClientException;
-import io.perigee.client.internal.producer.TransactionSender;
+import io.perigee.client.internal.classic.producer.TransactionSender;
 import io.perigee.common.message.Message;
 
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.perigee.common.message;
 
-import io.perigee.client.internal.message.CommonProperty;
-import io.perigee.client.internal.message.CompactProperties;
+import io.perigee.client.internal.classic.message.CommonProperty;
+import io.perigee.client.internal.classic.message.CompactProperties;
 
 import java.io.Serializable;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.perigee.common.message;
 
 import io.perigee.client.annotation.Internal;
-import io.perigee.client.internal.message.CompactProperties;
+import io.perigee.client.internal.classic.message.CompactProperties;
 
 import java.util.Map;
 

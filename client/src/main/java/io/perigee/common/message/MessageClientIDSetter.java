@@ -1,8 +1,8 @@
 package io.perigee.common.message;
 
-import io.perigee.client.internal.message.CommonProperty;
-import io.perigee.client.internal.message.HostAddress;
-import io.perigee.client.internal.thread.ClientRuntime;
+import io.perigee.client.internal.classic.message.CommonProperty;
+import io.perigee.client.internal.classic.message.HostAddress;
+import io.perigee.client.internal.shared.thread.ClientRuntime;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.perigee.remoting.protocol;
 
-import io.perigee.client.internal.AccessRefusals;
+import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.protocol.ErrorCode;
 
 /**

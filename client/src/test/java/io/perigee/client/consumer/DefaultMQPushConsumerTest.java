@@ -3,7 +3,7 @@ package io.perigee.client.consumer;
 import io.perigee.client.consumer.listener.ConsumeConcurrentlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.exception.MQClientException;
-import io.perigee.client.internal.consumer.SubscriptionExpression;
+import io.perigee.client.internal.classic.consumer.SubscriptionExpression;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.remoting.protocol.heartbeat.MessageModel;
 import org.junit.jupiter.api.Test;

@@ -3,9 +3,9 @@ package io.perigee.client.consumer;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.exception.MQClientException;
-import io.perigee.client.internal.consumer.RunningConsumer;
-import io.perigee.client.internal.consumer.dispatch.ConsumeThreads;
-import io.perigee.client.internal.thread.TaskThreads;
+import io.perigee.client.internal.classic.consumer.RunningConsumer;
+import io.perigee.client.internal.classic.consumer.dispatch.ConsumeThreads;
+import io.perigee.client.internal.shared.thread.TaskThreads;
 
 import java.util.logging.Level;
 import java.util.logging.Logger;

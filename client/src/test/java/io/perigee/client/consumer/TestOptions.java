@@ -1,7 +1,7 @@
 package io.perigee.client.consumer;
 
 import io.perigee.client.MQAdmin;
-import io.perigee.client.internal.consumer.ConsumerOptions;
+import io.perigee.client.internal.classic.consumer.ConsumerOptions;
 
 /**
  * Gives tests of the machinery the options of a consumer.

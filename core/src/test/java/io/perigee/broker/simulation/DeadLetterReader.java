@@ -5,7 +5,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.TopicRoutes;
+import io.perigee.client.internal.shared.TopicRoutes;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.SimulatedNetwork;

@@ -6,7 +6,7 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.subscribe.PolledSubscriber;
+import io.perigee.client.internal.lowlatency.subscribe.PolledSubscriber;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ConnectReplyDecoder;

@@ -5,7 +5,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.history.LogComparison;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.subscribe.PolledSubscriber;
+import io.perigee.client.internal.lowlatency.subscribe.PolledSubscriber;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.SimulatedStorageIo;

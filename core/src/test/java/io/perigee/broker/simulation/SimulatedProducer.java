@@ -8,7 +8,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
-import io.perigee.client.internal.producer.SteppedProducer;
+import io.perigee.client.internal.classic.producer.SteppedProducer;
 import io.perigee.client.producer.SendResult;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageAccessor;

@@ -1,6 +1,6 @@
 package io.perigee.broker.simulation;
 
-import io.perigee.client.internal.WindowMapper;
+import io.perigee.client.internal.shared.WindowMapper;
 import io.perigee.journal.record.WindowLayout;
 import io.perigee.journal.storage.SimulatedNode;
 import io.perigee.journal.storage.SimulatedStorageIo;

@@ -4,7 +4,7 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.consumer.AllocateMessageQueueStrategy;
 import io.perigee.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import io.perigee.client.consumer.rebalance.AllocateMessageQueueAveragelyByCircle;
-import io.perigee.client.internal.Names;
+import io.perigee.client.internal.shared.Names;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.client.Member;

@@ -1,7 +1,7 @@
 package io.perigee.gateway.admin;
 
 import io.perigee.client.Admin;
-import io.perigee.client.internal.Names;
+import io.perigee.client.internal.shared.Names;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.consume.Consuming;
 import io.perigee.gateway.consume.Requests;

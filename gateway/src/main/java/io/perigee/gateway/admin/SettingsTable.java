@@ -9,7 +9,7 @@ import io.perigee.client.Publisher;
 import io.perigee.client.QueueOffsets;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.session.Deadline;
+import io.perigee.client.internal.lowlatency.session.Deadline;
 import io.perigee.gateway.remoting.Json;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;

@@ -4,7 +4,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
-import io.perigee.client.internal.Names;
+import io.perigee.client.internal.shared.Names;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;

@@ -2,7 +2,7 @@ package io.perigee.gateway.cluster;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
-import io.perigee.client.internal.session.Sessions;
+import io.perigee.client.internal.lowlatency.session.Sessions;
 import io.perigee.gateway.loop.Duty;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.protocol.ErrorCode;

@@ -1,7 +1,7 @@
 package io.perigee.gateway.consume;
 
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.Names;
+import io.perigee.client.internal.shared.Names;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Refusals;

@@ -1,7 +1,7 @@
 package io.perigee.gateway.consume;
 
 import io.perigee.client.MessageLocation;
-import io.perigee.client.internal.Names;
+import io.perigee.client.internal.shared.Names;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.message.StoredFormat;

@@ -1,6 +1,6 @@
 package io.perigee.gateway.pop;
 
-import io.perigee.client.internal.Names;
+import io.perigee.client.internal.shared.Names;
 import io.perigee.gateway.consume.Requests;
 import io.perigee.gateway.remoting.JsonObject;
 import io.perigee.gateway.remoting.Refusal;

@@ -4,7 +4,7 @@ import io.perigee.client.MessageBatch;
 import io.perigee.client.MessageLocation;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
-import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.client.internal.lowlatency.publish.BrokerPublisher;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;

@@ -2,8 +2,8 @@ package io.perigee.gateway.produce;
 
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
-import io.perigee.client.internal.producer.RecallHandle;
-import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.client.internal.classic.producer.RecallHandle;
+import io.perigee.client.internal.lowlatency.publish.BrokerPublisher;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.remoting.Command;

@@ -1,6 +1,6 @@
 package io.perigee.gateway.produce;
 
-import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.client.internal.lowlatency.publish.BrokerPublisher;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.cluster.Broker;

@@ -2,9 +2,9 @@ package io.perigee.gateway.produce;
 
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
-import io.perigee.client.internal.Names;
-import io.perigee.client.internal.producer.RecallHandle;
-import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.client.internal.classic.producer.RecallHandle;
+import io.perigee.client.internal.lowlatency.publish.BrokerPublisher;
+import io.perigee.client.internal.shared.Names;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.message.BrokerProperties;
 import io.perigee.gateway.remoting.Command;

@@ -1,7 +1,7 @@
 package io.perigee.gateway.produce;
 
 import io.perigee.client.BrokerInfo;
-import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.client.internal.lowlatency.publish.BrokerPublisher;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;

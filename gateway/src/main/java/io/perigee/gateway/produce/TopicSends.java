@@ -2,8 +2,8 @@ package io.perigee.gateway.produce;
 
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
-import io.perigee.client.internal.producer.SendQueue;
-import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.client.internal.classic.producer.SendQueue;
+import io.perigee.client.internal.lowlatency.publish.BrokerPublisher;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.message.IncomingMessage;

@@ -1,7 +1,7 @@
 package io.perigee.gateway.request;
 
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.AccessRefusals;
+import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.protocol.ErrorCode;

@@ -1,8 +1,8 @@
 package io.perigee.gateway.session;
 
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.admin.FailoverCalls;
-import io.perigee.client.internal.session.Call;
+import io.perigee.client.internal.lowlatency.admin.FailoverCalls;
+import io.perigee.client.internal.lowlatency.session.Call;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.concurrent.CompletableFuture;

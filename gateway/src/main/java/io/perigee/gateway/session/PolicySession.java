@@ -1,9 +1,9 @@
 package io.perigee.gateway.session;
 
 import io.perigee.client.ClientContext;
-import io.perigee.client.internal.admin.AccessCalls;
-import io.perigee.client.internal.admin.FailoverCalls;
-import io.perigee.client.internal.session.Call;
+import io.perigee.client.internal.lowlatency.admin.AccessCalls;
+import io.perigee.client.internal.lowlatency.admin.FailoverCalls;
+import io.perigee.client.internal.lowlatency.session.Call;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.protocol.access.SecurityMode;

@@ -3,7 +3,7 @@ package io.perigee.gateway.session;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.subscribe.delivery.QueueReads;
+import io.perigee.client.internal.lowlatency.subscribe.delivery.QueueReads;
 import io.perigee.transport.session.BrokerSession;
 
 import java.util.ArrayDeque;

@@ -2,7 +2,7 @@ package io.perigee.gateway.session;
 
 import io.perigee.client.PerigeeException;
 import io.perigee.client.StoredMessage;
-import io.perigee.client.internal.subscribe.delivery.QueueRead;
+import io.perigee.client.internal.lowlatency.subscribe.delivery.QueueRead;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 

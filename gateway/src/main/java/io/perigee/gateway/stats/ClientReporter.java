@@ -1,7 +1,7 @@
 package io.perigee.gateway.stats;
 
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.admin.ClientCalls;
+import io.perigee.client.internal.lowlatency.admin.ClientCalls;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;

@@ -4,7 +4,7 @@ import io.perigee.client.AckHandler;
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
-import io.perigee.client.internal.producer.RecallHandle;
+import io.perigee.client.internal.classic.producer.RecallHandle;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.message.TargetQueues;
 import io.perigee.server.terminal.CommandException;

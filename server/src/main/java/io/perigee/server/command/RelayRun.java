@@ -1,9 +1,9 @@
 package io.perigee.server.command;
 
 import io.perigee.client.Bookmark;
-import io.perigee.client.internal.relay.Relay;
-import io.perigee.client.internal.relay.RelayFault;
-import io.perigee.client.internal.relay.RelayStatus;
+import io.perigee.client.internal.lowlatency.relay.Relay;
+import io.perigee.client.internal.lowlatency.relay.RelayFault;
+import io.perigee.client.internal.lowlatency.relay.RelayStatus;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.Terminal;

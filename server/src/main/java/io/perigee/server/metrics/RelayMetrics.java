@@ -1,6 +1,6 @@
 package io.perigee.server.metrics;
 
-import io.perigee.client.internal.relay.RelayStatus;
+import io.perigee.client.internal.lowlatency.relay.RelayStatus;
 
 import java.util.concurrent.TimeUnit;
 

@@ -7,7 +7,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.message.MessageReader;
+import io.perigee.client.internal.classic.message.MessageReader;
 import io.perigee.common.message.MessageExt;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;

@@ -5,7 +5,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.consumer.LitePullConsumer;
 import io.perigee.client.consumer.MQPullConsumer;
 import io.perigee.client.consumer.MQPushConsumer;
-import io.perigee.client.internal.testing.ClientObserver;
+import io.perigee.client.internal.shared.testing.ClientObserver;
 import io.perigee.client.producer.MQProducer;
 
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.perigee.testkit;
 
 import io.perigee.client.ClientContext;
-import io.perigee.client.internal.testing.SimulatedProcess;
+import io.perigee.client.internal.shared.testing.SimulatedProcess;
 import io.perigee.sim.SimulatedActor;
 import io.perigee.sim.SimulatedClock;
 import io.perigee.sim.SimulatedHost;

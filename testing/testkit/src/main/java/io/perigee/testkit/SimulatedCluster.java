@@ -2,7 +2,7 @@ package io.perigee.testkit;
 
 import io.perigee.client.MQAdmin;
 import io.perigee.client.PerigeeClient;
-import io.perigee.client.internal.thread.ClientRuntime;
+import io.perigee.client.internal.shared.thread.ClientRuntime;
 import io.perigee.protocol.access.Policy;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 

@@ -1,7 +1,7 @@
 package io.perigee.testkit;
 
 import io.perigee.client.ClientContext;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.shared.testing.SimulatorThread;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.function.Executable;
 

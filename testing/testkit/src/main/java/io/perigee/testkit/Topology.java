@@ -3,7 +3,7 @@ package io.perigee.testkit;
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
-import io.perigee.client.internal.testing.ClientObserver;
+import io.perigee.client.internal.shared.testing.ClientObserver;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Principal;
 import io.perigee.sim.NetworkSettings;

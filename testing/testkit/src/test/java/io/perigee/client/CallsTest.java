@@ -1,14 +1,14 @@
 package io.perigee.client;
 
-import io.perigee.client.internal.admin.CallSession;
-import io.perigee.client.internal.admin.QueueCalls;
-import io.perigee.client.internal.admin.TopicCalls;
-import io.perigee.client.internal.session.BoundCalls;
-import io.perigee.client.internal.session.Call;
-import io.perigee.client.internal.session.Calls;
-import io.perigee.client.internal.session.Connection;
-import io.perigee.client.internal.session.PendingCall;
-import io.perigee.client.internal.session.Retry;
+import io.perigee.client.internal.lowlatency.admin.CallSession;
+import io.perigee.client.internal.lowlatency.admin.QueueCalls;
+import io.perigee.client.internal.lowlatency.admin.TopicCalls;
+import io.perigee.client.internal.lowlatency.session.BoundCalls;
+import io.perigee.client.internal.lowlatency.session.Call;
+import io.perigee.client.internal.lowlatency.session.Calls;
+import io.perigee.client.internal.lowlatency.session.Connection;
+import io.perigee.client.internal.lowlatency.session.PendingCall;
+import io.perigee.client.internal.lowlatency.session.Retry;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageQueryReplyEncoder;
 import org.junit.jupiter.api.Test;

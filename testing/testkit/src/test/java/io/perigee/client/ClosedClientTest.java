@@ -1,6 +1,6 @@
 package io.perigee.client;
 
-import io.perigee.client.internal.BorrowedTransport;
+import io.perigee.client.internal.shared.BorrowedTransport;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;

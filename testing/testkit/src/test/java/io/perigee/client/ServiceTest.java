@@ -4,7 +4,7 @@ import com.sun.management.ThreadMXBean;
 import io.perigee.broker.ServiceMonitor;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.ServiceInstance.Role;
-import io.perigee.client.internal.session.RequestProxy;
+import io.perigee.client.internal.lowlatency.session.RequestProxy;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;

@@ -1,7 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.client.internal.subscribe.PolledSubscriber;
+import io.perigee.client.internal.lowlatency.subscribe.PolledSubscriber;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.SimulatedStorageIo;

@@ -1,6 +1,6 @@
 package io.perigee.client.producer.selector;
 
-import io.perigee.client.internal.KeyRoute;
+import io.perigee.client.internal.shared.KeyRoute;
 import io.perigee.client.producer.MessageQueueSelector;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;

@@ -1,6 +1,6 @@
 package io.perigee.client.producer.selector;
 
-import io.perigee.client.internal.thread.ClientRuntime;
+import io.perigee.client.internal.shared.thread.ClientRuntime;
 import io.perigee.client.producer.MessageQueueSelector;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;

@@ -4,7 +4,7 @@ import io.opentracing.Tracer;
 import io.opentracing.tag.Tags;
 import io.perigee.client.hook.ConsumeMessageContext;
 import io.perigee.client.hook.ConsumeMessageHook;
-import io.perigee.client.internal.opentracing.MessageSpans;
+import io.perigee.client.internal.classic.opentracing.MessageSpans;
 import io.perigee.common.message.MessageExt;
 
 /** Reports a span {@code From_TOPIC} for each message of a listener's call, as a child of the span of its send. */

@@ -5,7 +5,7 @@ import io.opentracing.Tracer;
 import io.opentracing.tag.Tags;
 import io.perigee.client.hook.EndTransactionContext;
 import io.perigee.client.hook.EndTransactionHook;
-import io.perigee.client.internal.opentracing.MessageSpans;
+import io.perigee.client.internal.classic.opentracing.MessageSpans;
 import io.perigee.common.message.MessageType;
 
 /** Reports a span {@code EndTransaction} for each decision about a transaction, as a child of the span of its send. */

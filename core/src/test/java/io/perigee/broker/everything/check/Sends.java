@@ -1,6 +1,6 @@
 package io.perigee.broker.everything.check;
 
-import io.perigee.client.internal.BodyCompression;
+import io.perigee.client.internal.shared.BodyCompression;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;

@@ -6,9 +6,9 @@ import io.perigee.broker.everything.check.Sent;
 import io.perigee.broker.everything.check.Verdict;
 import io.perigee.broker.everything.world.World;
 import io.perigee.client.Bookmark;
-import io.perigee.client.internal.relay.BookmarkMessage;
-import io.perigee.client.internal.relay.OriginMark;
-import io.perigee.client.internal.relay.RelaySetup;
+import io.perigee.client.internal.lowlatency.relay.BookmarkMessage;
+import io.perigee.client.internal.lowlatency.relay.OriginMark;
+import io.perigee.client.internal.lowlatency.relay.RelaySetup;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordView;
 

@@ -5,11 +5,11 @@ import io.perigee.broker.everything.check.Sent;
 import io.perigee.broker.everything.check.Verdict;
 import io.perigee.broker.everything.check.Violation;
 import io.perigee.broker.everything.world.World;
-import io.perigee.client.internal.relay.Relay;
-import io.perigee.client.internal.relay.RelayFault;
-import io.perigee.client.internal.relay.RelaySetup;
-import io.perigee.client.internal.relay.RelayStatus;
-import io.perigee.client.internal.relay.Reset;
+import io.perigee.client.internal.lowlatency.relay.Relay;
+import io.perigee.client.internal.lowlatency.relay.RelayFault;
+import io.perigee.client.internal.lowlatency.relay.RelaySetup;
+import io.perigee.client.internal.lowlatency.relay.RelayStatus;
+import io.perigee.client.internal.lowlatency.relay.Reset;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.List;

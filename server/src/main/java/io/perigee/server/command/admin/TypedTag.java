@@ -1,6 +1,6 @@
 package io.perigee.server.command.admin;
 
-import io.perigee.client.internal.TagFilter;
+import io.perigee.client.internal.shared.TagFilter;
 
 import java.util.Optional;
 

@@ -8,7 +8,7 @@ import io.perigee.client.QueueOffsets;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.TagFilter;
+import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;

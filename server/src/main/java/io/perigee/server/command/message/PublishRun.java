@@ -4,7 +4,7 @@ import io.perigee.client.AckHandler;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
-import io.perigee.client.internal.producer.RecallHandle;
+import io.perigee.client.internal.classic.producer.RecallHandle;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.OffsetMessageId;

@@ -2,7 +2,7 @@ package io.perigee.server.command.message;
 
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
-import io.perigee.client.internal.TagFilter;
+import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;

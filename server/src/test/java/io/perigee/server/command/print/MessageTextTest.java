@@ -1,6 +1,6 @@
 package io.perigee.server.command.print;
 
-import io.perigee.client.internal.BodyCompression;
+import io.perigee.client.internal.shared.BodyCompression;
 import io.perigee.common.compression.CompressionType;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.PropertiesCodec;

@@ -2,10 +2,10 @@ package io.perigee.client.consumer;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
-import io.perigee.client.internal.consumer.RunningConsumer;
-import io.perigee.client.internal.consumer.dispatch.CachedMessage;
-import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
-import io.perigee.client.internal.consumer.dispatch.QueueWindow;
+import io.perigee.client.internal.classic.consumer.RunningConsumer;
+import io.perigee.client.internal.classic.consumer.dispatch.CachedMessage;
+import io.perigee.client.internal.classic.consumer.dispatch.MessageDispatcher;
+import io.perigee.client.internal.classic.consumer.dispatch.QueueWindow;
 import io.perigee.testkit.PerigeeSimulation;
 import io.perigee.testkit.SimulatedCluster;
 

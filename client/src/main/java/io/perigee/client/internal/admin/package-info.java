@@ -1,4 +1,0 @@
-/**
- * How an admin works.
- */
-package io.perigee.client.internal.admin;

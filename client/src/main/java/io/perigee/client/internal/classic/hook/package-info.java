@@ -1,0 +1,4 @@
+/**
+ * Runs hooks, and writes the message trace.
+ */
+package io.perigee.client.internal.classic.hook;

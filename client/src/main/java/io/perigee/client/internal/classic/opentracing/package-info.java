@@ -1,0 +1,4 @@
+/**
+ * The spans of the hooks for OpenTracing.
+ */
+package io.perigee.client.internal.classic.opentracing;

@@ -1,4 +1,0 @@
-/**
- * The cached messages of a queue, and their way to a listener or a poll.
- */
-package io.perigee.client.internal.consumer.dispatch;

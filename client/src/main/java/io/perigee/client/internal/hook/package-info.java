@@ -1,4 +1,0 @@
-/**
- * Runs hooks, and writes the message trace.
- */
-package io.perigee.client.internal.hook;

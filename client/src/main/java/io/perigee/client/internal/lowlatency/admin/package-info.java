@@ -1,0 +1,4 @@
+/**
+ * How an admin works.
+ */
+package io.perigee.client.internal.lowlatency.admin;

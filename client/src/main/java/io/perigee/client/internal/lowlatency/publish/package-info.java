@@ -1,0 +1,4 @@
+/**
+ * How a publisher works.
+ */
+package io.perigee.client.internal.lowlatency.publish;

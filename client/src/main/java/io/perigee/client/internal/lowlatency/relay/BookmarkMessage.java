@@ -1,0 +1,154 @@
+package io.perigee.client.internal.lowlatency.relay;
+
+import io.perigee.client.Bookmark;
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Step;
+import io.perigee.journal.record.RecordView;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+/**
+ * The last message of each step of a relay, reusable. Its key is {@link #KEY}, its flag is "PGR" and the version, and
+ * its body is little-endian:
+ * <pre>
+ *    0  bookmark           28   all messages of the source up to here are copied
+ *   28  topicsHash         i32  {@link RelaySetup#topicsHash()}
+ *   32  instance           i64  random id of the writer; {@link #NO_INSTANCE} after a reset
+ *   40  storeTimeMs        i64  of the last copied message, at the source
+ *   48  completeMs         i64  the same, or the writer's time when it had read the whole log
+ *   56  valuesPosition     i64  last values from here up to the bookmark are still to be copied
+ *   64  lastTargetTopicId  i32  the highest id of the relay's topics at the target
+ *   68  target log ids     i64  each: those that the target has had, the newest last
+ * </pre>
+ */
+public final class BookmarkMessage
+{
+    static final String KEY = "bookmark";
+    static final long NO_INSTANCE = 0;
+    /** As the position of values: none is left to copy. */
+    static final long NO_VALUES = Long.MAX_VALUE;
+
+    private static final int FORMAT = 0x50475201;
+    private static final int MAX_LOG_IDS = 16;
+    private static final int TOPICS_HASH_OFFSET = 28;
+    private static final int INSTANCE_OFFSET = 32;
+    private static final int STORE_TIME_OFFSET = 40;
+    private static final int COMPLETE_OFFSET = 48;
+    private static final int VALUES_OFFSET = 56;
+    private static final int TARGET_TOPIC_OFFSET = 64;
+    private static final int LOG_IDS_OFFSET = 68;
+
+    long logId;
+    long term;
+    long position;
+    int lastTopicId;
+    int topicsHash;
+    long instance;
+    long storeTimeMs;
+    long completeMs;
+    long valuesPosition = NO_VALUES;
+    int lastTargetTopicId;
+
+    private final UnsafeBuffer body = new UnsafeBuffer(new byte[LOG_IDS_OFFSET + MAX_LOG_IDS * Long.BYTES]);
+    private final OutgoingMessage message =
+        new OutgoingMessage().userFlag(FORMAT).keys(new UnsafeBuffer(KEY.getBytes(US_ASCII)), 0, KEY.length());
+    private int length = LOG_IDS_OFFSET;
+
+    /** Safe for arbitrary messages: returns null for any other format. */
+    public static BookmarkMessage decode(final RecordView record)
+    {
+        final BookmarkMessage read = new BookmarkMessage();
+        final UnsafeBuffer body = read.body;
+        read.length = record.bodyLength();
+        if (FORMAT != record.userFlag() || read.length <= LOG_IDS_OFFSET || read.length > body.capacity() ||
+            0 != (read.length - LOG_IDS_OFFSET) % Long.BYTES)
+        {
+            return null;
+        }
+
+        body.putBytes(0, record.buffer(), record.bodyOffset(), read.length);
+        try
+        {
+            read.moveTo(Bookmark.decode(body, 0));
+        }
+        catch (final PerigeeException ignore)
+        {
+            return null;
+        }
+        read.topicsHash = body.getInt(TOPICS_HASH_OFFSET, LITTLE_ENDIAN);
+        read.instance = body.getLong(INSTANCE_OFFSET, LITTLE_ENDIAN);
+        read.storeTimeMs = body.getLong(STORE_TIME_OFFSET, LITTLE_ENDIAN);
+        read.completeMs = body.getLong(COMPLETE_OFFSET, LITTLE_ENDIAN);
+        read.valuesPosition = body.getLong(VALUES_OFFSET, LITTLE_ENDIAN);
+        read.lastTargetTopicId = body.getInt(TARGET_TOPIC_OFFSET, LITTLE_ENDIAN);
+        return read;
+    }
+
+    public Bookmark bookmark()
+    {
+        return new Bookmark(logId, term, position, lastTopicId);
+    }
+
+    /** Whether an operator's order has written it. */
+    public boolean isReset()
+    {
+        return NO_INSTANCE == instance;
+    }
+
+    void moveTo(final Bookmark bookmark)
+    {
+        logId = bookmark.logId();
+        term = bookmark.term();
+        position = bookmark.position();
+        lastTopicId = bookmark.lastTopicId();
+    }
+
+    /** The lowest position that a message after the bookmark can have. */
+    long nextPosition()
+    {
+        return 0 == term ? position : position + 1;
+    }
+
+    long[] targetLogIds()
+    {
+        return IntStream.range(0, (length - LOG_IDS_OFFSET) / Long.BYTES)
+            .mapToLong((i) -> body.getLong(LOG_IDS_OFFSET + i * Long.BYTES, LITTLE_ENDIAN)).toArray();
+    }
+
+    /** A promotion or a restore gives the target a new id, and its messages at the source still name an older one. */
+    void addTargetLogId(final long id)
+    {
+        final long[] ids = LongStream.concat(LongStream.of(targetLogIds()), LongStream.of(id)).distinct().toArray();
+        length = LOG_IDS_OFFSET;
+        for (int i = Math.max(0, ids.length - MAX_LOG_IDS); i < ids.length; i++)
+        {
+            body.putLong(length, ids[i], LITTLE_ENDIAN);
+            length += Long.BYTES;
+        }
+    }
+
+    /** The bytes that it adds to a step. */
+    int lengthInStep()
+    {
+        return Step.lengthOf(KEY.length() + length);
+    }
+
+    /** Valid until the next call. */
+    OutgoingMessage encode()
+    {
+        Bookmark.encode(body, 0, logId, term, position, lastTopicId);
+        body.putInt(TOPICS_HASH_OFFSET, topicsHash, LITTLE_ENDIAN);
+        body.putLong(INSTANCE_OFFSET, instance, LITTLE_ENDIAN);
+        body.putLong(STORE_TIME_OFFSET, storeTimeMs, LITTLE_ENDIAN);
+        body.putLong(COMPLETE_OFFSET, completeMs, LITTLE_ENDIAN);
+        body.putLong(VALUES_OFFSET, valuesPosition, LITTLE_ENDIAN);
+        body.putInt(TARGET_TOPIC_OFFSET, lastTargetTopicId, LITTLE_ENDIAN);
+        return message.body(body, 0, length);
+    }
+}

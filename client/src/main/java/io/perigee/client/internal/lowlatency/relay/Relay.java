@@ -1,0 +1,160 @@
+package io.perigee.client.internal.lowlatency.relay;
+
+import io.perigee.client.Bookmark;
+import io.perigee.protocol.ErrorCode;
+import org.agrona.CloseHelper;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/**
+ * An instance of a relay, which copies topics from one broker to another exactly once and in the order of the log.
+ * Belongs to one thread, and never waits.
+ * <ol>
+ * <li>A {@link Startup} reads the bookmark, which is a last value at the target, until no other instance advances it.
+ * <li>Without a bookmark, a {@link Placement} stores the first one, and another startup follows.
+ * <li>A {@link Tenure} reads the source from the bookmark on. It sends the copies in steps, each with the bookmark
+ *     after them.
+ * <li>Any failure ends the tenure, and the next startup follows after a pause. Only an operator's {@link Reset} moves
+ *     the bookmark in another way.
+ * </ol>
+ * Invariants:
+ * <ul>
+ * <li>The target has the copies of all messages up to its newest bookmark, and no others: a step is stored whole, and
+ *     lost whole.
+ * <li>A step is stored only directly after the bookmark that it continues, and in the term in which that was read. So
+ *     the target decides between instances, and a needless takeover costs refused steps only.
+ * </ul>
+ */
+public final class Relay implements AutoCloseable
+{
+    private static final long MIN_PAUSE_NS = MILLISECONDS.toNanos(10);
+    private static final long MAX_PAUSE_NS = SECONDS.toNanos(3);
+    private static final long REVIEW_NS = MILLISECONDS.toNanos(50);
+    /** A reset that has lost against a running instance was not stored, so it can be repeated. */
+    private static final int RESET_ATTEMPTS = 5;
+
+    private final RelayStatus status = new RelayStatus();
+    private final RelaySetup setup;
+    private final Reset reset;
+    private final long instance;
+    /** Null for a reset. */
+    private final SourceWatch watch;
+    /** Null during a pause, and at the end. */
+    private Phase phase;
+    private TargetState lastState;
+    private boolean sendsSingly;
+    private int failureCount;
+    private long pauseNs = MIN_PAUSE_NS;
+    private long resumeNs;
+    private long reviewNs;
+    private boolean isEnded;
+    private Bookmark resetBookmark;
+
+    /** @param reset null to copy; otherwise the instance stores that bookmark, and ends. */
+    public Relay(final RelaySetup setup, final Reset reset)
+    {
+        final long nowNs = setup.target().nanoClock().nanoTime();
+        this.setup = setup;
+        this.reset = reset;
+        instance = null == reset ? setup.target().random().nextLong(1, Long.MAX_VALUE) : BookmarkMessage.NO_INSTANCE;
+        watch = null == reset ? new SourceWatch(setup, status, nowNs) : null;
+        resumeNs = nowNs;
+        reviewNs = nowNs;
+    }
+
+    /** Returns how much was done; 0 if nothing. */
+    public int poll()
+    {
+        final long nowNs = setup.target().nanoClock().nanoTime();
+        if (!isEnded && nowNs - reviewNs >= 0)
+        {
+            review(nowNs);
+        }
+        if (null == phase && !isEnded && nowNs - resumeNs >= 0)
+        {
+            phase = new Startup(setup, status, reset, instance, lastState, nowNs);
+        }
+        final int workCount = null == phase ? 0 : phase.poll(nowNs);
+        if (null != phase && phase.isEnded())
+        {
+            phase.close();
+            phase = next(phase, nowNs);
+        }
+        return workCount;
+    }
+
+    public RelayStatus status()
+    {
+        return status;
+    }
+
+    /** Whether it is closed, or its reset has ended. A reset that has failed leaves a fault in the status. */
+    public boolean isEnded()
+    {
+        return isEnded;
+    }
+
+    /** The bookmark that a reset has stored; null until then. */
+    public Bookmark resetBookmark()
+    {
+        return resetBookmark;
+    }
+
+    /** Steps in flight may still be stored. The next instance finds that out. */
+    @Override
+    public void close()
+    {
+        isEnded = true;
+        CloseHelper.closeAll(phase, watch);
+        phase = null;
+    }
+
+    private void review(final long nowNs)
+    {
+        reviewNs = nowNs + REVIEW_NS;
+        RelayFault fault = null == phase ? null : phase.fault(nowNs);
+        if (null != watch)
+        {
+            watch.poll(nowNs);
+            if (null == fault && RelayStatus.Role.STANDBY == status.role() && phase instanceof Startup standby &&
+                null != standby.state().bookmark())
+            {
+                fault = watch.faultOfStandby(setup, standby.state().bookmark().logId);
+            }
+        }
+        status.onWaiting(fault);
+    }
+
+    /** Returns null if a startup follows, or nothing. */
+    private Phase next(final Phase ended, final long nowNs)
+    {
+        lastState = ended instanceof Startup startup ? startup.state() : lastState;
+        sendsSingly = ended instanceof Tenure tenure ? tenure.hasRefusedMessage() : sendsSingly;
+        if (null != ended.failure())
+        {
+            onFailure(ended.failure(), nowNs);
+        }
+        else if (ended instanceof Startup startup)
+        {
+            return null == reset && null != lastState.bookmark() ?
+                new Tenure(setup, status, startup, instance, sendsSingly, nowNs) :
+                new Placement(setup, status, startup, null == reset ? Reset.EARLIEST : reset, instance);
+        }
+        else if (null != reset)
+        {
+            resetBookmark = ((Placement)ended).place();
+            isEnded = true;
+        }
+        return null;
+    }
+
+    private void onFailure(final RelayFault failure, final long nowNs)
+    {
+        pauseNs = status.hasFailed() ? Math.min(2 * pauseNs, Math.min(MAX_PAUSE_NS, setup.takeoverNs())) : MIN_PAUSE_NS;
+        resumeNs = nowNs + pauseNs;
+        status.onFailure(failure);
+        // A reset with any other failure may be stored, and a second one would skip or repeat further messages.
+        isEnded = null != reset && (ErrorCode.CONDITION_FAILED != failure.code() || RESET_ATTEMPTS == ++failureCount);
+    }
+}

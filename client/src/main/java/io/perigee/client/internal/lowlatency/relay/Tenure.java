@@ -1,0 +1,229 @@
+package io.perigee.client.internal.lowlatency.relay;
+
+import io.perigee.client.Bookmark;
+import io.perigee.client.MessageHandler;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.StoredMessage;
+import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.lowlatency.subscribe.LogSubscriber;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
+import org.agrona.CloseHelper;
+import org.agrona.collections.Int2IntHashMap;
+
+import java.util.List;
+import java.util.stream.LongStream;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/**
+ * One attempt of an instance to copy, from a bookmark that it has read up to the first failure.
+ * <ol>
+ * <li>A subscriber in log order connects, which proves that the source's log continues the bookmark.
+ * <li>{@link OldValues} are copied, if some are left.
+ * <li>The log is copied. Without copies, a bookmark is stored three times in the takeover time.
+ * </ol>
+ * After a failure of the source, the messages before it are still stored.
+ */
+final class Tenure implements Phase, MessageHandler, SubscriptionListener
+{
+    private static final int POLL_LIMIT = 1024;
+    private static final int BEATS = 3;
+    private static final long SILENCE_NS = SECONDS.toNanos(10);
+
+    private final Int2IntHashMap topicIndexes = new Int2IntHashMap(-1);
+    private final RelaySetup setup;
+    private final RelayStatus status;
+    private final List<String> valueTopics;
+    private final BookmarkMessage bookmark;
+    private final LogSubscriber source;
+    private final CopySender sender;
+    private final OriginMark[] marks;
+    private OldValues oldValues;
+    private RelayFault sourceFailure;
+    private boolean hasRead;
+    private long beatNs;
+    private long answeredNs;
+
+    /** @param sendsSingly as in {@link CopySender}. */
+    Tenure(
+        final RelaySetup setup,
+        final RelayStatus status,
+        final Startup startup,
+        final long instance,
+        final boolean sendsSingly,
+        final long nowNs)
+    {
+        final TargetState target = startup.state();
+        this.setup = setup;
+        this.status = status;
+        valueTopics = startup.valueTopics();
+        bookmark = target.bookmark();
+        bookmark.instance = instance;
+        bookmark.addTargetLogId(target.logId());
+        marks = new OriginMark[setup.topics().size()];
+        beatNs = nowNs + setup.takeoverNs() / BEATS;
+        answeredNs = nowNs;
+        source = new LogSubscriber(setup.source(), setup.subscription().from(bookmark.bookmark()).listener(this));
+        sender = new CopySender(setup, status, target, target.end(), bookmark, sendsSingly);
+    }
+
+    @Override
+    public int poll(final long nowNs)
+    {
+        int workCount = sender.poll();
+        answeredNs = workCount > 0 || sender.isIdle() ? nowNs : answeredNs;
+        try
+        {
+            workCount += null == sourceFailure ? pollSource(nowNs) : 0;
+        }
+        catch (final PerigeeException ex)
+        {
+            sourceFailure = RelayFault.ofSubscriber(setup, ex, bookmark.storeTimeMs);
+        }
+        if (sender.isOpen() && sender.hasRoom())
+        {
+            sender.seal(false);
+            beatNs = nowNs + setup.takeoverNs() / BEATS;
+        }
+        return workCount;
+    }
+
+    @Override
+    public boolean isEnded()
+    {
+        return null != failure() && sender.isIdle() && !sender.isOpen();
+    }
+
+    @Override
+    public RelayFault failure()
+    {
+        return null != sender.failure() ? sender.failure() : sourceFailure;
+    }
+
+    boolean hasRefusedMessage()
+    {
+        return sender.hasRefusedMessage();
+    }
+
+    @Override
+    public RelayFault fault(final long nowNs)
+    {
+        if (null == sourceFailure && ErrorCode.OK != source.fault())
+        {
+            return RelayFault.atSource(setup, source.fault(), source.faultDetail());
+        }
+        if (nowNs - answeredNs > SILENCE_NS)
+        {
+            return RelayFault.atTarget(setup, ErrorCode.BROKER_UNREACHABLE, "copies have waited for more than 10 s");
+        }
+        if (source.isConnected() && 0 == source.confirmedTerm() && 0 == source.lagBytes())
+        {
+            return RelayFault.atSource(setup, ErrorCode.NOT_MASTER, "the relay has read all that this replica has")
+                .withFix("Start the master or leader, or let the relay reach it.");
+        }
+        return null == oldValues || null != sender.fault() ? sender.fault() : oldValues.fault(setup);
+    }
+
+    @Override
+    public void onConnected()
+    {
+        final Bookmark start = source.bookmark();
+        topicIndexes.clear();
+        for (int i = 0; i < marks.length; i++)
+        {
+            final RelaySetup.Topic topic = setup.topics().get(i);
+            final String origin = OriginMark.place(setup.sourceBroker(), start.logId(), topic.source());
+            final List<String> targets = LongStream.of(bookmark.targetLogIds())
+                .mapToObj((id) -> OriginMark.place(setup.targetBroker(), id, topic.target())).toList();
+            marks[i] = new OriginMark(origin, targets, setup.isArchive());
+            topicIndexes.put(source.topicId(topic.source()), i);
+        }
+        // The open step is sealed with these, and its position is valid in the log that has just accepted it.
+        bookmark.logId = start.logId();
+        bookmark.lastTopicId = start.lastTopicId();
+    }
+
+    @Override
+    public void onMessage(final RecordView message)
+    {
+        final int index = topicIndexes.get(message.topicId());
+        if (!hasRead)
+        {
+            hasRead = true;
+            status.onWaitingMessage(message.storeTimestampMs());
+        }
+        sender.add(index, message, marks[index]);
+        bookmark.position = message.position();
+        bookmark.term = message.term();
+        bookmark.storeTimeMs = message.storeTimestampMs();
+        bookmark.completeMs = bookmark.storeTimeMs;
+        if (sender.isFull())
+        {
+            source.stopPoll();
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(source, oldValues, sender);
+    }
+
+    private int pollSource(final long nowNs)
+    {
+        final boolean mayCopy = sender.hasRoom() && !sender.isOpen();
+        final boolean hasOldValues = BookmarkMessage.NO_VALUES != bookmark.valuesPosition;
+        final int count = source.poll(this, mayCopy && !hasOldValues ? POLL_LIMIT : 0);
+        if (!mayCopy || !source.isConnected())
+        {
+            return count;
+        }
+        if (hasOldValues)
+        {
+            return copyOldValues();
+        }
+        if ((nowNs - beatNs >= 0 || RelayStatus.Role.ACTIVE != status.role()) && !sender.isOpen() && sender.hasRoom())
+        {
+            beat(nowNs);
+        }
+        return count;
+    }
+
+    /** Store a bookmark without copies, which passes the records of other topics and keeps a standby waiting. */
+    private void beat(final long nowNs)
+    {
+        final boolean isCaughtUp = 0 == source.lagBytes();
+        // The end of a slave or follower may be old, and another instance may reach the leader.
+        if (isCaughtUp ? 0 != source.confirmedTerm() && (nowNs - beatNs >= 0 || sender.isIdle()) : nowNs - beatNs >= 0)
+        {
+            bookmark.moveTo(source.bookmark());
+            bookmark.completeMs = isCaughtUp ? setup.source().epochClock().time() : bookmark.completeMs;
+            beatNs = nowNs + setup.takeoverNs() / BEATS;
+            sender.seal(isCaughtUp);
+        }
+    }
+
+    private int copyOldValues()
+    {
+        if (null == oldValues && !valueTopics.isEmpty())
+        {
+            oldValues = new OldValues(setup, valueTopics, bookmark.valuesPosition, bookmark.nextPosition());
+        }
+        int count = 0;
+        while (count < POLL_LIMIT && !sender.isFull() && (null == oldValues || oldValues.poll()))
+        {
+            final StoredMessage value = null == oldValues ? null : oldValues.next();
+            if (null == value)
+            {
+                bookmark.valuesPosition = BookmarkMessage.NO_VALUES;
+                return count + 1;
+            }
+            final int index = topicIndexes.get(source.topicId(value.topic()));
+            sender.add(index, value.record(), marks[index]);
+            bookmark.valuesPosition = value.record().position() + 1;
+            count++;
+        }
+        return count;
+    }
+}

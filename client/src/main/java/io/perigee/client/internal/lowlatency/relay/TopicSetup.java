@@ -1,0 +1,122 @@
+package io.perigee.client.internal.lowlatency.relay;
+
+import io.perigee.client.Admin;
+import io.perigee.client.LastValueInfo;
+import io.perigee.client.TopicInfo;
+import io.perigee.client.internal.lowlatency.admin.QueueCalls;
+import io.perigee.client.internal.lowlatency.admin.TopicCalls;
+import io.perigee.client.internal.lowlatency.session.Call;
+import io.perigee.client.internal.lowlatency.session.Connection;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.LastValueBounds;
+import io.perigee.protocol.access.Right;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The calls that describe a relay's topics at the source, and create them at the target with the same queues and limits
+ * of last values. A topic that exists keeps its queues.
+ */
+final class TopicSetup
+{
+    private static final int BOOKMARK_LENGTH = 256;
+
+    /** The topics at the source that keep last values. */
+    final List<String> valueTopics = new ArrayList<>();
+    /** A topic at the target that has had messages; null if there is none. */
+    String usedTopic;
+
+    private final List<Wanted> wanted = new ArrayList<>();
+    private final RelaySetup setup;
+
+    private record Wanted(String name, int queueCount, int maxKeys, int maxLengthBytes)
+    {
+    }
+
+    private TopicSetup(final RelaySetup setup)
+    {
+        this.setup = setup;
+    }
+
+    static Call<TopicSetup> describeSource(final RelaySetup setup, final Connection source)
+    {
+        final TopicSetup topics = new TopicSetup(setup);
+        return topics.inTurn(setup.topics().iterator(), (topic) -> topics.describe(topic, source));
+    }
+
+    Call<TopicSetup> createAtTarget(final Connection target)
+    {
+        usedTopic = null;
+        final Wanted bookmark = new Wanted(setup.bookmarkTopic(), 1, 1, BOOKMARK_LENGTH);
+        return inTurn(Stream.concat(wanted.stream(), Stream.of(bookmark)).iterator(), (topic) -> create(topic, target));
+    }
+
+    private Call<?> describe(final RelaySetup.Topic topic, final Connection source)
+    {
+        final String name = topic.source();
+        final int markLength = OriginMark.maxLength(setup.sourceBroker(), name);
+        return TopicCalls.describe(name).then((info) -> lastValues(name).map((values) ->
+        {
+            if (values.maxKeys() > 0)
+            {
+                valueTopics.add(name);
+            }
+            return wanted.add(new Wanted(topic.target(), info.queueCount(), values.maxKeys(),
+                Math.min(LastValueBounds.MOST_LENGTH, values.maxLengthBytes() + markLength)));
+        })).handle((result) -> Call.done(result.ifDenied(source.needs(Right.READ, name)).about(name)));
+    }
+
+    private Call<?> create(final Wanted topic, final Connection target)
+    {
+        return TopicCalls.describe(topic.name)
+            .handle((known) -> ErrorCode.TOPIC_NOT_FOUND != known.status() ?
+                Call.done(known.ifDenied(target.needs(Right.WRITE, topic.name))) :
+                orRun(TopicCalls.create(topic.name, topic.queueCount, 0),
+                "create " + topic.name + " --queues " + topic.queueCount))
+            .then((info) -> isUsed(info, 0))
+            .then((isUsed) ->
+            {
+                usedTopic = isUsed && null == usedTopic ? topic.name : usedTopic;
+                // The operator decides for a topic that is in use, but the bookmark needs its value.
+                final boolean isOwn = !isUsed || topic.name.equals(setup.bookmarkTopic());
+                return isOwn && topic.maxKeys > 0 ? keepLastValues(topic) : Call.<LastValueInfo>value(null);
+            })
+            .about(topic.name);
+    }
+
+    private static Call<Boolean> isUsed(final TopicInfo topic, final int queueId)
+    {
+        return topic.queueCount() == queueId ? Call.value(false) :
+            QueueCalls.range(topic.name(), topic.topicId(), queueId)
+            .then((range) -> range.maxOffset() > 0 ? Call.value(true) : isUsed(topic, queueId + 1));
+    }
+
+    private static Call<LastValueInfo> keepLastValues(final Wanted topic)
+    {
+        return lastValues(topic.name).then((values) -> values.maxKeys() > 0 ? Call.value(values) :
+            orRun(TopicCalls.lastValues(topic.name, topic.maxKeys, topic.maxLengthBytes),
+            "last-values " + topic.name + " --max-keys " + topic.maxKeys + " --max-length " + topic.maxLengthBytes));
+    }
+
+    private static Call<LastValueInfo> lastValues(final String topic)
+    {
+        return TopicCalls.lastValues(topic, Admin.UNCHANGED, 0);
+    }
+
+    /** Name the command that an operator runs if the relay has no right to. */
+    private static <T> Call<T> orRun(final Call<T> change, final String command)
+    {
+        return change.handle((result) -> Call.done(
+            ErrorCode.NOT_AUTHORIZED != result.status() && ErrorCode.ACCESS_DENIED != result.status() ? result :
+            result.explained("this client cannot change topics; run 'perigee topics " + command + "' there once")));
+    }
+
+    private <T> Call<TopicSetup> inTurn(final Iterator<T> items, final Function<T, Call<?>> call)
+    {
+        return items.hasNext() ? call.apply(items.next()).then((done) -> inTurn(items, call)) : Call.value(this);
+    }
+}

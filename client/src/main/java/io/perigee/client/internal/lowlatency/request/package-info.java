@@ -1,0 +1,4 @@
+/**
+ * Requests and replies on publishers and subscribers.
+ */
+package io.perigee.client.internal.lowlatency.request;

@@ -1,0 +1,264 @@
+package io.perigee.client.internal.lowlatency.service;
+
+import io.perigee.client.AckHandler;
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.PublishedTopic;
+import io.perigee.client.Publisher;
+import io.perigee.client.Step;
+import io.perigee.protocol.ErrorCode;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * The one publisher of an instance, for steps, ticks and snapshots. It repeats nothing: after any failure its users
+ * start again from the contents of the log. A refusal that needs another program or an operator is thrown.
+ */
+final class ServicePublisher implements AckHandler, AutoCloseable
+{
+    final PublishedTopic progress;
+    final PublishedTopic snapshots;
+    final PublishedTopic ticks;
+
+    private final Step step = new Step();
+    private final Set<PublishedTopic> topics = new LinkedHashSet<>();
+    private final ServiceSetup setup;
+    private final Publisher publisher;
+    private ErrorCode lastStatus = ErrorCode.OK;
+    private PerigeeException refusal;
+    private Listener listener;
+    private long awaitedSequence;
+    private long lastSequence;
+    /** Was looked up again, because it lacked the queue of an output. */
+    private PublishedTopic refreshed;
+    /** Of the input whose output was checked last; negative after its step was offered. */
+    private long inputPosition = -1;
+    private int session;
+    private int breakCount;
+    private boolean isBroken;
+    private boolean wasConnected;
+
+    /** Gets the answer to one send. */
+    interface Listener
+    {
+        /** @param queueOffset valid if the status is OK. */
+        void onAnswer(ErrorCode status, long queueOffset);
+    }
+
+    ServicePublisher(final ServiceSetup setup, final Publisher publisher)
+    {
+        this.setup = setup;
+        this.publisher = publisher.ackHandler(this);
+        progress = addTopic(setup.names().progress());
+        snapshots = addTopic(setup.names().snapshots());
+        ticks = addTopic(setup.names().ticks());
+    }
+
+    @Override
+    public void onAck(
+        final long sequence,
+        final int count,
+        final int status,
+        final int queueId,
+        final long queueOffset,
+        final long position,
+        final int recordLengthBytes)
+    {
+        final ErrorCode code = ErrorCode.of(status);
+        final boolean isStored = ErrorCode.OK == code || ErrorCode.SLAVE_NOT_AVAILABLE == code;
+        switch (code)
+        {
+            case CONDITION_FAILED, TERM_CHANGED, LOG_CHANGED, OUTCOME_UNKNOWN -> lastStatus = ErrorCode.OK;
+            case ACCESS_DENIED, MESSAGE_TOO_LARGE, KEY_MISSING, VALUE_TOO_LARGE, TOO_MANY_KEYS, REQUEST_INVALID ->
+                refusal = refusal(code);
+            // The lookups name the topic, unless it was created again.
+            case TOPIC_NOT_FOUND, QUEUE_NOT_FOUND -> topics.forEach(PublishedTopic::forgetId);
+            default -> lastStatus = ErrorCode.STEP_AFTER_REFUSAL == code ? lastStatus : code;
+        }
+        if (!isStored)
+        {
+            isBroken = true;
+            breakCount++;
+        }
+        if (null != listener && awaitedSequence >= sequence && awaitedSequence < sequence + count)
+        {
+            listener.onAnswer(isStored ? ErrorCode.OK : code, queueOffset + awaitedSequence - sequence);
+            listener = null;
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        publisher.close();
+    }
+
+    PublishedTopic addTopic(final String name)
+    {
+        final PublishedTopic topic = publisher.addTopic(name);
+        topics.add(topic);
+        return topic;
+    }
+
+    /** Look up all topics again, because they were recreated. */
+    void refreshTopics()
+    {
+        topics.forEach(PublishedTopic::forgetId);
+        topics.forEach(PublishedTopic::refresh);
+    }
+
+    int poll()
+    {
+        final int workCount = publisher.poll();
+        if (null != refusal)
+        {
+            throw refusal;
+        }
+        if (wasConnected && !publisher.isConnected())
+        {
+            session++;
+            breakCount++;
+        }
+        wasConnected = publisher.isConnected();
+        if (isBroken && 0 == publisher.inFlight())
+        {
+            isBroken = false;
+            publisher.rewind();
+        }
+        return workCount;
+    }
+
+    boolean isReady()
+    {
+        return !isBroken && isResolved(progress) && isResolved(snapshots) && isResolved(ticks);
+    }
+
+    /** Changes with each session. */
+    int session()
+    {
+        return session;
+    }
+
+    /** Changes with each session, and each send that has failed. */
+    int breakCount()
+    {
+        return breakCount;
+    }
+
+    int inFlight()
+    {
+        return publisher.inFlight();
+    }
+
+    /** Of a body or a step. */
+    int maxLength()
+    {
+        return publisher.maxMessageLengthBytes();
+    }
+
+    ErrorCode fault()
+    {
+        return publisher.isConnected() ? lastStatus : publisher.fault();
+    }
+
+    String faultDetail()
+    {
+        return "cannot write to one of " + topics.stream().map(PublishedTopic::name).toList();
+    }
+
+    /** Returns false while the topic of an output is looked up. */
+    boolean canSend(final PublishedTopic topic, final OutgoingMessage output, final long position)
+    {
+        inputPosition = position;
+        final boolean hasQueue = topic.isResolved() && output.queueId() >= 0 && output.queueId() < topic.queueCount();
+        if (!hasQueue && topic != refreshed)
+        {
+            refreshed = topic;
+            topic.forgetId();
+            topic.refresh();
+        }
+        else if (!hasQueue && isResolved(topic))
+        {
+            throw setup.failure(ErrorCode.QUEUE_NOT_FOUND, "sends to queue " + output.queueId() + " of " +
+                topic.name() + ", which has " + topic.queueCount() + input(), null);
+        }
+        return hasQueue;
+    }
+
+    /** Valid until the next call. */
+    Step newStep(final Term term)
+    {
+        return step.clear().expectTerm(term.logId(), term.number());
+    }
+
+    boolean send(final Step filled)
+    {
+        final boolean isSent = onOffered(publisher.offer(filled));
+        refreshed = isSent ? null : refreshed;
+        return isSent;
+    }
+
+    boolean send(final OutgoingMessage message)
+    {
+        return onOffered(publisher.offer(message));
+    }
+
+    /** Report the answer to the last send. One send at a time. */
+    void await(final Listener newListener)
+    {
+        listener = newListener;
+        awaitedSequence = lastSequence;
+    }
+
+    boolean isAwaiting()
+    {
+        return null != listener;
+    }
+
+    private boolean isResolved(final PublishedTopic topic)
+    {
+        if (topic.isResolved())
+        {
+            return true;
+        }
+        if (ErrorCode.OK != topic.refusal())
+        {
+            throw new PerigeeException(topic.refusal(), topic.explanation(topic.refusal()));
+        }
+        if (ErrorCode.TOPIC_NOT_FOUND == topic.fault() || ErrorCode.TOPIC_NAME_INVALID == topic.fault())
+        {
+            throw setup.failure(topic.fault(), "sends to " + topic.name() + ", which must exist at broker " +
+                publisher.broker().name() + ", the broker of its inputs" + input(), null);
+        }
+        return false;
+    }
+
+    private boolean onOffered(final long result)
+    {
+        if (Publisher.MESSAGE_TOO_LARGE == result)
+        {
+            throw setup.failure(ErrorCode.MESSAGE_TOO_LARGE, "has an output that does not fit a step of " +
+                maxLength() + " bytes, with " + publisher.maxAttributesLengthBytes() + " of keys and properties" +
+                input(), null);
+        }
+        if (Publisher.QUEUE_NOT_FOUND == result || Publisher.STEPS_UNSUPPORTED == result)
+        {
+            throw refusal(
+                Publisher.QUEUE_NOT_FOUND == result ? ErrorCode.QUEUE_NOT_FOUND : ErrorCode.VERSION_UNSUPPORTED);
+        }
+        lastSequence = result;
+        inputPosition = -1;
+        return result > 0;
+    }
+
+    private String input()
+    {
+        return inputPosition < 0 ? "" : ", for the input at position " + inputPosition;
+    }
+
+    private PerigeeException refusal(final ErrorCode code)
+    {
+        return setup.failure(code, faultDetail(), null);
+    }
+}

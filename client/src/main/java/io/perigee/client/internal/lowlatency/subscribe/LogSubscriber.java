@@ -1,0 +1,285 @@
+package io.perigee.client.internal.lowlatency.subscribe;
+
+import io.perigee.client.Bookmark;
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.ClientContext;
+import io.perigee.client.MessageHandler;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Subscription;
+import io.perigee.client.internal.lowlatency.session.Deadline;
+import io.perigee.client.internal.lowlatency.subscribe.delivery.LogProgress;
+import io.perigee.client.internal.lowlatency.subscribe.queue.QueuePosition;
+import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
+import io.perigee.client.internal.shared.TopicFilter;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FilterLimits;
+import org.agrona.MutableDirectBuffer;
+
+import java.time.Duration;
+
+/**
+ * The application's side of a subscriber in log order. It has one bookmark instead of a group and of offsets, so the
+ * methods for those answer as for a queue that is not read.
+ */
+public final class LogSubscriber extends PolledSubscriber
+{
+    private final ClientContext context;
+    private final LogSessions sessions;
+    private final LogProgress progress;
+
+    /** @throws PerigeeException if the subscription has an option that log order excludes. */
+    public LogSubscriber(final ClientContext context, final Subscription subscription)
+    {
+        super(context, subscription);
+        check(subscription);
+        this.context = context;
+        this.sessions = new LogSessions(context, subscription);
+        this.progress = sessions.progress;
+    }
+
+    @Override
+    public void stopPoll()
+    {
+        sessions.delivery.invoker().stopPoll();
+    }
+
+    @Override
+    int pollSessions(final MessageHandler handler, final int limit)
+    {
+        return sessions.poll(handler, limit);
+    }
+
+    @Override
+    public Bookmark bookmark()
+    {
+        return progress.bookmark();
+    }
+
+    @Override
+    public boolean putBookmark(final MutableDirectBuffer buffer, final int offset)
+    {
+        if (progress.isKnown())
+        {
+            Bookmark.encode(
+                buffer, offset, progress.logId(), progress.term(), progress.position(), progress.lastTopicId());
+        }
+        return progress.isKnown();
+    }
+
+    @Override
+    public long bookmarkPosition()
+    {
+        return progress.position();
+    }
+
+    @Override
+    public long lagBytes()
+    {
+        return sessions.delivery.lagBytes();
+    }
+
+    @Override
+    public long confirmedTerm()
+    {
+        return isConnected() && broker().isMaster() ? sessions.delivery.session().handshake().term() : 0;
+    }
+
+    @Override
+    public boolean isConnected()
+    {
+        return sessions.isConnected() && !isClosed();
+    }
+
+    @Override
+    public ErrorCode fault()
+    {
+        return guard.isClientClosed() ? ErrorCode.CLIENT_CLOSED : sessions.fault();
+    }
+
+    @Override
+    public String faultDetail()
+    {
+        return sessions.faultDetail();
+    }
+
+    @Override
+    public PerigeeException refusal(final String topic)
+    {
+        return sessions.connection.hasAccessFault() || ErrorCode.ACCESS_DENIED == fault() ?
+            new PerigeeException(fault(), faultDetail()) : null;
+    }
+
+    @Override
+    public ErrorCode lastSessionEnd()
+    {
+        return sessions.connection.lastSessionEnd();
+    }
+
+    @Override
+    public BrokerInfo broker()
+    {
+        return sessions.connection.broker();
+    }
+
+    @Override
+    public int topicId(final String topic)
+    {
+        final TopicSubscription known = sessions.topics.topic(topic);
+        return null == known ? 0 : known.topicId();
+    }
+
+    @Override
+    public String topic(final int topicId)
+    {
+        final TopicSubscription known = sessions.topics.topic(topicId);
+        return null == known ? null : known.name();
+    }
+
+    @Override
+    public int queueCount(final String topic)
+    {
+        final TopicSubscription known = sessions.topics.topic(topic);
+        return null == known ? 0 : known.queueCount();
+    }
+
+    @Override
+    public void awaitConnected(final Duration timeout)
+    {
+        if (isClosed())
+        {
+            throw new IllegalStateException("the subscriber is closed");
+        }
+
+        final Deadline deadline = new Deadline(context, timeout);
+        sessions.connection.clearFault();
+        while (!isConnected())
+        {
+            poll((message) -> {}, 0);
+            if (!isConnected())
+            {
+                sessions.connection.check(deadline);
+                deadline.idle(0);
+            }
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        closeNow();
+    }
+
+    @Override
+    void closeSessions()
+    {
+        sessions.close();
+    }
+
+    @Override
+    public boolean hasLease()
+    {
+        return true;
+    }
+
+    @Override
+    public boolean commit(final int queueId, final long nextOffset)
+    {
+        return false;
+    }
+
+    @Override
+    public boolean commit(final int topicId, final int queueId, final long nextOffset)
+    {
+        return false;
+    }
+
+    @Override
+    public void flushCommits()
+    {
+    }
+
+    @Override
+    public boolean areCommitsStored()
+    {
+        return true;
+    }
+
+    @Override
+    public boolean awaitCommits(final Duration timeout)
+    {
+        return true;
+    }
+
+    @Override
+    public boolean sendBack(
+        final int topicId, final int queueId, final long position, final int delayLevel, final int maxReconsumeCount)
+    {
+        return false;
+    }
+
+    @Override
+    public boolean seek(final int topicId, final int queueId, final Position position)
+    {
+        return false;
+    }
+
+    @Override
+    public Position position(final int topicId, final int queueId)
+    {
+        return null;
+    }
+
+    @Override
+    public void returnCredit(final int topicId, final int queueId, final int recordLengthBytes)
+    {
+    }
+
+    @Override
+    public Runnable deferHandled(final long position)
+    {
+        return null;
+    }
+
+    @Override
+    public long nextOffset(final int topicId, final int queueId)
+    {
+        return QueuePosition.UNKNOWN;
+    }
+
+    @Override
+    public long maxOffset(final int topicId, final int queueId)
+    {
+        return QueuePosition.UNKNOWN;
+    }
+
+    @Override
+    public long missedMessages(final int topicId, final int queueId)
+    {
+        return 0;
+    }
+
+    private static void check(final Subscription subscription)
+    {
+        refuseIf(subscription.hasGroup(), "a group: store the bookmark instead of offsets");
+        refuseIf(subscription.returnsCredit(), "returnsCredit: lower the limit of poll instead");
+        refuseIf(subscription.topics().size() > FilterLimits.MAX_LOG_ORDER_TOPICS,
+            subscription.topics().size() + " topics: name at most " + FilterLimits.MAX_LOG_ORDER_TOPICS);
+        for (final TopicFilter topic : subscription.topics())
+        {
+            refuseIf(topic.readsLastValues(), "last values or conflation: read those with another subscriber");
+            refuseIf(topic.hasKeys(), "a watch list: select by tag, or in the handler");
+            refuseIf(!topic.sql().isEmpty(), "a SQL filter: select by tag, or in the handler");
+            refuseIf(topic.startOffset() >= 0 || topic.hasStartTimestamp(),
+                "a start at an offset or a time: start at a bookmark, or at the earliest or latest message");
+            refuseIf(topic.isOptional(), "retries: read those in their group");
+        }
+    }
+
+    private static void refuseIf(final boolean isRefused, final String optionAndFix)
+    {
+        if (isRefused)
+        {
+            throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "log order does not go with " + optionAndFix);
+        }
+    }
+}

@@ -1,0 +1,269 @@
+package io.perigee.client.internal.lowlatency.subscribe;
+
+import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.lowlatency.session.Answer;
+import io.perigee.client.internal.lowlatency.session.BoundCalls;
+import io.perigee.client.internal.lowlatency.session.Calls;
+import io.perigee.client.internal.lowlatency.session.Connection;
+import io.perigee.client.internal.lowlatency.session.RequestProxy;
+import io.perigee.client.internal.lowlatency.subscribe.delivery.Pulls;
+import io.perigee.client.internal.lowlatency.subscribe.queue.BrokerStart;
+import io.perigee.client.internal.lowlatency.subscribe.queue.GroupMembership;
+import io.perigee.client.internal.lowlatency.subscribe.queue.OffsetCommits;
+import io.perigee.client.internal.lowlatency.subscribe.queue.QueuePosition;
+import io.perigee.client.internal.lowlatency.subscribe.queue.QueueRefusals;
+import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
+import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
+import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
+import io.perigee.client.internal.shared.TopicFilter;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.session.BrokerSession;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds out where to go on in the queues that a session reads: at the offset of the group, or else at the start.
+ */
+final class QueueLocator
+{
+    private static final int MAX_QUERIES = 128;
+    /** A broker has room for 16 searches of all its clients, and each refusal costs a pause. */
+    private static final int MAX_SEARCHES = 4;
+    /** A clock that stands still moves the start at every reading. */
+    private static final int MAX_REPEATS = 3;
+    private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** The connection returns to a master that answers within this time, which ends the session with its slave. */
+    private static final long MASTER_WAIT_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private final BrokerSession session;
+    private final RequestProxy requests;
+    private final SubscriptionListener listener;
+    private final SubscriberTopics topics;
+    private final GroupMembership membership;
+    private final OffsetCommits commits;
+    private final QueueRefusals refusals;
+    private final Pulls pulls;
+    private final BoundCalls<QueueSubscription> pending;
+    private final Map<QueueSubscription, StartSearch> searches = new HashMap<>();
+    private boolean isDue;
+    private long nowNs;
+    private long pauseEndNs;
+    private long openedNs;
+
+    QueueLocator(
+        final BrokerSession session,
+        final Calls calls,
+        final SubscriptionListener listener,
+        final SubscriberTopics topics,
+        final GroupMembership membership,
+        final OffsetCommits commits,
+        final QueueRefusals refusals,
+        final Pulls pulls)
+    {
+        this.session = session;
+        this.requests = calls.requests();
+        this.pending = calls.bind(this::onAnswer);
+        this.listener = listener;
+        this.topics = topics;
+        this.membership = membership;
+        this.commits = commits;
+        this.refusals = refusals;
+        this.pulls = pulls;
+    }
+
+    void onSessionOpen(final long newNowNs)
+    {
+        searches.clear();
+        pauseEndNs = newNowNs;
+        openedNs = newNowNs;
+    }
+
+    /** A queue may have to be located that did not before. */
+    void resume()
+    {
+        isDue = true;
+    }
+
+    /** Returns whether each queue is located or refused. */
+    boolean poll(final long newNowNs)
+    {
+        nowNs = newNowNs;
+        if (isDue && nowNs - pauseEndNs >= 0)
+        {
+            isDue = false;
+            for (final QueueSubscription queue : topics.queues())
+            {
+                if (queue.isLocationDue() && !queue.isPaused())
+                {
+                    isDue = true;
+                    if (!queue.isLocating() &&
+                        pending.size() < Math.min(MAX_QUERIES, session.handshake().maxInFlight()))
+                    {
+                        locate(queue);
+                    }
+                }
+            }
+        }
+
+        return !isDue;
+    }
+
+    private void locate(final QueueSubscription queue)
+    {
+        final TopicSubscription topic = queue.topic();
+        final BrokerStart start = TopicFilter.LATEST == queue.startOffset() ? topic.start() : null;
+        if (QueueSubscription.State.GROUP_OFFSET_DUE == queue.state())
+        {
+            query(queue, membership.groupId(), RequestProxy.OFFSET_COMMITTED);
+        }
+        else if (null != start && start.isDenied())
+        {
+            refusals.refuse(queue, ErrorCode.ACCESS_DENIED, "");
+        }
+        else if (null != start && QueuePosition.UNKNOWN != start.endOffset(queue.queueId()))
+        {
+            onStartOffset(queue, start.endOffset(queue.queueId()));
+        }
+        else if (null == start && TopicFilter.BY_TIME != queue.startOffset())
+        {
+            query(queue, 0,
+                TopicFilter.LATEST == queue.startOffset() ? RequestProxy.OFFSET_MAX : RequestProxy.OFFSET_MIN);
+        }
+        else if (null == start)
+        {
+            search(queue, topic.startTimestampMs());
+        }
+        else
+        {
+            searchStart(queue, start);
+        }
+    }
+
+    /** A result waits for a later reading of the broker's clock. If the start has moved back, it is searched again. */
+    private void searchStart(final QueueSubscription queue, final BrokerStart start)
+    {
+        final StartSearch search = searches.computeIfAbsent(queue, (key) -> new StartSearch());
+        if (0 == search.reading)
+        {
+            search.timeMs = start.startMs();
+            search(queue, search.timeMs);
+        }
+        else if (start.ensureCurrent(search.reading))
+        {
+            search.reading = 0;
+            if (start.startMs() >= search.timeMs || ++search.repeats > MAX_REPEATS)
+            {
+                onStartOffset(queue, search.queueOffset);
+            }
+        }
+    }
+
+    private void search(final QueueSubscription queue, final long timeMs)
+    {
+        queue.isLocating(pending.size() < MAX_SEARCHES &&
+            pending.add(queue, requests.offsetByTime(queue.topic().topicId(), queue.queueId(), timeMs)));
+    }
+
+    private void query(final QueueSubscription queue, final int groupId, final int kind)
+    {
+        queue.isLocating(
+            pending.add(queue, requests.offsetQuery(queue.topic().topicId(), queue.queueId(), groupId, kind)));
+    }
+
+    private void onAnswer(final QueueSubscription queue, final Answer answer)
+    {
+        if (!answer.isLatest() || !queue.isLocating())
+        {
+            return;
+        }
+
+        queue.isLocating(false);
+        switch (answer.status())
+        {
+            case OK -> onFound(queue, answer);
+            case SEARCH_BUSY -> pauseEndNs = nowNs + BUSY_NS;
+            case INDEX_NOT_READY, CORRUPT, TOPIC_NOT_FOUND, QUEUE_NOT_FOUND, ACCESS_DENIED ->
+                refusals.refuse(queue, answer.status(), "its start was not found");
+            default -> session.end(answer.status(), "the start of " + queue);
+        }
+    }
+
+    /** A queue with a search for its start has had its group offset, and makes no other request. */
+    private void onFound(final QueueSubscription queue, final Answer answer)
+    {
+        final StartSearch search = searches.get(queue);
+        if (null != search && answer.queueOffset() <= queue.minOffset() && awaitsMaster(answer.queueOffset()))
+        {
+            pauseEndNs = nowNs + BUSY_NS;
+        }
+        else if (null != search)
+        {
+            search.queueOffset = answer.queueOffset();
+            search.reading = queue.topic().start().nextReading();
+        }
+        else if (QueueSubscription.State.GROUP_OFFSET_DUE == queue.state())
+        {
+            // An older broker sends no epoch.
+            onGroupOffset(queue, answer.queueOffset(), Math.max(0, answer.offsets().resetEpoch()));
+        }
+        else if (TopicFilter.LATEST != queue.startOffset() && awaitsMaster(answer.queueOffset()))
+        {
+            pauseEndNs = nowNs + BUSY_NS;
+        }
+        else
+        {
+            onStartOffset(queue, answer.queueOffset());
+        }
+    }
+
+    /** The retention of a slave may have removed messages that its master still has. */
+    private boolean awaitsMaster(final long startOffset)
+    {
+        return Connection.MASTER != session.handshake().brokerId() && startOffset > 0 &&
+            nowNs - openedNs < MASTER_WAIT_NS;
+    }
+
+    /** The broker has reported where the group is in a queue. */
+    void onGroupOffset(final QueueSubscription queue, final long queueOffset, final int resetEpoch)
+    {
+        final long nextOffset = queue.position().nextOffset();
+        final boolean isReset = queue.onGroupOffset(queueOffset, resetEpoch);
+        commits.onGroupOffset(queue, isReset);
+        if (isReset)
+        {
+            listener.onOffsetMoved(
+                queue.topic().name(), queue.queueId(), nextOffset, queueOffset, ErrorCode.OFFSETS_RESET);
+        }
+        resume();
+        pulls.resume();
+    }
+
+    private void onStartOffset(final QueueSubscription queue, final long queueOffset)
+    {
+        // The application may have moved the queue since the request.
+        final boolean isStart = QueueSubscription.State.START_OFFSET_DUE == queue.state();
+        searches.remove(queue);
+        queue.onStartOffset(queueOffset);
+        pulls.resume();
+        if (membership.isMember())
+        {
+            if (isStart)
+            {
+                commits.commitStart(queue);
+            }
+            listener.onGroupStarted(queue.topic().name(), queue.queueId(), queueOffset,
+                TopicFilter.EARLIEST == queue.startOffset() ? 0 : Math.max(0, queueOffset - queue.minOffset()));
+        }
+    }
+
+    private static final class StartSearch
+    {
+        long timeMs;
+        long queueOffset;
+        /** The reading that confirms the offset; 0 until that is found. */
+        long reading;
+        int repeats;
+    }
+}

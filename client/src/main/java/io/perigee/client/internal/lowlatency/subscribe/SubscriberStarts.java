@@ -1,0 +1,104 @@
+package io.perigee.client.internal.lowlatency.subscribe;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.Subscription;
+import io.perigee.client.internal.lowlatency.session.Connection;
+import io.perigee.client.internal.lowlatency.subscribe.queue.BrokerStart;
+import io.perigee.client.internal.lowlatency.subscribe.queue.GroupMembership;
+import io.perigee.client.internal.lowlatency.subscribe.queue.OffsetCommits;
+import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
+import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
+import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * The starts of a subscriber's topics that are a moment in time: those of a group that begins at the latest message,
+ * and those that the application dates.
+ */
+final class SubscriberStarts
+{
+    /** How often settled starts are compared with those that the member has found at other brokers. */
+    private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final TopicSubscription[] topics;
+    private boolean areOwnStartsSet;
+    private boolean areSettled;
+    private long nextCheckNs;
+
+    SubscriberStarts(
+        final ClientContext context,
+        final Connection connection,
+        final SubscriberProxy requests,
+        final Subscription subscription,
+        final SubscriberTopics allTopics,
+        final GroupMembership membership,
+        final OffsetCommits commits)
+    {
+        topics = Stream.of(allTopics.topics())
+            .filter((topic) -> topic.hasTimedStart(subscription.hasGroup()))
+            .toArray(TopicSubscription[]::new);
+        for (final TopicSubscription topic : topics)
+        {
+            topic.start(new BrokerStart(context, connection, requests, membership, topic, commits.mayRepeat()));
+            if (!subscription.broker().isEmpty())
+            {
+                membership.assignment().start(topic.name()).expect(List.of(subscription.broker()));
+            }
+        }
+    }
+
+    /** Also without a session: another member may store a later start before this one reaches a broker. */
+    void pollApplication()
+    {
+        if (!areOwnStartsSet)
+        {
+            areOwnStartsSet = true;
+            for (final TopicSubscription topic : topics)
+            {
+                areOwnStartsSet &= topic.start().isOwnStartSet();
+            }
+        }
+    }
+
+    void onSessionOpen()
+    {
+        for (final TopicSubscription topic : topics)
+        {
+            topic.start().onSessionOpen();
+        }
+    }
+
+    void begin(final long nowNs)
+    {
+        areSettled = false;
+        for (final TopicSubscription topic : topics)
+        {
+            if (topic.isDescribed())
+            {
+                topic.start().begin(nowNs);
+            }
+        }
+    }
+
+    /** Returns whether the queues can be located. */
+    boolean poll(final long nowNs)
+    {
+        if (areSettled && nowNs - nextCheckNs < 0)
+        {
+            return true;
+        }
+
+        nextCheckNs = nowNs + CHECK_INTERVAL_NS;
+        areSettled = true;
+        for (final TopicSubscription topic : topics)
+        {
+            topic.start().poll(nowNs);
+            areSettled &= topic.start().isSettled();
+        }
+
+        return areSettled;
+    }
+}

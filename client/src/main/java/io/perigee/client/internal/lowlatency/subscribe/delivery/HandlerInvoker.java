@@ -1,0 +1,261 @@
+package io.perigee.client.internal.lowlatency.subscribe.delivery;
+
+import io.perigee.client.MessageHandler;
+import io.perigee.client.Subscription;
+import io.perigee.client.internal.lowlatency.subscribe.queue.OffsetCommits;
+import io.perigee.client.internal.lowlatency.subscribe.queue.Pull;
+import io.perigee.client.internal.lowlatency.subscribe.queue.PullCursor;
+import io.perigee.client.internal.lowlatency.subscribe.queue.QueuePosition;
+import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
+import io.perigee.journal.record.EntryReader;
+import io.perigee.journal.record.RecordView;
+import io.perigee.transport.session.SessionTracer;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.LangUtil;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Hands the next message of a queue to the handler of a poll, and moves the position, credit and commit of that queue.
+ */
+public final class HandlerInvoker
+{
+    private final boolean keepsMessages;
+    private final boolean commitsDelivered;
+    private final OffsetCommits commits;
+    private final SessionTracer tracer;
+    private final RecordView view = new RecordView();
+    private MessageHandler handler;
+    private int limit;
+    private int delivered;
+    private boolean isStopped;
+    private Throwable failure;
+    /** Null unless polls have a deadline. */
+    private NanoClock clock;
+    private boolean timesEachCall;
+    private long deadlineNs;
+
+    HandlerInvoker(final Subscription subscription, final OffsetCommits commits, final SessionTracer tracer)
+    {
+        this.keepsMessages = subscription.returnsCredit();
+        this.commitsDelivered = subscription.commitsDelivered();
+        this.commits = commits;
+        this.tracer = tracer;
+    }
+
+    /**
+     * End each poll at its deadline, so that a slow handler does not cost the session.
+     *
+     * @param isExact whether to read the clock after each message, and not only after 1, 2, 4, 8 and so on.
+     */
+    public void pace(final NanoClock nanoClock, final boolean isExact)
+    {
+        clock = nanoClock;
+        timesEachCall = isExact;
+    }
+
+    public void deadlineNs(final long timeNs)
+    {
+        deadlineNs = timeNs;
+    }
+
+    void beginPoll(final MessageHandler messageHandler, final int messageLimit)
+    {
+        handler = messageHandler;
+        limit = messageLimit;
+        delivered = 0;
+        isStopped = false;
+    }
+
+    /** Make the message that the handler has now the last one of this poll. */
+    public void stopPoll()
+    {
+        limit = Math.min(limit, delivered + 1);
+        isStopped = true;
+    }
+
+    boolean isStopped()
+    {
+        return isStopped;
+    }
+
+    void endPoll()
+    {
+        handler = null;
+    }
+
+    /** Messages that were handed out in this poll. */
+    int delivered()
+    {
+        return delivered;
+    }
+
+    public boolean isAtLimit()
+    {
+        return delivered >= limit || null != commits && commits.isFull();
+    }
+
+    /**
+     * Whether a queue must not pass unwanted messages before the next poll: this one has ended at a message, for which
+     * the application may yet add keys.
+     */
+    boolean holdsPosition(final PullCursor queue)
+    {
+        return null != queue.watch() && !queue.watch().takesValues() && delivered > 0 && delivered >= limit;
+    }
+
+    public boolean hasFailed()
+    {
+        return null != failure;
+    }
+
+    /** Throw what the handler threw in the last poll. */
+    public void rethrowFailure()
+    {
+        if (null != failure)
+        {
+            final Throwable thrown = failure;
+            failure = null;
+            LangUtil.rethrowUnchecked(thrown);
+        }
+    }
+
+    /** Returns whether the message was handed out, or has another tag. */
+    boolean onRecord(final PullCursor queue, final DirectBuffer buffer, final int offset)
+    {
+        return onMessages(queue, view.wrap(buffer, offset), null);
+    }
+
+    /**
+     * Hand out the current entry of a batch record, and the following ones of its queue. Returns whether the entry that
+     * the reader is at afterwards is done.
+     */
+    boolean onEntries(final PullCursor queue, final EntryReader entry)
+    {
+        return onMessages(queue, entry.expand(), entry);
+    }
+
+    /** The same for the last value of an added key, which lies before the position of its queue. */
+    boolean onAddedValue(final PullCursor queue, final DirectBuffer buffer, final int offset, final int length)
+    {
+        view.wrap(buffer, offset);
+        final Pull pull = queue.pull();
+        final long pullId = pull.id();
+        final long queueOffset = view.queueOffset();
+        final boolean isSelected = isSelected(queue, view);
+        if (isSelected && !invoke(view))
+        {
+            return false;
+        }
+
+        final int keptLength = isSelected && keepsMessages ? length : 0;
+        pull.onKept(keptLength);
+        if (pull.id() == pullId)
+        {
+            queue.watch().onValue(queueOffset);
+            pull.onConsumed(length - keptLength);
+        }
+        return true;
+    }
+
+    private static boolean isSelected(final PullCursor queue, final RecordView message)
+    {
+        return queue.selection().tags().accepts(message) && (null == queue.watch() || queue.watch().accepts(message));
+    }
+
+    /** @param entry null for a message that has a record of its own. */
+    private boolean onMessages(final PullCursor queue, final RecordView message, final EntryReader entry)
+    {
+        final Pull pull = queue.pull();
+        final long pullId = pull.id();
+        final QueuePosition queuePosition = queue.position();
+        final boolean takesAll = null == queue.watch() && queue.selection().tags().acceptsAll();
+        // A direct reader checks its credit after each message that is kept.
+        final boolean mayContinue = null != entry && !keepsMessages;
+        final long term = message.term();
+        long queueOffset = message.queueOffset();
+        do
+        {
+            final int length = message.length();
+            int keptLength = 0;
+            if (takesAll || isSelected(queue, message))
+            {
+                final long position = message.position();
+                queue.maxOffset(Math.max(queue.maxOffset(), queueOffset + 1));
+                if (!invoke(message))
+                {
+                    return false;
+                }
+                keptLength = keepsMessages ? length : 0;
+                onHandled(queue, queueOffset, position, keptLength);
+            }
+            else if (holdsPosition(queue))
+            {
+                return false;
+            }
+            if (pull.id() == pullId || null != queue.watch() && queue.watch().wasInterrupted(pullId))
+            {
+                queuePosition.onRead(queueOffset++, term);
+                pull.onConsumed(length - keptLength);
+            }
+        }
+        while (mayContinue && pull.id() == pullId && showNext(entry));
+
+        return true;
+    }
+
+    /** Let the view of a reader show the next entry, if that is the next message of its queue. */
+    private static boolean showNext(final EntryReader entry)
+    {
+        if (!entry.nextAlike() && !entry.nextInQueue())
+        {
+            return false;
+        }
+        entry.expand();
+        return true;
+    }
+
+    /** These count even if the handler has moved the queue. */
+    private void onHandled(final PullCursor queue, final long queueOffset, final long position, final int keptLength)
+    {
+        tracer.onHandled(position);
+        if (keptLength > 0)
+        {
+            queue.pull().onKept(keptLength);
+        }
+        if (commitsDelivered && queue instanceof final QueueSubscription subscribed)
+        {
+            commits.commit(subscribed, queueOffset + 1);
+        }
+    }
+
+    /** Returns false if the poll takes no more messages, or the handler has thrown. */
+    boolean invoke(final RecordView message)
+    {
+        if (null != clock && isLate())
+        {
+            limit = delivered;
+        }
+        if (isAtLimit() || hasFailed())
+        {
+            return false;
+        }
+        try
+        {
+            handler.onMessage(message);
+            delivered++;
+            return true;
+        }
+        catch (final Throwable thrown)
+        {
+            failure = thrown;
+            return false;
+        }
+    }
+
+    private boolean isLate()
+    {
+        return delivered > 0 && (timesEachCall || BitUtil.isPowerOfTwo(delivered)) &&
+            clock.nanoTime() - deadlineNs >= 0;
+    }
+}

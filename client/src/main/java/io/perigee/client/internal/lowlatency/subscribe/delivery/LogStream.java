@@ -1,0 +1,317 @@
+package io.perigee.client.internal.lowlatency.subscribe.delivery;
+
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.ClientContext;
+import io.perigee.client.MessageHandler;
+import io.perigee.client.Subscription;
+import io.perigee.client.internal.lowlatency.subscribe.queue.PullCursor;
+import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
+import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
+import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSelection;
+import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
+import io.perigee.client.internal.shared.TagFilter;
+import io.perigee.client.internal.shared.TopicFilter;
+import io.perigee.journal.record.EntryReader;
+import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.LogMarkDecoder;
+import io.perigee.transport.FrameAction;
+import org.agrona.DirectBuffer;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The delivery lane of a subscriber in log order: one pull for all topics, which continues at the bookmark. */
+public final class LogStream extends PullStream<PullCursor>
+{
+    private static final long MIN_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long MAX_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final ClientContext context;
+    private final SubscriberTopics topics;
+    private final LogProgress progress;
+    private final BiConsumer<ErrorCode, String> refusals;
+    private final SubscriberProxy requests;
+    /** The cursor has no filter, because each topic has its own queues and tags. */
+    private final PullCursor log;
+    /** By topic: the selected queues in rising order, or none for all. Null if no topic selects queues or tags. */
+    private final Map<String, int[]> queueIds;
+    private final long startPosition;
+    private final int creditBytes;
+    private final LogMarkDecoder markDecoder = new LogMarkDecoder();
+    private final RecordView view = new RecordView();
+
+    private long pullCount;
+    private boolean isConfirmed;
+    private long lagBytes = -1;
+    private long nowNs;
+    private long retryNs;
+    private long pauseNs = MIN_RETRY_NS;
+
+    /** @param refusals gets the reason for the end of each pull. Another pull follows, unless the session is closed. */
+    public LogStream(
+        final ClientContext context,
+        final Subscription subscription,
+        final SubscriberTopics topics,
+        final LogProgress progress,
+        final BiConsumer<ErrorCode, String> refusals)
+    {
+        super(context, subscription, topics.topics(), List.of(), null, false);
+        this.context = context;
+        this.topics = topics;
+        this.progress = progress;
+        this.refusals = refusals;
+        this.requests = new SubscriberProxy(session);
+        this.log = new PullCursor(new TopicSelection(new TopicFilter(""), new TagFilter(List.of()), 0), 0);
+        this.creditBytes = subscription.creditBytes() > 0 ?
+            subscription.creditBytes() : context.get(ClientContext.CREDIT);
+
+        final List<TopicFilter> selected = subscription.topics();
+        this.startPosition = selected.stream().anyMatch((topic) -> TopicFilter.LATEST == topic.startOffset()) ?
+            TopicFilter.LATEST : TopicFilter.EARLIEST;
+        this.queueIds = selected.stream().allMatch((topic) -> topic.hasAllQueues() && topic.tags().isEmpty()) ? null :
+            selected.stream().collect(
+                Collectors.toMap(TopicFilter::name, (topic) -> Arrays.stream(topic.queueIds()).sorted().toArray()));
+    }
+
+    @Override
+    public void connect(final BrokerInfo broker, final long newNowNs)
+    {
+        retryNs = newNowNs;
+        pauseNs = MIN_RETRY_NS;
+        super.connect(broker, newNowNs);
+    }
+
+    @Override
+    public void close()
+    {
+        endPull();
+        session.close();
+    }
+
+    /** Hand out messages, and return their number. The {@link #invoker()} keeps what the handler throws. */
+    public int poll(final long newNowNs, final MessageHandler handler, final int limit)
+    {
+        nowNs = newNowNs;
+        invoker.beginPoll(handler, limit);
+        session.poll(nowNs, DeliverySession.frameLimit(limit));
+        invoker.endPoll();
+        if (log.pull().isCreditDue())
+        {
+            Pulls.giveCredit(log, requests, creditBytes, context.nanoClock());
+        }
+        return invoker.delivered();
+    }
+
+    /** Send a pull unless one is open, or the last one has just ended. All topics must be described. */
+    public void pull()
+    {
+        if (0 == log.pull().id() && nowNs - retryNs >= 0)
+        {
+            log.onMoved(0);
+            log.pull().start(++pullCount, creditBytes, true);
+            final long position = progress.isKnown() ? progress.position() : startPosition;
+            if (requests.pullLog(log.pull(), topics.topics(), progress.logId(), progress.term(), position) <= 0)
+            {
+                endPull();
+            }
+        }
+    }
+
+    /** Whether the broker has accepted the bookmark of the open pull. */
+    public boolean isConfirmed()
+    {
+        return isConfirmed;
+    }
+
+    /** Report the bookmark to the broker, if there is room. */
+    public void reportProgress()
+    {
+        if (isConfirmed)
+        {
+            requests.reportProgress(log.pull().id(), progress.position());
+        }
+    }
+
+    public long lagBytes()
+    {
+        return lagBytes;
+    }
+
+    @Override
+    PullCursor find(final long pullId)
+    {
+        return pullId == log.pull().id() ? log : null;
+    }
+
+    @Override
+    FrameAction onOtherFrame(final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        if (LogMarkDecoder.TEMPLATE_ID != templateId)
+        {
+            return refuseFrame(templateId);
+        }
+
+        markDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+        if (markDecoder.pullId() != log.pull().id())
+        {
+            return FrameAction.CONTINUE;
+        }
+        progress.onMark(markDecoder.position(), markDecoder.term());
+        lagBytes = markDecoder.lagBytes();
+        if (isConfirmed)
+        {
+            return FrameAction.CONTINUE;
+        }
+
+        isConfirmed = true;
+        progress.onConfirmed(session.handshake().logId(),
+            Stream.of(topics.topics()).mapToInt(TopicSubscription::topicId).max().orElseThrow());
+        // The listener gets the connection before the handler gets a message.
+        return FrameAction.BREAK;
+    }
+
+    @Override
+    FrameAction onRecord(final PullCursor queue, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (RecordType.BATCH == RecordLayout.type(buffer, offset))
+        {
+            return onExcerpt(queue, buffer, offset, length);
+        }
+
+        view.wrap(buffer, offset);
+        return onMessage(view, view.position(), view.term(), length) ? FrameAction.CONTINUE : FrameAction.ABORT;
+    }
+
+    @Override
+    FrameAction onEntries(final PullCursor queue, final EntryReader entry)
+    {
+        do
+        {
+            if (!onMessage(entry.expand(), entry.position(), entry.term(), entry.expandedLength()))
+            {
+                return FrameAction.ABORT;
+            }
+        }
+        while (entry.nextAlike());
+
+        return FrameAction.CONTINUE;
+    }
+
+    @Override
+    void onProgress(final PullCursor queue, final int suggestedBrokerId)
+    {
+        pauseNs = MIN_RETRY_NS;
+        lagBytes = log.maxOffset() - log.position().nextOffset();
+        Pulls.giveCredit(log, requests, creditBytes, context.nanoClock());
+    }
+
+    @Override
+    boolean admitPart(final PullCursor queue, final int recordLength)
+    {
+        if (recordLength <= DeliverySession.maxRecordLength(context))
+        {
+            return true;
+        }
+
+        endPull();
+        refusals.accept(ErrorCode.MESSAGE_TOO_LARGE,
+            "the next record has " + recordLength + " bytes; raise " + ClientContext.MAX_MESSAGE_LENGTH);
+        return false;
+    }
+
+    @Override
+    void onPullEnd(final PullCursor queue, final ErrorCode status)
+    {
+        endPull();
+        retryNs = nowNs + pauseNs;
+        pauseNs = Math.min(2 * pauseNs, MAX_RETRY_NS);
+        if (ErrorCode.OFFSET_NOT_AVAILABLE == status)
+        {
+            onRefused(queue, status);
+        }
+    }
+
+    @Override
+    void onRefused(final PullCursor queue, final ErrorCode status)
+    {
+        refusals.accept(status, "");
+    }
+
+    @Override
+    void onDamaged(final PullCursor queue, final long offset, final long position, final String file)
+    {
+        refusals.accept(ErrorCode.LOG_DAMAGED, "position " + position + " in " + file);
+    }
+
+    @Override
+    void onMoved(final PullCursor queue, final long toOffset, final ErrorCode status)
+    {
+        if (ErrorCode.OFFSET_TOO_SMALL == status)
+        {
+            onRefused(queue, ErrorCode.BOOKMARK_EXPIRED);
+        }
+        else if (ErrorCode.LOG_CHANGED == status)
+        {
+            onRefused(queue, ErrorCode.BOOKMARK_OF_OTHER_LOG);
+        }
+        // The log may have lost only records that were passed. The next pull finds that out.
+        else if (!progress.dropMark())
+        {
+            onRefused(queue, ErrorCode.BOOKMARK_LOST);
+        }
+    }
+
+    /** Returns false if the message must come again. During the handler's call the bookmark includes it. */
+    private boolean onMessage(final RecordView message, final long position, final long term, final int length)
+    {
+        if (isSelected(message))
+        {
+            final long lastPosition = progress.readPosition;
+            final long lastTerm = progress.readTerm;
+            progress.readPosition = position;
+            progress.readTerm = term;
+            if (!invoker.invoke(message))
+            {
+                progress.readPosition = lastPosition;
+                progress.readTerm = lastTerm;
+                lagBytes = Math.max(lagBytes, length);
+                return false;
+            }
+        }
+        else
+        {
+            progress.onMark(position, term);
+        }
+
+        log.pull().onConsumed(length);
+        return true;
+    }
+
+    private boolean isSelected(final RecordView message)
+    {
+        if (null == queueIds)
+        {
+            return true;
+        }
+
+        final TopicSubscription topic = topics.topic(message.topicId());
+        final int[] selected = queueIds.get(topic.name());
+        return (0 == selected.length || Arrays.binarySearch(selected, message.queueId()) >= 0) &&
+            topic.tags().accepts(message);
+    }
+
+    private void endPull()
+    {
+        log.pull().end();
+        isConfirmed = false;
+        lagBytes = -1;
+    }
+}

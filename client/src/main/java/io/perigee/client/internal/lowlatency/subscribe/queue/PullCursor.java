@@ -1,0 +1,119 @@
+package io.perigee.client.internal.lowlatency.subscribe.queue;
+
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * The place of one reader in a delivery session: its pull with the credit, its position, and its selection. The offsets
+ * are those of a queue, or log positions for a reader in log order.
+ */
+public class PullCursor
+{
+    final int queueId;
+    final Pull pull = new Pull();
+    final QueuePosition position = new QueuePosition();
+    final QueueWatch watch;
+    long minOffset = QueuePosition.UNKNOWN;
+    long maxOffset = QueuePosition.UNKNOWN;
+
+    private final TopicSelection selection;
+
+    public PullCursor(final TopicSelection selection, final int queueId)
+    {
+        this.selection = selection;
+        this.queueId = queueId;
+        this.watch = null == selection.keys() ? null : new QueueWatch(selection.keys(), selection.readsLastValues());
+    }
+
+    public TopicSelection selection()
+    {
+        return selection;
+    }
+
+    public int queueId()
+    {
+        return queueId;
+    }
+
+    public QueuePosition position()
+    {
+        return position;
+    }
+
+    public Pull pull()
+    {
+        return pull;
+    }
+
+    /** Null without a watch list. */
+    public QueueWatch watch()
+    {
+        return watch;
+    }
+
+    /** First stored offset, as the broker last reported it; {@link QueuePosition#UNKNOWN} if it has not. */
+    public long minOffset()
+    {
+        return minOffset;
+    }
+
+    public void minOffset(final long queueOffset)
+    {
+        minOffset = queueOffset;
+    }
+
+    public long maxOffset()
+    {
+        return maxOffset;
+    }
+
+    public void maxOffset(final long queueOffset)
+    {
+        maxOffset = queueOffset;
+    }
+
+    /** The credit of the queue, given that of a queue without conflation. */
+    public int creditBytes(final int usualBytes)
+    {
+        return usualBytes;
+    }
+
+    /** The same when the broker gets more credit: that of a conflated queue then follows the application's pace. */
+    public int renewCredit(final int usualBytes, final NanoClock clock)
+    {
+        return usualBytes;
+    }
+
+    /** Whether a message that does not have the next offset is a last value. */
+    public boolean isLastValue(final long queueOffset)
+    {
+        return false;
+    }
+
+    /** The broker sends messages where this subscriber has asked for them. */
+    public void onConfirmed()
+    {
+        position.confirm();
+    }
+
+    /**
+     * A frame of messages has arrived, and names the end of the queue.
+     *
+     * @param drainCount polls so far that have found no more messages.
+     */
+    public void onRecords(final long endOffset, final long drainCount)
+    {
+        onConfirmed();
+    }
+
+    /** The broker has sent or left out all messages before an offset. */
+    public void onReadTo(final long queueOffset)
+    {
+        position.skipTo(queueOffset);
+    }
+
+    /** The broker goes on at another offset. */
+    public void onMoved(final long queueOffset)
+    {
+        position.moveTo(queueOffset);
+    }
+}

@@ -1,0 +1,507 @@
+package io.perigee.client.internal.lowlatency.subscribe.queue;
+
+import io.perigee.client.Subscriber;
+import io.perigee.client.SubscriptionListener;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.WatchMarkDecoder;
+import io.perigee.transport.Transitions;
+import org.agrona.concurrent.NanoClock;
+
+import static io.perigee.client.internal.lowlatency.subscribe.queue.QueuePosition.UNKNOWN;
+
+/**
+ * A queue that a subscriber reads. Lives as long as its topic; in each session it is located, then pulled.
+ */
+public final class QueueSubscription extends PullCursor
+{
+    /**
+     * Steps of a session.
+     */
+    public enum State
+    {
+        /** Another member of the group reads it, or none. */
+        NOT_OWNED,
+        /** To ask where the group is: another member may have read on between two sessions. */
+        GROUP_OFFSET_DUE,
+        /** To ask where to start. */
+        START_OFFSET_DUE,
+        /** The position is known, and no pull is open. */
+        PULL_DUE,
+        /** The broker sends messages. */
+        PULLING
+    }
+
+    /** A new session may put a queue into any state, except that it is located before it is pulled. */
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.PULL_DUE, State.PULLING)
+        .fromAny(State.NOT_OWNED, State.GROUP_OFFSET_DUE, State.START_OFFSET_DUE, State.PULL_DUE);
+
+    private final TopicSubscription topic;
+    private final QueueCommit commit = new QueueCommit();
+    private final QueueLease lease = new QueueLease();
+    /** Null unless the topic is read from its last values. */
+    private final LastValueRead lastValues;
+    /** Null unless the topic is conflated. */
+    private final PacedCredit pacedCredit;
+    private State state = State.START_OFFSET_DUE;
+    private String reason = "new";
+    private boolean isLocating;
+    private long groupOffset = UNKNOWN;
+    private int resetEpoch = -1;
+    private long resetEpochLogId;
+    private boolean isSought;
+    private long missedMessages;
+    private long queriedEnd;
+    private ErrorCode refusal = ErrorCode.OK;
+    private String refusalDetail = "";
+    private boolean isPaused;
+    private boolean wasPulled;
+
+    QueueSubscription(final TopicSubscription topic, final int queueId)
+    {
+        super(topic, queueId);
+        this.topic = topic;
+        this.lastValues = topic.newLastValueRead();
+        this.pacedCredit = null != lastValues && lastValues.conflates() ? new PacedCredit() : null;
+    }
+
+    public TopicSubscription topic()
+    {
+        return topic;
+    }
+
+    /** Where to start without a committed offset: an offset, or one of the constants of the filter. */
+    public long startOffset()
+    {
+        return topic.startOffset(queueId);
+    }
+
+    public QueueCommit commit()
+    {
+        return commit;
+    }
+
+    public QueueLease lease()
+    {
+        return lease;
+    }
+
+    public State state()
+    {
+        return state;
+    }
+
+    /** Whether the broker must be asked where to go on. */
+    public boolean isLocationDue()
+    {
+        return State.GROUP_OFFSET_DUE == state || State.START_OFFSET_DUE == state;
+    }
+
+    /** Whether it waits for the answer to a request for where to go on. */
+    public boolean isLocating()
+    {
+        return isLocating;
+    }
+
+    public void isLocating(final boolean isRequested)
+    {
+        isLocating = isRequested;
+    }
+
+    /** Offset that the group has committed in the log of the session; {@link QueuePosition#UNKNOWN} if none. */
+    public long groupOffset()
+    {
+        return groupOffset;
+    }
+
+    /** Why the queue could not be read last; OK since it was read again. */
+    public ErrorCode refusal()
+    {
+        return refusal;
+    }
+
+    boolean isDenied()
+    {
+        return ErrorCode.ACCESS_DENIED == refusal;
+    }
+
+    String refusalDetail()
+    {
+        return refusalDetail;
+    }
+
+    void refusal(final ErrorCode code, final String detail)
+    {
+        refusal = code;
+        refusalDetail = detail;
+    }
+
+    /** Whether it waits for the next attempt after a refusal. */
+    public boolean isPaused()
+    {
+        return isPaused || null != commit.stepInput && commit.stepInput.isWaiting();
+    }
+
+    void isPaused(final boolean isToBePaused)
+    {
+        isPaused = isToBePaused;
+        wasPulled &= !isToBePaused;
+    }
+
+    /** Whether it was pulled since it was last located or refused. */
+    public boolean wasPulled()
+    {
+        return wasPulled;
+    }
+
+    /** How often the group's offset was reset; less than 0 if this is not known. */
+    int resetEpoch()
+    {
+        return resetEpoch;
+    }
+
+    /** @param queueOffset at which the queue ends, as the broker has answered; 0 to rely on its frames. */
+    public void queriedEnd(final long queueOffset)
+    {
+        queriedEnd = queueOffset;
+    }
+
+    /** The messages that the application has yet to handle, as far as the end of the queue is known. */
+    public long lag()
+    {
+        return State.NOT_OWNED == state || !position.isKnown() ?
+            0 : Math.max(0, Math.max(maxOffset, queriedEnd) - resumeOffset()) + pull.keptMessages();
+    }
+
+    /** Whether a refusal or a failed input keeps the queue from being pulled, although its end may be queried. */
+    public boolean isStopped()
+    {
+        return 0 == pull.id() && State.NOT_OWNED != state && ErrorCode.ACCESS_DENIED != refusal &&
+            (isPaused() || ErrorCode.OK != refusal);
+    }
+
+    public long missedMessages()
+    {
+        return missedMessages;
+    }
+
+    /** The broker cannot send some messages any more. */
+    public void onMissed(final long count)
+    {
+        missedMessages += Math.max(0, count);
+    }
+
+    public void onSessionOpen(final GroupMembership membership, final long brokerLogId, final long brokerTerm)
+    {
+        commit.onSessionOpen(position.onSessionOpen(brokerLogId, brokerTerm));
+        pull.end();
+        isLocating = false;
+        groupOffset = UNKNOWN;
+        queriedEnd = 0;
+        isPaused = false;
+        wasPulled = false;
+        if (null != watch)
+        {
+            watch.selectAtBroker();
+        }
+        startAtFixedOffset();
+        transition(!membership.isMember() ? afterGroupOffset() :
+            membership.hasLeases() ? State.NOT_OWNED : State.GROUP_OFFSET_DUE, "session opened");
+    }
+
+    private void startAtFixedOffset()
+    {
+        if (!position.isKnown() && startOffset() >= 0)
+        {
+            position.moveTo(startOffset());
+            isSought = true;
+        }
+    }
+
+    /** Read no more: another member is to own the queue. */
+    public void stop()
+    {
+        pull.end();
+        transition(State.NOT_OWNED, "wanted by another member");
+    }
+
+    /** Another member owns the queue: when it returns, the committed offset of the group counts. */
+    public void forget()
+    {
+        moveTo(UNKNOWN);
+        commit.forget();
+        clearRefusal();
+        isSought = false;
+        pull.end();
+        transition(State.NOT_OWNED, "owned by another member");
+    }
+
+    /** The broker does not have the queue any more. Called between two sessions. */
+    void end(final ErrorCode code, final SubscriptionListener listener)
+    {
+        if (null != lastValues && State.NOT_OWNED != state)
+        {
+            lastValues.restart();
+            listener.onSnapshotStart(topic.name(), queueId);
+            listener.onSnapshotEnd(topic.name(), queueId, 0);
+        }
+        listener.onQueueEnded(topic.name(), queueId, code);
+        pull.end();
+        commit.forget();
+        if (0 != lease.lastGeneration())
+        {
+            forget();
+            lease.onLost();
+            listener.onQueueLost(topic.name(), queueId);
+        }
+    }
+
+    /**
+     * The broker reports where the group is. Go on there, if the group has read on without this member, or its offset
+     * was reset.
+     *
+     * @return whether it was reset since this member has last heard of it.
+     */
+    public boolean onGroupOffset(final long queueOffset, final int newResetEpoch)
+    {
+        // A lower epoch is that of an older copy of the log. That copy can reuse epochs, but none below its term.
+        final boolean mayBeReused =
+            resetEpochLogId != position.brokerLogId() && newResetEpoch >= Math.max(1, position.brokerTerm());
+        final boolean isReset = resetEpoch >= 0 && (newResetEpoch > resetEpoch || mayBeReused);
+        resetEpochLogId = position.brokerLogId();
+        isLocating = false;
+        groupOffset = queueOffset;
+        resetEpoch = newResetEpoch;
+        if (isReset)
+        {
+            isSought = false;
+            commit.offset(UNKNOWN);
+        }
+        // Offsets of two logs do not compare; in another log the broker names the position.
+        if (isReset || queueOffset > position.nextOffset() && !isSought && position.isInBrokersLog())
+        {
+            moveTo(queueOffset);
+        }
+        startAtFixedOffset();
+        transition(afterGroupOffset(), "group offset " + queueOffset);
+
+        return isReset;
+    }
+
+    public void onStartOffset(final long queueOffset)
+    {
+        isLocating = false;
+        if (State.START_OFFSET_DUE == state)
+        {
+            position.moveTo(Math.max(0, queueOffset));
+            transition(State.PULL_DUE, "start offset " + queueOffset);
+        }
+    }
+
+    public void onPulled()
+    {
+        transition(State.PULLING, "pulled");
+    }
+
+    /** The application moves the subscriber, whatever the group has committed. */
+    public void seek(final Subscriber.Position newPosition)
+    {
+        position.moveTo(newPosition);
+        moveWatch();
+        if (null != lastValues)
+        {
+            lastValues.seek(newPosition.queueOffset());
+        }
+        isSought = true;
+        clearRefusal();
+        pull.end();
+        final boolean mustWait = State.NOT_OWNED == state || State.GROUP_OFFSET_DUE == state;
+        transition(mustWait ? state : State.PULL_DUE, "sought");
+    }
+
+    @Override
+    public void onConfirmed()
+    {
+        position.confirm();
+        if (commit.isHeld() && topic.hasGaps())
+        {
+            // The commit may cover messages that the filter left out, and that a crash has replaced by others.
+            commit.moveBackTo(position.nextOffset());
+        }
+        commit.release();
+        refusal = ErrorCode.OK;
+    }
+
+    /** Null unless the broker sends last values now, and not all messages. */
+    LastValueRead lastValues()
+    {
+        return null != lastValues && lastValues.isActive() ? lastValues : null;
+    }
+
+    public boolean readsLastValues()
+    {
+        return null != lastValues();
+    }
+
+    public boolean awaitsSnapshot()
+    {
+        return null != lastValues && !lastValues.isSnapshotComplete() && State.NOT_OWNED != state;
+    }
+
+    @Override
+    public boolean isLastValue(final long queueOffset)
+    {
+        return null != lastValues() && (lastValues.conflates() || queueOffset > position.nextOffset());
+    }
+
+    /** The offset before which nothing is left to read. Conflated values arrive in any order. */
+    long resumeOffset()
+    {
+        return null != lastValues && lastValues.conflates() ? lastValues.resumeOffset() : position.nextOffset();
+    }
+
+    public Subscriber.Position positionToStore()
+    {
+        return position.isKnown() ? new Subscriber.Position(resumeOffset(), position.logId(), position.term()) :
+            position.toStore();
+    }
+
+    @Override
+    public int creditBytes(final int usualBytes)
+    {
+        return null == pacedCredit ? usualBytes : pacedCredit.bytes(topic.creditBytes(usualBytes));
+    }
+
+    @Override
+    public int renewCredit(final int usualBytes, final NanoClock clock)
+    {
+        if (null != pacedCredit)
+        {
+            pacedCredit.renew(topic.creditBytes(usualBytes), clock.nanoTime());
+        }
+        return creditBytes(usualBytes);
+    }
+
+    @Override
+    public void onRecords(final long endOffset, final long drainCount)
+    {
+        onConfirmed();
+        if (null != lastValues)
+        {
+            lastValues.onQueueEnd(endOffset);
+        }
+        if (null != pacedCredit)
+        {
+            pacedCredit.onValues(drainCount, pull.keptBytes() > 0);
+        }
+    }
+
+    @Override
+    public void onReadTo(final long queueOffset)
+    {
+        if (null != lastValues())
+        {
+            lastValues.onReadTo(queueOffset);
+            position.moveTo(queueOffset);
+        }
+        else if (null != watch && queueOffset > position.nextOffset())
+        {
+            // Otherwise the next session has the broker read every record since the last message of a watched key.
+            position.moveTo(queueOffset);
+        }
+        position.skipTo(queueOffset);
+    }
+
+    /** Returns false if the pull has not asked for last values. */
+    public boolean onSnapshotMark(final boolean isEnd, final long queueOffset)
+    {
+        if (null == lastValues())
+        {
+            return false;
+        }
+
+        if (isEnd)
+        {
+            lastValues.onSnapshotEnd(queueOffset);
+        }
+        else
+        {
+            lastValues.onSnapshotStart(queueOffset);
+        }
+        position.moveTo(lastValues.resumeOffset());
+        maxOffset = lastValues.endOffset();
+        onConfirmed();
+        moveWatch();
+        return true;
+    }
+
+    public void onWatchMark(final WatchMarkDecoder mark)
+    {
+        onConfirmed();
+        onReadTo(mark.nextQueueOffset());
+        maxOffset = mark.maxQueueOffset();
+        if (null != lastValues)
+        {
+            lastValues.onQueueEnd(maxOffset);
+            // The next session must not reread skipped messages: those of an added key are older than its value.
+            position.moveTo(position.nextOffset());
+        }
+        watch.onMark(mark);
+    }
+
+    public void onPullEnd(final ErrorCode status)
+    {
+        pull.end();
+        transition(State.PULL_DUE, status.name());
+    }
+
+    @Override
+    public void onMoved(final long queueOffset)
+    {
+        moveTo(queueOffset);
+        commit.moveBackTo(queueOffset);
+    }
+
+    @Override
+    public String toString()
+    {
+        return "queue " + queueId + " of '" + topic.name() + "' at offset " + position.nextOffset() + " (" + state +
+            ": " + reason + ")";
+    }
+
+    public void clearRefusal()
+    {
+        refusal = ErrorCode.OK;
+        isPaused = false;
+    }
+
+    /** Messages are left out or repeated, so the last values need a new snapshot. */
+    private void moveTo(final long queueOffset)
+    {
+        position.moveTo(queueOffset);
+        if (null != lastValues)
+        {
+            lastValues.restart();
+        }
+    }
+
+    private void moveWatch()
+    {
+        if (null != watch)
+        {
+            watch.onMoved();
+        }
+    }
+
+    private State afterGroupOffset()
+    {
+        return position.isKnown() ? State.PULL_DUE : State.START_OFFSET_DUE;
+    }
+
+    private void transition(final State next, final String why)
+    {
+        state = TRANSITIONS.check(state, next);
+        reason = why;
+        wasPulled = State.PULLING == next || State.PULL_DUE == next && wasPulled;
+    }
+}

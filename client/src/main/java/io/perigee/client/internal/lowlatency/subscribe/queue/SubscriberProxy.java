@@ -1,0 +1,258 @@
+package io.perigee.client.internal.lowlatency.subscribe.queue;
+
+import io.perigee.client.internal.lowlatency.session.RequestProxy;
+import io.perigee.client.internal.shared.Namespace;
+import io.perigee.client.internal.shared.TopicFilter;
+import io.perigee.client.internal.shared.start.StartPoint;
+import io.perigee.protocol.ClientRow;
+import io.perigee.protocol.CreditEncoder;
+import io.perigee.protocol.DirectReportEncoder;
+import io.perigee.protocol.GroupPollEncoder;
+import io.perigee.protocol.GroupStartAction;
+import io.perigee.protocol.GroupStartEncoder;
+import io.perigee.protocol.LeaseRequestEncoder;
+import io.perigee.protocol.PullEncoder;
+import io.perigee.protocol.PullLastValuesEncoder;
+import io.perigee.protocol.PullLogEncoder;
+import io.perigee.protocol.PullStopEncoder;
+import io.perigee.protocol.PullWatchEncoder;
+import io.perigee.protocol.WindowRequestEncoder;
+import io.perigee.transport.session.BrokerSession;
+
+/**
+ * Writes the requests of a subscriber to one of its two sessions.
+ */
+public final class SubscriberProxy extends RequestProxy
+{
+    public static final int ACQUIRE = 0;
+    public static final int RELEASE = 1;
+    public static final int OFFER = 2;
+    public static final int LEAVE = 3;
+    public static final int SET_TIMEOUT = 4;
+
+    private final GroupPollEncoder groupPollEncoder = new GroupPollEncoder();
+    private final GroupStartEncoder groupStartEncoder = new GroupStartEncoder();
+    private final LeaseRequestEncoder leaseRequestEncoder = new LeaseRequestEncoder();
+    private final PullEncoder pullEncoder = new PullEncoder();
+    private final PullLastValuesEncoder lastValuesEncoder = new PullLastValuesEncoder();
+    private final PullWatchEncoder pullWatchEncoder = new PullWatchEncoder();
+    private final CreditEncoder creditEncoder = new CreditEncoder();
+    private final PullStopEncoder pullStopEncoder = new PullStopEncoder();
+    private final WindowRequestEncoder windowRequestEncoder = new WindowRequestEncoder();
+    private final DirectReportEncoder directReportEncoder = new DirectReportEncoder();
+
+    /** For the delivery lane, whose frames have no names. */
+    public SubscriberProxy(final BrokerSession session)
+    {
+        this(session, Namespace.NONE);
+    }
+
+    public SubscriberProxy(final BrokerSession session, final Namespace namespace)
+    {
+        super(session, namespace);
+    }
+
+    public long groupPoll(final GroupMembership membership)
+    {
+        groupPollEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .generation(membership.generation())
+            .groupId(membership.groupId());
+        return write(groupPollEncoder.encodedLength());
+    }
+
+    /** Read or store the start of a group. */
+    long groupStart(
+        final int action,
+        final int groupId,
+        final int topicId,
+        final int startId,
+        final long startMs,
+        final int replacedId)
+    {
+        groupStart(action, groupId, topicId, replacedId).argument(startMs).queueId(0).startId(startId);
+        return write(groupStartEncoder.encodedLength());
+    }
+
+    /** Move a group back in a queue, as long as the broker has the start that is replaced. */
+    long moveBack(final int groupId, final int topicId, final int queueId, final long queueOffset, final int replacedId)
+    {
+        groupStart(GroupStartAction.MOVE_BACK, groupId, topicId, replacedId)
+            .argument(queueOffset).queueId(queueId).startId(StartPoint.NONE);
+        return write(groupStartEncoder.encodedLength());
+    }
+
+    private GroupStartEncoder groupStart(final int action, final int groupId, final int topicId, final int replacedId)
+    {
+        return groupStartEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .action(action)
+            .groupId(groupId)
+            .topicId(topicId)
+            .replacedId(replacedId);
+    }
+
+    /** Acquire, release or offer a queue, or leave the group and keep it. */
+    public long lease(final GroupMembership membership, final QueueSubscription queue, final int action)
+    {
+        leaseRequestEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .orderlyMs(membership.orderlyMs())
+            .generation(ACQUIRE == action ? queue.lease().lastGeneration() : queue.lease().generation())
+            .topicId(queue.topic().topicId())
+            .queueId(queue.queueId())
+            .groupId(membership.groupId())
+            .release(action);
+        return write(leaseRequestEncoder.encodedLength());
+    }
+
+    public long pull(final GroupMembership membership, final QueueSubscription queue, final int longPollMs)
+    {
+        final LastValueRead lastValues = queue.lastValues();
+        final long selected = pullWatch(queue, null != lastValues && lastValues.needsSnapshot());
+        final long announced = null == lastValues || selected <= 0 ? selected : pullLastValues(queue, lastValues);
+        if (announced <= 0)
+        {
+            return announced;
+        }
+
+        encodePull(queue, longPollMs);
+        pullEncoder.generation(queue.lease().generation()).groupId(queue.lease().isHeld() ? membership.groupId() : 0);
+        if (null != lastValues && lastValues.needsSnapshot())
+        {
+            pullEncoder.queueOffset(TopicFilter.LATEST).lastTerm(0).logId(0).positionTerm(0);
+        }
+        else if (null != lastValues)
+        {
+            pullEncoder.queueOffset(lastValues.endOffset()).lastTerm(0);
+        }
+
+        return write(pullEncoder.encodedLength());
+    }
+
+    /** Pull a queue without a lease and without last values. */
+    public long pull(final PullCursor queue, final int longPollMs)
+    {
+        final long selected = pullWatch(queue, false);
+        if (selected <= 0)
+        {
+            return selected;
+        }
+        encodePull(queue, longPollMs);
+        return write(pullEncoder.encodedLength());
+    }
+
+    private void encodePull(final PullCursor queue, final int longPollMs)
+    {
+        final long[] tagHashes = queue.selection().tagHashes();
+        final PullEncoder.TagHashesEncoder hashes = pullEncoder
+            .wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(queue.pull().id())
+            .queueOffset(queue.position().nextOffset())
+            .lastTerm(queue.position().lastTerm())
+            .creditLimitBytes(queue.pull().creditLimitBytes())
+            .topicId(queue.selection().topicId())
+            .queueId(queue.queueId())
+            .longPollMs(longPollMs)
+            .logId(queue.position().logId())
+            .positionTerm(queue.position().term())
+            .generation(0)
+            .groupId(0)
+            .takesExcerpts(1)
+            .filterId(queue.selection().filterId())
+            .tagHashesCount(tagHashes.length);
+        for (final long hash : tagHashes)
+        {
+            hashes.next().tagHash(hash);
+        }
+    }
+
+    /** Name the lists of the next pull, if it has any. */
+    private long pullWatch(final PullCursor queue, final boolean startsSnapshot)
+    {
+        if (null == queue.watch() && 0 == queue.selection().tagListId())
+        {
+            return 1;
+        }
+        pullWatchEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(queue.pull().id())
+            .tagListId(queue.selection().tagListId())
+            .takesValues(queue.selection().readsLastValues() ? 1 : 0)
+            .keyListId(0).valuesOffset(0).startedNumber(0).appliedNumber(0).completeNumber(0);
+        if (null != queue.watch())
+        {
+            queue.watch().onPull(pullWatchEncoder, startsSnapshot);
+        }
+        return write(pullWatchEncoder.encodedLength());
+    }
+
+    private long pullLastValues(final QueueSubscription queue, final LastValueRead lastValues)
+    {
+        lastValuesEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(queue.pull().id())
+            .snapshotOffset(lastValues.snapshotOffset())
+            .resumeOffset(queue.resumeOffset())
+            .isInSnapshot(lastValues.isSnapshotComplete() ? 0 : 1)
+            .conflates(lastValues.conflates() ? 1 : 0);
+        return write(lastValuesEncoder.encodedLength());
+    }
+
+    /** Pull topics in log order, after a bookmark. */
+    public long pullLog(
+        final Pull pull, final TopicSubscription[] topics, final long logId, final long term, final long position)
+    {
+        final PullLogEncoder frame = new PullLogEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(pull.id())
+            .logId(logId)
+            .term(term)
+            .position(position)
+            .creditLimitBytes(pull.creditLimitBytes());
+        final PullLogEncoder.TopicsEncoder rows = frame.topicsCount(topics.length);
+        for (final TopicSubscription topic : topics)
+        {
+            rows.next().topicId(topic.topicId());
+        }
+        return write(frame.encodedLength());
+    }
+
+    public long credit(final long pullId, final long creditLimitBytes)
+    {
+        creditEncoder
+            .wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(pullId)
+            .creditLimitBytes(creditLimitBytes);
+        return write(creditEncoder.encodedLength());
+    }
+
+    public long pullStop(final long pullId)
+    {
+        pullStopEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).pullId(pullId);
+        return write(pullStopEncoder.encodedLength());
+    }
+
+    public long windowRequest(final long epoch)
+    {
+        windowRequestEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).epoch(epoch);
+        return write(windowRequestEncoder.encodedLength());
+    }
+
+    public long directReport(final QueueSubscription queue, final long creditLimitBytes)
+    {
+        directReportEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(queue.pull().id())
+            .nextQueueOffset(queue.position().nextOffset())
+            .messageCount(queue.pull().direct().messageCount)
+            .creditLimitBytes(creditLimitBytes);
+        return write(directReportEncoder.encodedLength());
+    }
+
+    /**
+     * Report how far the application has handled the messages of a pull. An older broker has no use for it. With the
+     * pull id 0, the offset is the number of messages that are left in stopped queues.
+     */
+    public void reportProgress(final long pullId, final long handledOffset)
+    {
+        if (session().handshake().schemaVersion() >= ClientRow.SCHEMA_VERSION)
+        {
+            write(directReportEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+                .pullId(pullId).nextQueueOffset(handledOffset).messageCount(0).creditLimitBytes(-1).encodedLength());
+        }
+    }
+}

@@ -1,4 +1,0 @@
-/**
- * Properties, bodies and addresses of messages in the shape of RocketMQ.
- */
-package io.perigee.client.internal.message;

@@ -1,4 +1,0 @@
-/**
- * The spans of the hooks for OpenTracing.
- */
-package io.perigee.client.internal.opentracing;

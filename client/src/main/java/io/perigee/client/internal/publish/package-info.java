@@ -1,4 +1,0 @@
-/**
- * How a publisher works.
- */
-package io.perigee.client.internal.publish;

@@ -1,4 +1,0 @@
-/**
- * Requests and replies on publishers and subscribers.
- */
-package io.perigee.client.internal.request;

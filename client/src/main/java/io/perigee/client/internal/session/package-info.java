@@ -1,4 +1,0 @@
-/**
- * Sessions with brokers: finding a broker, the handshake, frame sequences, keep-alives, reconnecting.
- */
-package io.perigee.client.internal.session;

@@ -1,0 +1,263 @@
+package io.perigee.client.internal.shared;
+
+import io.perigee.client.PerigeeException;
+import io.perigee.protocol.ErrorCode;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/**
+ * Marks the calls of one publisher, subscriber or other polled object. The mark rejects a second thread, delays the
+ * release of the transport, and lets the {@link ClientMonitor} report a call that does not return.
+ * <pre>{@code
+ * final long outer = guard.enter();
+ * try { ... } finally { guard.leave(outer); }
+ * }</pre>
+ * A call costs a few loads and stores, without a clock, a fence or an atomic instruction. Two threads that enter at the
+ * same instant can therefore both pass. Calls can nest, and the thread can change between calls.
+ */
+public final class CallGuard
+{
+    private static final long FREE = 0;
+    private static final int SLOW_SECONDS = 10;
+    private static final long SLOW_CHECKS = TimeUnit.SECONDS.toNanos(SLOW_SECONDS) / ClientMonitor.CHECK_INTERVAL_NS;
+    private static final long NO_INPUT = -1;
+
+    private final ClientMonitor monitor;
+    /** The id of the thread that is in a call. */
+    private final AtomicLong user = new AtomicLong(FREE);
+    /** Changes with each outermost call and each callback, and publishes the fields that describe the callback. */
+    private final AtomicLong progress = new AtomicLong();
+    private final AtomicBoolean isClaimed = new AtomicBoolean();
+    private volatile Thread thread;
+    private volatile FaultReporter reporter = FaultReporter.NONE;
+    private volatile boolean isClosed;
+    private boolean isClosedBeforeClient;
+    private IntFunction<String> topics;
+    private boolean isInCallback;
+    private String callback;
+    private int topicId;
+    private int queueId;
+    private long queueOffset;
+    /** Only the monitor's thread uses the last two fields. */
+    private long checkedProgress;
+    private long stalledChecks;
+
+    public CallGuard(final ClientMonitor monitor)
+    {
+        this.monitor = monitor;
+    }
+
+    /** Log the object's slow calls. An object that is a part of another one has no reporter. */
+    public void reporter(final FaultReporter faultReporter)
+    {
+        reporter = faultReporter;
+    }
+
+    public FaultReporter reporter()
+    {
+        return reporter;
+    }
+
+    /** Set the names of the inputs' topics. The monitor's thread reads them while a callback is stalled. */
+    public void topics(final IntFunction<String> nameOfId)
+    {
+        topics = nameOfId;
+    }
+
+    /**
+     * Start a call that may use the transport or run code of the application.
+     *
+     * @return the argument for {@link #leave}.
+     * @throws IllegalStateException if another thread is in a call.
+     */
+    @SuppressWarnings("deprecation")
+    public long enter()
+    {
+        final Thread current = Thread.currentThread();
+        final long id = current.getId();
+        final long outer = user.getOpaque();
+        if (FREE == outer)
+        {
+            begin(current, id);
+        }
+        else if (id != outer)
+        {
+            throw concurrentUse();
+        }
+        return outer;
+    }
+
+    public void leave(final long outer)
+    {
+        user.setRelease(outer);
+        if (monitor.isClosed())
+        {
+            monitor.tryRelease();
+        }
+    }
+
+    /** The error for a call that finds a poll in progress. Unless it is nested, two threads have entered at once. */
+    public IllegalStateException misuse(final long outer, final String ifNested)
+    {
+        return FREE == outer ? concurrentUse() : new IllegalStateException(ifNested);
+    }
+
+    /** Run a call outside the hot path. */
+    public <T> T run(final Supplier<T> call)
+    {
+        final long outer = enter();
+        try
+        {
+            return call.get();
+        }
+        finally
+        {
+            leave(outer);
+        }
+    }
+
+    /** Within a call, name the application's code that runs next, such as "save". */
+    public void beginCallback(final String name)
+    {
+        beginCallback(name, 0, 0, NO_INPUT);
+    }
+
+    /** Within a call, name the application's code that runs next, and its input. */
+    public void beginCallback(final String name, final int inputTopicId, final int inputQueueId, final long inputOffset)
+    {
+        // The store of a reference has a barrier of the garbage collector.
+        if (!name.equals(callback))
+        {
+            callback = name;
+        }
+        topicId = inputTopicId;
+        queueId = inputQueueId;
+        queueOffset = inputOffset;
+        isInCallback = true;
+        progress.setRelease(progress.getPlain() + 1);
+    }
+
+    public void endCallback()
+    {
+        isInCallback = false;
+    }
+
+    /** Within a call, set whether the application writes into the transport's memory between calls. */
+    public void isClaimed(final boolean isOpen)
+    {
+        isClaimed.setRelease(isOpen);
+    }
+
+    /** Whether the client was closed before the object. The object is then closed too, and its next poll ends it. */
+    public boolean isClientClosed()
+    {
+        return monitor.isClosed() && !isClosedBeforeClient;
+    }
+
+    public boolean isUsedByOtherThread()
+    {
+        return FREE != user.get() && isOfOtherThread();
+    }
+
+    /** The object has closed its sessions. Writes the queued log lines, because the program may end next. */
+    public void close()
+    {
+        if (!isClosed)
+        {
+            final FaultReporter last = reporter;
+            isClosedBeforeClient = !monitor.isClosed();
+            isClosed = true;
+            isClaimed.set(false);
+            reporter = FaultReporter.NONE;
+            topics = null;
+            last.flush();
+        }
+    }
+
+    void mark(final long threadId)
+    {
+        user.setOpaque(threadId);
+    }
+
+    boolean isInUse()
+    {
+        // A claim starts and ends within a call.
+        return FREE != user.get() || isClaimed.get() || FREE != user.get();
+    }
+
+    boolean isOfOtherThread()
+    {
+        return !hasEnded() && Thread.currentThread() != thread;
+    }
+
+    boolean hasEnded()
+    {
+        return isClosed && !isInUse();
+    }
+
+    void check()
+    {
+        final long current = progress.get();
+        stalledChecks = current == checkedProgress && FREE != user.get() ? stalledChecks + 1 : 0;
+        checkedProgress = current;
+        if (SLOW_CHECKS == stalledChecks && FaultReporter.NONE != reporter)
+        {
+            final String detail = describeCallback() + " has run for " + SLOW_SECONDS + " s";
+            final Throwable stack = new Throwable("the stack of " + thread.getName());
+            stack.setStackTrace(thread.getStackTrace());
+            if (current == progress.get())
+            {
+                reporter.log(ErrorCode.LISTENER_SLOW, detail, stack);
+            }
+        }
+    }
+
+    private void begin(final Thread current, final long id)
+    {
+        if (current != thread)
+        {
+            changeThread(current);
+        }
+        isInCallback = false;
+        progress.setOpaque(progress.getPlain() + 1);
+        mark(id);
+        if (monitor.isClosed())
+        {
+            mark(FREE);
+            monitor.admit(this, id);
+        }
+    }
+
+    private void changeThread(final Thread current)
+    {
+        final boolean isFirst = null == thread;
+        thread = current;
+        if (isFirst)
+        {
+            monitor.add(this);
+        }
+    }
+
+    private String describeCallback()
+    {
+        final IntFunction<String> names = topics;
+        if (!isInCallback)
+        {
+            return "a handler or listener";
+        }
+        return NO_INPUT == queueOffset || null == names ? callback :
+            callback + " for offset " + queueOffset + " of queue " + queueId + " of '" + names.apply(topicId) + "'";
+    }
+
+    private IllegalStateException concurrentUse()
+    {
+        final Thread other = thread;
+        final Thread current = Thread.currentThread();
+        return new IllegalStateException(new PerigeeException(ErrorCode.CONCURRENT_USE, "'" + current.getName() +
+            "' and " + (null == other || current == other ? "another one" : "'" + other.getName() + "'")).describe());
+    }
+}

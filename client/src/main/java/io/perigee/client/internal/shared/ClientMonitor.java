@@ -1,0 +1,178 @@
+package io.perigee.client.internal.shared;
+
+import java.util.Arrays;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/**
+ * Supervises the objects of one client from outside the threads that poll them. Thread-safe.
+ * <ul>
+ * <li>The runtime calls {@link #check}, which finds calls that do not return, and writes the queued log lines.</li>
+ * <li>{@link #close} releases the transport when no {@link CallGuard} is in use, because an access to unmapped memory
+ * ends the JVM. Later calls start under the lock, so each call runs wholly before or after the release.</li>
+ * </ul>
+ */
+public final class ClientMonitor
+{
+    public static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final int MAX_QUEUED_LINES = 256;
+
+    private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+    /** A guard marks a call without a fence. A core publishes such a store in far less than this time. */
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private record Line(String text, Throwable stack)
+    {
+    }
+
+    private final Queue<Line> lines = new ArrayBlockingQueue<>(MAX_QUEUED_LINES);
+    private final AtomicInteger droppedLines = new AtomicInteger();
+    private final CounterTable counters = new CounterTable();
+    private volatile CallGuard[] guards = {};
+    private volatile int checkCount;
+    private volatile boolean isClosed;
+    /** Null except between the close and the release. */
+    private Runnable release;
+
+    /**
+     * One thread calls this every {@link #CHECK_INTERVAL_NS}. Durations are counted in checks, so that a pause of the
+     * whole process does not look like a slow handler.
+     */
+    public void check()
+    {
+        checkCount++;
+        for (final CallGuard guard : guards)
+        {
+            guard.check();
+        }
+        flush();
+    }
+
+    public CounterTable counters()
+    {
+        return counters;
+    }
+
+    public boolean isClosed()
+    {
+        return isClosed;
+    }
+
+    /**
+     * End all objects of the client. Idempotent.
+     *
+     * @param action    releases the transport. If a call outlasts the wait, its end runs the action.
+     * @param timeoutNs of the wait for the calls of other threads.
+     */
+    public void close(final Runnable action, final long timeoutNs)
+    {
+        synchronized (this)
+        {
+            if (!isClosed)
+            {
+                isClosed = true;
+                release = action;
+                if (Arrays.stream(guards).anyMatch(CallGuard::isOfOtherThread))
+                {
+                    pause();
+                }
+            }
+        }
+        for (long leftNs = timeoutNs; !tryRelease() && leftNs > 0 && !isUsedByCaller(); leftNs -= PAUSE_NS)
+        {
+            pause();
+        }
+        flush();
+    }
+
+    int checkCount()
+    {
+        return checkCount;
+    }
+
+    synchronized void add(final CallGuard guard)
+    {
+        guards = Stream.concat(Arrays.stream(guards).filter((other) -> !other.hasEnded()), Stream.of(guard))
+            .toArray(CallGuard[]::new);
+    }
+
+    /** Mark a call that starts after the close. The attempt to release keeps a busy loop from delaying that. */
+    synchronized void admit(final CallGuard guard, final long threadId)
+    {
+        tryRelease();
+        guard.mark(threadId);
+    }
+
+    /** Returns whether the transport of the closed client is released. */
+    synchronized boolean tryRelease()
+    {
+        final Runnable action = release;
+        if (null != action && Arrays.stream(guards).noneMatch(CallGuard::isInUse))
+        {
+            release = null;
+            action.run();
+        }
+        return null == release;
+    }
+
+    /** Queue a line for the next check. A closed client has no checks, and writes it at once. */
+    void log(final String text, final Throwable stack)
+    {
+        if (!lines.offer(new Line(text, stack)))
+        {
+            droppedLines.incrementAndGet();
+        }
+        if (isClosed)
+        {
+            flush();
+        }
+    }
+
+    /** Write the queued lines. The lock keeps a program from ending while another thread still writes its line. */
+    void flush()
+    {
+        if (!lines.isEmpty())
+        {
+            synchronized (lines)
+            {
+                while (!lines.isEmpty())
+                {
+                    writeFirst();
+                }
+            }
+        }
+    }
+
+    private void writeFirst()
+    {
+        final Line line = lines.element();
+        final int droppedCount = droppedLines.getAndSet(0);
+        try
+        {
+            LOGGER.log(System.Logger.Level.WARNING,
+                0 == droppedCount ? line.text : line.text + " [" + droppedCount + " lines were dropped]", line.stack);
+        }
+        finally
+        {
+            lines.poll();
+        }
+    }
+
+    private boolean isUsedByCaller()
+    {
+        return Arrays.stream(guards).anyMatch((guard) -> guard.isInUse() && !guard.isOfOtherThread());
+    }
+
+    private static void pause()
+    {
+        final long endNs = System.nanoTime() + PAUSE_NS;
+        for (long leftNs = PAUSE_NS; leftNs > 0; leftNs = endNs - System.nanoTime())
+        {
+            LockSupport.parkNanos(leftNs);
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package io.perigee.client.internal.shared;
+
+/** The variables and properties of the classic API that the low-latency API honours too. */
+public final class SharedDefaults
+{
+    public static final String NAMESRV_ADDR_PROPERTY = "perigee.namesrv.addr";
+    public static final String NAMESRV_ADDR_ENV = "NAMESRV_ADDR";
+    public static final String INSTANCE_NAME_PROPERTY = "perigee.client.name";
+
+    private SharedDefaults()
+    {
+    }
+
+    /** Null if neither the property nor the variable is set. */
+    public static String nameServers()
+    {
+        return System.getProperty(NAMESRV_ADDR_PROPERTY, System.getenv(NAMESRV_ADDR_ENV));
+    }
+
+    /** Null if the property is not set. */
+    public static String instanceName()
+    {
+        return System.getProperty(INSTANCE_NAME_PROPERTY);
+    }
+}

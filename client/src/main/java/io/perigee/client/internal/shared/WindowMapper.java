@@ -1,0 +1,19 @@
+package io.perigee.client.internal.shared;
+
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Maps the tail window of a broker for reading. A simulation replaces the file system here.
+ */
+public interface WindowMapper
+{
+    /**
+     * Map the start of a file.
+     *
+     * @return null if the file cannot be read, or is shorter.
+     */
+    UnsafeBuffer map(String path, int lengthBytes);
+
+    /** Release a result of {@link #map}. */
+    void unmap(UnsafeBuffer mapping);
+}

@@ -1,0 +1,4 @@
+/**
+ * Types that the API and both groups of its machinery use.
+ */
+package io.perigee.client.internal.shared;

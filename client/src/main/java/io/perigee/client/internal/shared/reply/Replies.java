@@ -1,0 +1,60 @@
+package io.perigee.client.internal.shared.reply;
+
+import io.perigee.common.message.MessageConst;
+import io.perigee.journal.record.PropertiesCodec;
+import io.perigee.journal.record.RecordView;
+import org.agrona.DirectBuffer;
+
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The form of requests and replies. A request has the properties REPLY_TO_CLIENT, CORRELATION_ID and TTL. Its reply is
+ * an ordinary message in queue 0 of {@link #TOPIC} at the broker of the request, with the first of them as its tag, and
+ * with the second.
+ */
+public final class Replies
+{
+    public static final String TOPIC = "%REPLY%";
+    public static final int QUEUE_ID = 0;
+    /** In a reply of the classic API, this property names the broker of the request. */
+    public static final String BROKER_PROPERTY = "__REPLY_BROKER";
+
+    public static final byte[] REPLY_TO =
+        MessageConst.PROPERTY_MESSAGE_REPLY_TO_CLIENT.getBytes(StandardCharsets.US_ASCII);
+    public static final byte[] CORRELATION_ID =
+        MessageConst.PROPERTY_CORRELATION_ID.getBytes(StandardCharsets.US_ASCII);
+
+    /** Fewer than those of the largest long. */
+    private static final int MAX_DIGITS = 18;
+
+    private Replies()
+    {
+    }
+
+    /** The tag of a requester. It has a hash other than 0, which stands for messages without a tag. */
+    public static String tag(final long random)
+    {
+        final String tag = Long.toUnsignedString(random, Character.MAX_RADIX);
+        return 0 == tag.hashCode() ? tag + "x" : tag;
+    }
+
+    /** The id of the request that a reply names; 0 if it names none. Safe for any message. */
+    public static long requestId(final RecordView reply)
+    {
+        final DirectBuffer buffer = reply.buffer();
+        final int offset =
+            PropertiesCodec.find(buffer, reply.propertiesOffset(), reply.propertiesLength(), CORRELATION_ID);
+        final int length = PropertiesCodec.NOT_FOUND == offset ? 0 : PropertiesCodec.valueLength(buffer, offset);
+        long id = 0;
+        for (int i = 0; i < length; i++)
+        {
+            final int digit = buffer.getByte(offset + i) - '0';
+            if (digit < 0 || digit > 9 || i >= MAX_DIGITS)
+            {
+                return 0;
+            }
+            id = id * 10 + digit;
+        }
+        return id;
+    }
+}

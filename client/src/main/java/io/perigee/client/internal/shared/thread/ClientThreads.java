@@ -1,0 +1,68 @@
+package io.perigee.client.internal.shared.thread;
+
+import java.util.concurrent.ThreadFactory;
+
+/**
+ * Starts and awaits the threads of producers and consumers.
+ */
+final class ClientThreads
+{
+    private ClientThreads()
+    {
+    }
+
+    /** Start a thread that keeps the JVM alive. It may outlive its creator's application, so it inherits nothing. */
+    static Thread start(final String name, final Runnable task)
+    {
+        return start(name, task, false);
+    }
+
+    static Thread startDaemon(final String name, final Runnable task)
+    {
+        return start(name, task, true);
+    }
+
+    private static Thread start(final String name, final Runnable task, final boolean isDaemon)
+    {
+        final Thread thread = new Thread(null, task, name, 0, false);
+        thread.setDaemon(isDaemon);
+        thread.setPriority(Thread.NORM_PRIORITY);
+        thread.setContextClassLoader(ClientThreads.class.getClassLoader());
+        thread.start();
+        return thread;
+    }
+
+    /** For code of the calling application: the I/O threads that start such threads serve other applications, too. */
+    static ThreadFactory ofApplication(final ThreadFactory factory)
+    {
+        final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
+        return (task) ->
+        {
+            final Thread thread = factory.newThread(task);
+            thread.setDaemon(false);
+            thread.setContextClassLoader(classLoader);
+            return thread;
+        };
+    }
+
+    /** Wait for the end of a thread, whatever interrupts there are, and keep the interrupt flag. */
+    static void join(final Thread thread)
+    {
+        boolean isInterrupted = false;
+        while (thread.isAlive())
+        {
+            try
+            {
+                thread.join();
+            }
+            catch (final InterruptedException ex)
+            {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted)
+        {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.perigee.client.internal.shared.thread;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Objects that clients with equal keys share, with a count of their users. Thread-safe.
+ *
+ * @param <T> compared by identity.
+ */
+final class SharedTable<T>
+{
+    private final Map<Object, T> byKey = new HashMap<>();
+    private final Map<T, Integer> userCounts = new HashMap<>();
+    private volatile List<T> values = List.of();
+
+    synchronized <E extends Exception> T acquire(final Object key, final ClientRuntime.Opener<? extends T, E> opener)
+        throws E
+    {
+        final T value = byKey.containsKey(key) ? byKey.get(key) : opener.open();
+        byKey.put(key, value);
+        userCounts.merge(value, 1, Integer::sum);
+        values = List.copyOf(byKey.values());
+        return value;
+    }
+
+    /** Returns true if no user is left. */
+    synchronized boolean release(final T value)
+    {
+        if (null != userCounts.computeIfPresent(value, (key, count) -> count > 1 ? count - 1 : null))
+        {
+            return false;
+        }
+        byKey.values().remove(value);
+        values = List.copyOf(byKey.values());
+        return true;
+    }
+
+    List<T> values()
+    {
+        return values;
+    }
+}

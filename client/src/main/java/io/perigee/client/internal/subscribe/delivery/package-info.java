@@ -1,4 +1,0 @@
-/**
- * A subscriber's messages: pulls, deliveries from a master or slave, and direct reads.
- */
-package io.perigee.client.internal.subscribe.delivery;

@@ -1,4 +1,0 @@
-/**
- * How a subscriber works: a session for requests and commits, a session for messages.
- */
-package io.perigee.client.internal.subscribe;

@@ -1,4 +1,0 @@
-/**
- * A subscriber's topics and queues: start, position, lease and commits, and the frames that change them.
- */
-package io.perigee.client.internal.subscribe.queue;

@@ -1,4 +1,0 @@
-/**
- * The places at which the test kit observes clients, or replaces their threads, clocks and network.
- */
-package io.perigee.client.internal.testing;

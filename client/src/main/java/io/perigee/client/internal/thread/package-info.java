@@ -1,4 +1,0 @@
-/**
- * The threads and transports that the producers and consumers of a process share.
- */
-package io.perigee.client.internal.thread;
