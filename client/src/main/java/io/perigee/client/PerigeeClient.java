@@ -1,28 +1,28 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
-import io.perigee.client.internal.lowlatency.admin.BrokerAdmin;
 import io.perigee.client.internal.lowlatency.admin.CreatingRoutes;
-import io.perigee.client.internal.lowlatency.publish.BrokerPublisher;
-import io.perigee.client.internal.lowlatency.request.BrokerRequester;
-import io.perigee.client.internal.lowlatency.request.BrokerResponder;
-import io.perigee.client.internal.lowlatency.service.BrokerService;
+import io.perigee.client.internal.lowlatency.admin.DefaultAdmin;
+import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
+import io.perigee.client.internal.lowlatency.request.DefaultRequester;
+import io.perigee.client.internal.lowlatency.request.DefaultResponder;
+import io.perigee.client.internal.lowlatency.service.DefaultServiceInstance;
 import io.perigee.client.internal.lowlatency.service.ServiceSetup;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.RouteQueries;
-import io.perigee.client.internal.lowlatency.subscribe.BrokerProcessor;
-import io.perigee.client.internal.lowlatency.subscribe.BrokerSubscriber;
+import io.perigee.client.internal.lowlatency.subscribe.DefaultProcessor;
 import io.perigee.client.internal.lowlatency.subscribe.LogSubscriber;
 import io.perigee.client.internal.lowlatency.subscribe.PolledSubscriber;
+import io.perigee.client.internal.lowlatency.subscribe.QueueSubscriber;
 import io.perigee.client.internal.lowlatency.subscribe.ReportingListener;
-import io.perigee.client.internal.lowlatency.transaction.BrokerTransactionPublisher;
-import io.perigee.client.internal.lowlatency.transaction.BrokerTransactionSession;
+import io.perigee.client.internal.lowlatency.transaction.DefaultTransactionPublisher;
+import io.perigee.client.internal.lowlatency.transaction.DefaultTransactionSession;
 import io.perigee.client.internal.shared.BorrowedTransport;
 import io.perigee.client.internal.shared.FaultReporter;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
+import io.perigee.client.internal.shared.OwnTopicCreation;
 import io.perigee.client.internal.shared.RecordCaches;
 import io.perigee.client.internal.shared.StepSubscriber;
-import io.perigee.client.internal.shared.TopicCreation;
 import io.perigee.client.internal.shared.TopicRoutes;
 import io.perigee.client.internal.shared.TransactionSession;
 import io.perigee.client.internal.shared.reply.Replies;
@@ -150,7 +150,7 @@ public final class PerigeeClient implements AutoCloseable
      */
     public Publisher addPublisher(final String topic, final int queueId)
     {
-        return addPublisher(Names.checkTopic(topic), "", queueId);
+        return addPublisher(NameChecks.checkTopic(topic), "", queueId);
     }
 
     /**
@@ -221,7 +221,7 @@ public final class PerigeeClient implements AutoCloseable
                 ErrorCode.CONFIGURATION_INVALID, "a processor keeps no messages: remove returnsCredit");
         }
         final FaultReporter reporter = reporter("processor", subscription);
-        final BrokerProcessor processor = new BrokerProcessor(context, ReportingListener.wrap(subscription, reporter),
+        final DefaultProcessor processor = new DefaultProcessor(context, ReportingListener.wrap(subscription, reporter),
             Objects.requireNonNull(listener, "the listener is null"));
         ((PolledSubscriber)processor.subscriber()).guard()
             .reporter(reporter.sample(processor::fault, processor::faultDetail));
@@ -237,7 +237,7 @@ public final class PerigeeClient implements AutoCloseable
     public StepSubscriber addStepSubscriber(final Subscription subscription)
     {
         subscription.check();
-        return new BrokerProcessor(context, subscription, ProcessorListener.NONE);
+        return new DefaultProcessor(context, subscription, ProcessorListener.NONE);
     }
 
     /**
@@ -253,9 +253,9 @@ public final class PerigeeClient implements AutoCloseable
     public TransactionPublisher addTransactionPublisher(
         final String topic, final String brokerName, final String group, final TransactionHandler handler)
     {
-        Names.checkGroup(group);
+        NameChecks.checkGroup(group);
         Objects.requireNonNull(handler, "the handler is null");
-        return new BrokerTransactionPublisher(context, newPublisher(Names.checkTopic(topic), brokerName, 0, true),
+        return new DefaultTransactionPublisher(context, newPublisher(NameChecks.checkTopic(topic), brokerName, 0, true),
             group, handler, reporter("transaction publisher", topic));
     }
 
@@ -275,7 +275,7 @@ public final class PerigeeClient implements AutoCloseable
             throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "the timeout of requests must be more than 0");
         }
         final PerigeeClient replies = auxiliary();
-        return new BrokerRequester(context, newPublisher(Names.checkTopic(topic), brokerName, 0, true),
+        return new DefaultRequester(context, newPublisher(NameChecks.checkTopic(topic), brokerName, 0, true),
             (broker, tag) -> new ReplyInbox(broker, tag, replies::addSubscriber, replies::admin, context.nanoClock()),
             timeout, reporter("requester", topic));
     }
@@ -291,9 +291,9 @@ public final class PerigeeClient implements AutoCloseable
             subscription.copy().decompress(subscription.decompressesOr(!subscription.returnsCredit())),
             reporter("responder", subscription));
         final FaultReporter ofReplies = reporter("responder", subscription);
-        return new BrokerResponder(context, subscriber, subscriber.guard(), subscriber::stopPoll,
+        return new DefaultResponder(context, subscriber, subscriber.guard(), subscriber::stopPoll,
             (broker) -> newPublisher(Replies.TOPIC, broker, Replies.QUEUE_ID, true).reporter(ofReplies),
-            new TopicCreation(Replies.TOPIC, this::admin, context.nanoClock()));
+            new OwnTopicCreation(Replies.TOPIC, this::admin, context.nanoClock()));
     }
 
     /**
@@ -313,7 +313,7 @@ public final class PerigeeClient implements AutoCloseable
      */
     public ServiceInstance addService(final String name, final Subscription inputs, final Service service)
     {
-        return new BrokerService(
+        return new DefaultServiceInstance(
             new ServiceSetup(context, new ServiceNames(name), inputs, service, this::newSubscriber),
             (broker) -> newPublisher("", broker, 0, false));
     }
@@ -353,7 +353,7 @@ public final class PerigeeClient implements AutoCloseable
     public TransactionSession addTransactionSession(
         final String brokerName, final String group, final TransactionSession.Listener listener)
     {
-        return new BrokerTransactionSession(context, brokerName, group, listener);
+        return new DefaultTransactionSession(context, brokerName, group, listener);
     }
 
     /**
@@ -369,7 +369,7 @@ public final class PerigeeClient implements AutoCloseable
     {
         try (Admin routes = admin())
         {
-            return routes.timeout(timeout).brokers(Names.checkTopic(topic)).stream()
+            return routes.timeout(timeout).brokers(NameChecks.checkTopic(topic)).stream()
                 .map((broker) -> adminAgent().ask(broker.name(), timeout, (at) -> at.lastValue(topic, key)))
                 .filter(Objects::nonNull)
                 .max(Comparator.comparingLong((value) -> value.record().storeTimestampMs())).orElse(null);
@@ -409,7 +409,7 @@ public final class PerigeeClient implements AutoCloseable
      */
     public Admin admin(final String brokerName)
     {
-        return new BrokerAdmin(context, brokerName, Connection.ANY_REPLICA, this::newSubscriber);
+        return new DefaultAdmin(context, brokerName, Connection.ANY_REPLICA, this::newSubscriber);
     }
 
     /**
@@ -420,7 +420,7 @@ public final class PerigeeClient implements AutoCloseable
      */
     public Admin admin(final BrokerInfo replica)
     {
-        return new BrokerAdmin(context, replica.name(), replica.replicaId(), this::newSubscriber);
+        return new DefaultAdmin(context, replica.name(), replica.replicaId(), this::newSubscriber);
     }
 
     /**
@@ -513,11 +513,11 @@ public final class PerigeeClient implements AutoCloseable
      * Create a publisher whose error logging is still switched off. The caller either switches it on, or wraps the
      * publisher in another object that reports the errors itself.
      */
-    private BrokerPublisher newPublisher(
+    private DefaultPublisher newPublisher(
         final String topic, final String brokerName, final int queueId, final boolean isIdempotent)
     {
-        return new BrokerPublisher(
-            context, topic.isEmpty() ? "" : Names.checkTopic(topic), brokerName, queueId, isIdempotent);
+        return new DefaultPublisher(
+            context, topic.isEmpty() ? "" : NameChecks.checkTopic(topic), brokerName, queueId, isIdempotent);
     }
 
     private Subscriber newSubscriber(final Subscription subscription)
@@ -530,7 +530,7 @@ public final class PerigeeClient implements AutoCloseable
     {
         final Subscription reported = ReportingListener.wrap(subscription, reporter);
         final PolledSubscriber subscriber = subscription.isInLogOrder() ?
-            new LogSubscriber(context, reported) : new BrokerSubscriber(context, reported);
+            new LogSubscriber(context, reported) : new QueueSubscriber(context, reported);
         subscriber.guard().reporter(reporter.sample(subscriber::fault, subscriber::faultDetail));
         return subscriber;
     }

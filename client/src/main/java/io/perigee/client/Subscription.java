@@ -1,7 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.client.internal.shared.TopicFilter;
 import io.perigee.client.internal.shared.WindowMapper;
@@ -64,7 +64,7 @@ public final class Subscription implements Cloneable
                 throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "topic '" + name + "' is named twice");
             }
         }
-        topics.add(new TopicFilter(Names.checkTopic(name)));
+        topics.add(new TopicFilter(NameChecks.checkTopic(name)));
         return this;
     }
 
@@ -311,7 +311,7 @@ public final class Subscription implements Cloneable
      */
     public Subscription group(final String name)
     {
-        group = Names.checkGroup(name);
+        group = NameChecks.checkGroup(name);
         return this;
     }
 

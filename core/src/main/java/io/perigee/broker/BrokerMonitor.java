@@ -3,7 +3,7 @@ package io.perigee.broker;
 import io.perigee.broker.append.AppendBudget;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.group.CommittedOffset;
-import io.perigee.broker.group.FailedMessages;
+import io.perigee.broker.group.FailedMessageCounts;
 import io.perigee.broker.group.Group;
 import io.perigee.broker.lastvalue.TopicKeys;
 import io.perigee.broker.latency.Stage;
@@ -199,14 +199,14 @@ public final class BrokerMonitor
     /** For each group the dead letters that retention has removed before they were resent. */
     public void expiredDeadLetters(final ObjLongConsumer<String> rows)
     {
-        addGroups(rows, FailedMessages.DEAD_LETTER_TOPIC_PREFIX, FailedMessages::expiredDeadLetters);
+        addGroups(rows, FailedMessageCounts.DEAD_LETTER_TOPIC_PREFIX, FailedMessageCounts::expiredDeadLetters);
     }
 
     /** For each group the messages that wait for a retry. */
     public void waitingRetries(final ObjLongConsumer<String> rows)
     {
-        addGroups(rows, FailedMessages.RETRY_TOPIC_PREFIX,
-            (group, topic) -> FailedMessages.waitingRetries(tables::waiting, group, topic));
+        addGroups(rows, FailedMessageCounts.RETRY_TOPIC_PREFIX,
+            (group, topic) -> FailedMessageCounts.waitingRetries(tables::waiting, group, topic));
     }
 
     /** Delayed messages and retries that are not due yet, without the recalled ones. */
@@ -254,7 +254,7 @@ public final class BrokerMonitor
     /** For each group the dead letters that were not resent. */
     public void deadLetters(final ObjLongConsumer<String> rows)
     {
-        addGroups(rows, FailedMessages.DEAD_LETTER_TOPIC_PREFIX, FailedMessages::deadLetters);
+        addGroups(rows, FailedMessageCounts.DEAD_LETTER_TOPIC_PREFIX, FailedMessageCounts::deadLetters);
     }
 
     /** The value is of a group and its topic with a prefix, or null. Only the sequencer can find topics by name. */
@@ -312,7 +312,7 @@ public final class BrokerMonitor
                 final Topic topic = tables.topics.byId(offset.topicId());
                 final TopicQueue queue = null == topic ? null : topic.queue(offset.queueId());
                 final long value = null == queue || Group.NO_OFFSET == offset.currentOffset() ||
-                    FailedMessages.isResendMark(group, topic, offset) ?
+                    FailedMessageCounts.isResendMark(group, topic, offset) ?
                     UNKNOWN : function.of(offset, queue.consumeQueue());
                 if (UNKNOWN != value)
                 {

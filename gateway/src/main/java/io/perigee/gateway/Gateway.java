@@ -7,7 +7,7 @@ import io.perigee.gateway.access.AccessControl;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.cluster.Ports;
 import io.perigee.gateway.loop.Loop;
-import io.perigee.gateway.remoting.Server;
+import io.perigee.gateway.remoting.RemotingServer;
 import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.transport.HostPort;
 import org.agrona.CloseHelper;
@@ -50,9 +50,10 @@ public final class Gateway implements AutoCloseable
         address = HostPort.text(advertised.getHostString(), advertised.getPort());
 
         final Cluster cluster = new Cluster(loop, client, ports, address);
-        final Server server =
-            new Server(loop, context.get(GatewayContext.MAX_CONNECTIONS), context.get(GatewayContext.MAX_BUFFERED));
-        final Features features = new Features(context, loop, cluster, server);
+        final RemotingServer server =
+            new RemotingServer(
+                loop, context.get(GatewayContext.MAX_CONNECTIONS), context.get(GatewayContext.MAX_BUFFERED));
+        final GatewayFeatures features = new GatewayFeatures(context, loop, cluster, server);
         access = features.access;
         status = () -> GatewayStatus.of(cluster, server, features);
 

@@ -3,7 +3,7 @@ package io.perigee.gateway;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
-import io.perigee.gateway.remoting.Server;
+import io.perigee.gateway.remoting.RemotingServer;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ public record GatewayStatus(
     /**
      * Runs on the loop.
      */
-    static GatewayStatus of(final Cluster cluster, final Server server, final Features features)
+    static GatewayStatus of(final Cluster cluster, final RemotingServer server, final GatewayFeatures features)
     {
         final ClientTable clients = features.clients;
         final List<Group> producers = new ArrayList<>();

@@ -48,7 +48,7 @@ final class ProductionCode
         "classic.producer.RecallHandle", "lowlatency.relay.OriginMark", "lowlatency.relay.Relay",
         "lowlatency.relay.RelayFault", "lowlatency.relay.RelaySetup", "lowlatency.relay.RelayStatus",
         "lowlatency.relay.Reset", "lowlatency.service.ArchiveReplay", "lowlatency.service.Replay",
-        "lowlatency.service.ServiceSetup", "shared.BodyCompression", "shared.NameServerAddresses", "shared.Names",
+        "lowlatency.service.ServiceSetup", "shared.BodyCompression", "shared.NameServerAddresses", "shared.NameChecks",
         "shared.TagFilter", "shared.reply.Replies", "shared.testing.ClientObserver",
         "shared.testing.SimulatedProcess", "shared.testing.SimulatorThread", "shared.thread.ClientRuntime"))
         .as("shared types of the client");
@@ -58,7 +58,7 @@ final class ProductionCode
         "classic.producer.HalfMessage", "classic.producer.MessageAttributes", "classic.producer.SendQueue",
         "lowlatency.admin.AccessCalls", "lowlatency.admin.ClientCalls", "lowlatency.admin.FailoverCalls",
         "lowlatency.admin.GroupCalls", "lowlatency.admin.QueueCalls", "lowlatency.admin.TopicCalls",
-        "lowlatency.admin.TransactionCalls", "lowlatency.publish.BrokerPublisher", "lowlatency.session.Call",
+        "lowlatency.admin.TransactionCalls", "lowlatency.publish.DefaultPublisher", "lowlatency.session.Call",
         "lowlatency.session.Deadline", "lowlatency.session.RequestProxy", "lowlatency.session.Result",
         "lowlatency.session.Sessions", "lowlatency.subscribe.delivery.QueueRead",
         "lowlatency.subscribe.delivery.QueueReads", "shared.AccessRefusals", "shared.KeyRoute", "shared.Namespace",
@@ -80,7 +80,7 @@ final class ProductionCode
      * DefaultMQProducer, DefaultMQPullConsumer, DefaultMQPushConsumer, QueueChangeMonitor,
      * RunningConsumer, TaskThreads, TransactionMQProducer;</li>
      * <li>the user's threads meet ours there: InFlightLimit, OrderlyDispatcher, PendingRequest, PollDispatcher,
-     * QueueWindow, ReplyAgent, SendOperation, TopicRoute, MessageReturn, ClientMonitor;</li>
+     * QueueWindow, ReplyAgent, SendOperation, ProducerRoute, MessageReturn, ClientMonitor;</li>
      * <li>the clients of a process share them: ClientThreads, IoThreads, AdminAgent, SharedRunner,
      * SharedTable, SharedTransport, MonitorThread, Workers, and the runtimes;</li>
      * <li>its static methods look as RocketMQ's do: MessageClientIDSetter.</li>
@@ -116,7 +116,7 @@ final class ProductionCode
         "io.perigee.client.internal.classic.producer.PendingRequest",
         "io.perigee.client.internal.classic.producer.ReplyAgent",
         "io.perigee.client.internal.classic.producer.SendOperation",
-        "io.perigee.client.internal.classic.producer.TopicRoute",
+        "io.perigee.client.internal.classic.producer.ProducerRoute",
         "io.perigee.client.producer.TransactionMQProducer",
         "io.perigee.common.message.MessageClientIDSetter");
 

@@ -14,7 +14,7 @@ import io.perigee.client.Validators;
 import io.perigee.client.annotation.Internal;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.classic.hook.MessageTrace;
-import io.perigee.client.internal.classic.message.MessageReader;
+import io.perigee.client.internal.classic.message.MessageExtReader;
 import io.perigee.client.internal.shared.CounterTable;
 import io.perigee.client.internal.shared.Namespace;
 import io.perigee.client.internal.shared.testing.ClientObserver;
@@ -475,7 +475,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
 
     private static List<MessageExt> messages(final List<StoredMessage> found)
     {
-        final MessageReader reader = new MessageReader();
+        final MessageExtReader reader = new MessageExtReader();
         return found.stream().<MessageExt>map(
             (stored) -> reader.read(stored.record(), stored.topic(), stored.broker())).toList();
     }

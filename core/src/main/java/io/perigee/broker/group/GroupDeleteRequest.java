@@ -42,7 +42,7 @@ final class GroupDeleteRequest extends GroupRequest
     @Override
     public boolean serve(final Server server, final long nowNs)
     {
-        final String retryTopic = FailedMessages.RETRY_TOPIC_PREFIX + name;
+        final String retryTopic = FailedMessageCounts.RETRY_TOPIC_PREFIX + name;
         if (coordinator.uncommitted.isChanging() || null != groups.created().get(name) ||
             null != coordinator.topics.created().get(retryTopic))
         {

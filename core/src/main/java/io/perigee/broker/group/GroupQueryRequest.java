@@ -100,10 +100,10 @@ final class GroupQueryRequest extends GroupRequest
                 rows.add(row);
             }
         }
-        waitingRetries = FailedMessages.waitingRetries(
-            delayed, group, coordinator.topics.byName(FailedMessages.RETRY_TOPIC_PREFIX + name));
-        deadLetters = FailedMessages.deadLetters(
-            group, coordinator.topics.byName(FailedMessages.DEAD_LETTER_TOPIC_PREFIX + name));
+        waitingRetries = FailedMessageCounts.waitingRetries(
+            delayed, group, coordinator.topics.byName(FailedMessageCounts.RETRY_TOPIC_PREFIX + name));
+        deadLetters = FailedMessageCounts.deadLetters(
+            group, coordinator.topics.byName(FailedMessageCounts.DEAD_LETTER_TOPIC_PREFIX + name));
 
         return true;
     }
@@ -170,7 +170,7 @@ final class GroupQueryRequest extends GroupRequest
         final Topic topic = coordinator.topics.byId(offset.topicId());
         final ConsumeQueue queue = topic.queue(offset.queueId()).consumeQueue();
         final long maxOffset = queue.maxOffset();
-        final long lag = FailedMessages.isResendMark(group, topic, offset) ?
+        final long lag = FailedMessageCounts.isResendMark(group, topic, offset) ?
             0 : Math.max(0, maxOffset - Math.max(queue.minOffset(), offset.currentOffset()));
         final ClientSession owner = owner(offset);
 

@@ -27,8 +27,8 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Limit;
 
 import static io.perigee.broker.config.BrokerContext.MAX_DELAYED_MESSAGES;
-import static io.perigee.broker.group.FailedMessages.DEAD_LETTER_TOPIC_PREFIX;
-import static io.perigee.broker.group.FailedMessages.RETRY_TOPIC_PREFIX;
+import static io.perigee.broker.group.FailedMessageCounts.DEAD_LETTER_TOPIC_PREFIX;
+import static io.perigee.broker.group.FailedMessageCounts.RETRY_TOPIC_PREFIX;
 import static io.perigee.journal.JournalContext.MAX_PAYLOAD_LENGTH;
 
 /**

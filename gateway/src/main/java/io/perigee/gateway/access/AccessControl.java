@@ -6,12 +6,12 @@ import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Command;
-import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RemotingConnection;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Access;
-import io.perigee.gateway.request.Caller;
 import io.perigee.gateway.request.Refusals;
+import io.perigee.gateway.request.RequestUser;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.protocol.access.Identity;
@@ -114,7 +114,7 @@ public final class AccessControl implements Access
     }
 
     @Override
-    public Caller authenticate(final Connection connection, final Command command, final Broker broker)
+    public RequestUser authenticate(final RemotingConnection connection, final Command command, final Broker broker)
     {
         if (null == broker)
         {
@@ -135,7 +135,7 @@ public final class AccessControl implements Access
         return caller;
     }
 
-    boolean isLocal(final Connection connection)
+    boolean isLocal(final RemotingConnection connection)
     {
         return Loopback.TRUSTED == loopback && connection.remoteAddress().getAddress().isLoopbackAddress();
     }
@@ -152,7 +152,7 @@ public final class AccessControl implements Access
     }
 
     private Login login(
-        final Connection connection, final Command command, final Broker broker, final BrokerPolicy policy)
+        final RemotingConnection connection, final Command command, final Broker broker, final BrokerPolicy policy)
     {
         final Identity identity = TlsDetector.identity(connection.channel());
         if (null != identity)
@@ -182,7 +182,7 @@ public final class AccessControl implements Access
             () -> secret.equals(secrets.secret(user)));
     }
 
-    private Refusal refuse(final Connection connection, final String reason, final String fix)
+    private Refusal refuse(final RemotingConnection connection, final String reason, final String fix)
     {
         final ErrorCode code = ErrorCode.CREDENTIALS_REQUIRED;
         audit.onEvent("unknown", "", connection.source(), "connect", reason, code, false);

@@ -3,7 +3,7 @@ package io.perigee.gateway.access;
 import io.perigee.client.ClientContext;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
-import io.perigee.gateway.remoting.Connection;
+import io.perigee.gateway.remoting.RemotingConnection;
 import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.PolicySession;
 import io.perigee.journal.record.RecordLayout;
@@ -39,7 +39,7 @@ final class BrokerPolicy
     final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
 
     private final Map<String, Long> usedUntilNs = new HashMap<>();
-    private final Map<String, Set<Connection>> connections = new HashMap<>();
+    private final Map<String, Set<RemotingConnection>> connections = new HashMap<>();
     private final Map<String, WaitingMessages> delayed = new HashMap<>();
     private final Map<String, WaitingMessages> recalls = new HashMap<>();
     private final Map<String, WaitingMessages> waitingBytes = new HashMap<>();
@@ -118,9 +118,9 @@ final class BrokerPolicy
     }
 
     /** Count a connection until it closes. The quota is of sessions to send and as many to receive, so it doubles. */
-    boolean tryAdmit(final String user, final UserRules rules, final Connection connection)
+    boolean tryAdmit(final String user, final UserRules rules, final RemotingConnection connection)
     {
-        final Set<Connection> admitted = connections.computeIfAbsent(user, (key) -> new HashSet<>());
+        final Set<RemotingConnection> admitted = connections.computeIfAbsent(user, (key) -> new HashSet<>());
         final boolean isNew = admitted.add(connection);
         if ((admitted.size() - 1) / 2 >= quotas(rules).sessions())
         {

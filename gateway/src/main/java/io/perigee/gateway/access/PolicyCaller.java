@@ -1,11 +1,11 @@
 package io.perigee.gateway.access;
 
 import io.perigee.gateway.cluster.Broker;
-import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RemotingConnection;
 import io.perigee.gateway.remoting.ResultCode;
-import io.perigee.gateway.request.Caller;
 import io.perigee.gateway.request.Refusals;
+import io.perigee.gateway.request.RequestUser;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Principal;
 import io.perigee.protocol.access.Right;
@@ -16,16 +16,17 @@ import io.perigee.protocol.access.UserRules;
 import java.util.Objects;
 
 /** Gives a client the rights that its login would have at the broker itself. */
-final class PolicyCaller implements Caller
+final class PolicyCaller implements RequestUser
 {
     private final AccessControl access;
     private final BrokerPolicy broker;
     private final Login login;
-    private final Connection connection;
+    private final RemotingConnection connection;
     private final AuditHandler audit;
 
     /** @param broker null at the port of the NameServer, where no client has a right. */
-    PolicyCaller(final BrokerPolicy broker, final Login login, final Connection connection, final AccessControl access)
+    PolicyCaller(
+        final BrokerPolicy broker, final Login login, final RemotingConnection connection, final AccessControl access)
     {
         this.access = access;
         this.broker = broker;
@@ -47,7 +48,7 @@ final class PolicyCaller implements Caller
     }
 
     @Override
-    public Caller at(final Broker other)
+    public RequestUser at(final Broker other)
     {
         final BrokerPolicy policy = access.policyOf(other);
         return new PolicyCaller(

@@ -4,7 +4,7 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.consumer.AllocateMessageQueueStrategy;
 import io.perigee.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import io.perigee.client.consumer.rebalance.AllocateMessageQueueAveragelyByCircle;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.client.Member;
@@ -14,8 +14,8 @@ import io.perigee.gateway.remoting.JsonObject;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.access.Right;
@@ -53,7 +53,7 @@ public final class Assignments
         this.tables = tables;
     }
 
-    public void addRequests(final RequestTable requests)
+    public void addRequests(final HandlerTable requests)
     {
         requests.atBroker(RequestCode.QUERY_ASSIGNMENT,
             (request) -> request.caller().require(Right.GROUPS, request.command().json().text(GROUP)), this::onQuery);
@@ -64,8 +64,8 @@ public final class Assignments
     private void onSetMode(final Request request)
     {
         final JsonObject body = request.command().json();
-        final String group = Names.checkGroup(body.text(GROUP));
-        final String topic = Names.checkTopic(body.text("topic"));
+        final String group = NameChecks.checkGroup(body.text(GROUP));
+        final String topic = NameChecks.checkTopic(body.text("topic"));
         final int share = switch (body.text("mode"))
         {
             case "PULL" -> SettingsTable.PULL;
@@ -101,7 +101,8 @@ public final class Assignments
     private void onQuery(final Request request)
     {
         final JsonObject body = request.command().json();
-        final Query query = new Query(Names.checkGroup(body.text(GROUP)), body.text("topic"), body.text("clientId", ""),
+        final Query query =
+            new Query(NameChecks.checkGroup(body.text(GROUP)), body.text("topic"), body.text("clientId", ""),
             "BROADCASTING".equals(body.text("messageModel", "")),
             CIRCLE.getName().equals(body.text("strategyName", "")) ? CIRCLE : AVERAGE);
         final String retries = SystemTopics.RETRY_PREFIX + query.group;
@@ -112,7 +113,7 @@ public final class Assignments
             return;
         }
 
-        request.caller().require(Right.READ, Names.checkTopic(query.topic));
+        request.caller().require(Right.READ, NameChecks.checkTopic(query.topic));
         cluster.route(query.topic, (status, route) -> request.attempt(() ->
         {
             final SettingsTable table = tables.at(request.broker());

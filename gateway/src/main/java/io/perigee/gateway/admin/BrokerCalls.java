@@ -4,8 +4,8 @@ import io.perigee.client.Admin;
 import io.perigee.gateway.access.AccessControl;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
-import io.perigee.gateway.request.Caller;
 import io.perigee.gateway.request.Request;
+import io.perigee.gateway.request.RequestUser;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ public final class BrokerCalls
     private final Cluster cluster;
     private final AccessControl access;
 
-    record Answer<T>(Broker broker, Caller caller, T value)
+    record Answer<T>(Broker broker, RequestUser caller, T value)
     {
     }
 
@@ -36,7 +36,7 @@ public final class BrokerCalls
         return reachable.isEmpty() ? List.copyOf(cluster.brokers()) : reachable;
     }
 
-    Caller caller(final Request request, final Broker broker)
+    RequestUser caller(final Request request, final Broker broker)
     {
         return access.authenticate(request.connection(), request.command(), broker);
     }
@@ -77,7 +77,7 @@ public final class BrokerCalls
         }
 
         final Broker broker = brokers.get(answers.size()).broker();
-        final Caller caller = brokers.get(answers.size()).caller();
+        final RequestUser caller = brokers.get(answers.size()).caller();
         broker.admin(caller.owner(), (admin) -> call.apply(broker, admin), (value, failure) -> request.attempt(() ->
         {
             if (null != failure)

@@ -8,9 +8,9 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.protocol.access.Right;
 
 import java.util.Collection;
@@ -39,7 +39,7 @@ public final class ClientAdmin
         this.clients = clients;
     }
 
-    public void addRequests(final RequestTable requests)
+    public void addRequests(final HandlerTable requests)
     {
         requests.atBroker(RequestCode.GET_PRODUCER_CONNECTION_LIST, Needs.seeGroup("producerGroup"), this::onProducers);
         requests.atBroker(RequestCode.GET_CONSUMER_CONNECTION_LIST, Needs.seeGroup("consumerGroup"), this::onConsumers);

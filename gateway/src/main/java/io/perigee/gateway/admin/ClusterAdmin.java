@@ -9,10 +9,10 @@ import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
-import io.perigee.gateway.request.Caller;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
+import io.perigee.gateway.request.RequestUser;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.access.Right;
 import io.perigee.protocol.access.SystemTopics;
@@ -43,7 +43,7 @@ public final class ClusterAdmin
         routes = new RouteChanges(loop, cluster);
     }
 
-    public void addRequests(final RequestTable requests)
+    public void addRequests(final HandlerTable requests)
     {
         requests.atBroker(RequestCode.GET_BROKER_CONFIG, Need.right(Right.MONITOR), this::onSettings);
         requests.atBroker(
@@ -133,7 +133,7 @@ public final class ClusterAdmin
         {
             throw Refusal.invalid("brokerName is not one of " + cluster.brokers().stream().map(Broker::name).toList());
         }
-        final Caller caller = calls.caller(request, broker);
+        final RequestUser caller = calls.caller(request, broker);
         caller.requireAdmin();
 
         calls.each(request, List.of(broker), (same, admin) -> drain(admin, isDrain), (answers) ->

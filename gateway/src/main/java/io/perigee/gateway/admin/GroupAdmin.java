@@ -1,7 +1,7 @@
 package io.perigee.gateway.admin;
 
 import io.perigee.client.Admin;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.consume.Consuming;
 import io.perigee.gateway.consume.Requests;
@@ -10,10 +10,10 @@ import io.perigee.gateway.remoting.JsonObject;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
@@ -37,7 +37,7 @@ public final class GroupAdmin
         this.consuming = consuming;
     }
 
-    public void addRequests(final RequestTable requests)
+    public void addRequests(final HandlerTable requests)
     {
         requests.atBroker(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
             (request) -> request.caller().require(Right.MANAGE, request.command().json().text("groupName")),
@@ -67,7 +67,7 @@ public final class GroupAdmin
     private void onUpdate(final Request request)
     {
         final JsonObject config = request.command().json();
-        final String group = Names.checkGroup(config.text("groupName"));
+        final String group = NameChecks.checkGroup(config.text("groupName"));
         GroupSettings.checkSupported(config);
         final GroupSettings settings = GroupSettings.of(config);
         final SettingsTable table = tables.at(request.broker());

@@ -1,14 +1,14 @@
 package io.perigee.gateway.admin;
 
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 
@@ -33,7 +33,7 @@ public final class KeyValueAdmin
         this.tables = tables;
     }
 
-    public void addRequests(final RequestTable requests)
+    public void addRequests(final HandlerTable requests)
     {
         requests.atNameServer(RequestCode.PUT_KV_CONFIG, Need.USER, this::onPut);
         requests.atNameServer(RequestCode.GET_KV_CONFIG, Need.USER, this::onGet);
@@ -100,7 +100,7 @@ public final class KeyValueAdmin
     {
         final String namespace = namespace(request);
         final String key = request.command().text("key");
-        final String name = Names.checkTopic(nameInPolicy(namespace, key));
+        final String name = NameChecks.checkTopic(nameInPolicy(namespace, key));
         final List<Broker> brokers = brokers();
         brokers.forEach((broker) -> calls.caller(request, broker).require(Right.MANAGE, name));
 
@@ -131,7 +131,7 @@ public final class KeyValueAdmin
 
     private static String namespace(final Request request)
     {
-        return Names.checkTopic(request.command().text("namespace"));
+        return NameChecks.checkTopic(request.command().text("namespace"));
     }
 
     private static String nameInPolicy(final String namespace, final String key)

@@ -9,9 +9,9 @@ import io.perigee.gateway.message.StoredFormat;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 
@@ -31,7 +31,7 @@ public final class MessageAdmin
     {
     }
 
-    public static void addRequests(final RequestTable requests)
+    public static void addRequests(final HandlerTable requests)
     {
         requests.atBroker(RequestCode.QUERY_MESSAGE, Need.right(Right.READ, "topic"), MessageAdmin::onSearch);
         requests.atBroker(RequestCode.VIEW_MESSAGE_BY_ID, Need.USER, MessageAdmin::onView);

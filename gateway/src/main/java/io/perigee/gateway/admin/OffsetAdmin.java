@@ -8,9 +8,9 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.session.GroupOffset;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
@@ -35,7 +35,7 @@ public final class OffsetAdmin
         this.consuming = consuming;
     }
 
-    public void addRequests(final RequestTable requests)
+    public void addRequests(final HandlerTable requests)
     {
         requests.atBroker(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
             Need.right(Right.MANAGE, "group").and(Needs.SEE_TOPIC),

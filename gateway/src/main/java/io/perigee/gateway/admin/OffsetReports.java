@@ -10,9 +10,9 @@ import io.perigee.gateway.consume.Consuming;
 import io.perigee.gateway.consume.Requests;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.session.GroupOffset;
 import io.perigee.gateway.session.QueueName;
 import io.perigee.gateway.stats.Traffic;
@@ -50,7 +50,7 @@ public final class OffsetReports
         this.traffic = traffic;
     }
 
-    public void addRequests(final RequestTable requests)
+    public void addRequests(final HandlerTable requests)
     {
         requests.atBroker(RequestCode.GET_TOPIC_STATS_INFO, Needs.SEE_TOPIC, this::onTopicStatus);
         requests.atBroker(RequestCode.GET_EARLIEST_MSG_STORETIME, Needs.SEE_TOPIC, OffsetReports::onEarliestTime);

@@ -4,7 +4,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
@@ -12,10 +12,10 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.route.Routes;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
@@ -49,7 +49,7 @@ public final class TopicAdmin
         this.tables = tables;
     }
 
-    public void addRequests(final RequestTable requests)
+    public void addRequests(final HandlerTable requests)
     {
         requests.atBroker(RequestCode.UPDATE_AND_CREATE_TOPIC, Need.right(Right.MANAGE, "topic"), this::onUpdate);
         requests.atBroker(RequestCode.DELETE_TOPIC_IN_BROKER, Need.right(Right.MANAGE, "topic"), this::onDelete);
@@ -80,7 +80,7 @@ public final class TopicAdmin
 
     private static TopicInfo find(final Admin admin, final String topic)
     {
-        return Errors.orNull(() -> admin.describeTopic(Names.checkTopic(topic)));
+        return Errors.orNull(() -> admin.describeTopic(NameChecks.checkTopic(topic)));
     }
 
     /** A topic always has queues, so a count of 0 keeps them and takes their permission away. */

@@ -1,17 +1,17 @@
 package io.perigee.gateway.client;
 
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Command;
-import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Json;
 import io.perigee.gateway.remoting.JsonObject;
 import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RemotingConnection;
 import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.protocol.access.Right;
 
 import java.util.ArrayList;
@@ -37,10 +37,10 @@ public final class ClientTable
     private static final Pattern FOLLOWER = Pattern.compile('"' + Member.PUSH + "\"|\"autoCommit\":\"true\"");
 
     private final List<Listener> listeners = new ArrayList<>();
-    private final Set<Connection> queried = new HashSet<>();
+    private final Set<RemotingConnection> queried = new HashSet<>();
     private final Map<TypeQuery, CompletableFuture<Boolean>> typeQueries = new HashMap<>();
-    private final GroupTable producers;
-    private final GroupTable consumers;
+    private final MemberTable producers;
+    private final MemberTable consumers;
 
     /**
      * Follows the consumer groups.
@@ -56,13 +56,13 @@ public final class ClientTable
 
     public ClientTable(final Loop loop)
     {
-        producers = new GroupTable(loop, (broker, group) -> {});
-        consumers = new GroupTable(
+        producers = new MemberTable(loop, (broker, group) -> {});
+        consumers = new MemberTable(
             loop, (broker, group) -> listeners.forEach((listener) -> listener.onConsumersChanged(broker, group)));
-        loop.every(GroupTable.CHECK_INTERVAL_MS, consumers::removeDenied);
+        loop.every(MemberTable.CHECK_INTERVAL_MS, consumers::removeDenied);
     }
 
-    public void addRequests(final RequestTable requests)
+    public void addRequests(final HandlerTable requests)
     {
         requests.atBroker(RequestCode.HEART_BEAT, Need.USER, this::onHeartbeat);
         requests.atBroker(RequestCode.UNREGISTER_CLIENT, Need.USER, this::onUnregister);
@@ -100,7 +100,7 @@ public final class ClientTable
      * Query a consumer for its subscriptions. Java's client omits the heartbeat after a change if another one is under
      * way, and the next comes up to 30 s later.
      */
-    public void refresh(final Broker broker, final String group, final Connection connection)
+    public void refresh(final Broker broker, final String group, final RemotingConnection connection)
     {
         for (final Member member : List.copyOf(consumers(broker, group)))
         {
@@ -126,7 +126,8 @@ public final class ClientTable
      * Whether a client leaves its offsets to its group: a push consumer, or a lite pull consumer that commits
      * automatically. The client is queried, because a heartbeat shows only the first kind, and can be 30 s late.
      */
-    public CompletableFuture<Boolean> followsGroup(final Broker broker, final String group, final Connection connection)
+    public CompletableFuture<Boolean> followsGroup(
+        final Broker broker, final String group, final RemotingConnection connection)
     {
         if (hasPushConsumer(broker, group) || !connection.isOpen())
         {
@@ -218,10 +219,10 @@ public final class ClientTable
 
     private static String groupOf(final JsonObject data)
     {
-        return Names.checkGroup(data.text("groupName"));
+        return NameChecks.checkGroup(data.text("groupName"));
     }
 
-    private record TypeQuery(Connection connection, String group)
+    private record TypeQuery(RemotingConnection connection, String group)
     {
     }
 }

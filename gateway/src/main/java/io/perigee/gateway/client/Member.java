@@ -1,9 +1,9 @@
 package io.perigee.gateway.client;
 
-import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.JsonObject;
-import io.perigee.gateway.request.Caller;
+import io.perigee.gateway.remoting.RemotingConnection;
 import io.perigee.gateway.request.Request;
+import io.perigee.gateway.request.RequestUser;
 import io.perigee.protocol.access.Right;
 import io.perigee.protocol.access.SystemTopics;
 
@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
  */
 public record Member(
     String clientId,
-    Connection connection,
-    Caller caller,
+    RemotingConnection connection,
+    RequestUser caller,
     String language,
     int version,
     long heartbeatNs,

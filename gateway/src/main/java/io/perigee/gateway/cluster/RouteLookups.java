@@ -3,8 +3,8 @@ package io.perigee.gateway.cluster;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.internal.lowlatency.session.Sessions;
-import io.perigee.gateway.loop.Duty;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.loop.LoopDuty;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.RouteScope;
 import io.perigee.transport.session.NameServerQuery;
@@ -23,7 +23,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * Queries the NameServers for routes, several at a time. Callers that wait for the same topic share a query. Nothing
  * is cached, because a client keeps each answer for 30 s.
  */
-final class RouteLookups implements Duty
+final class RouteLookups implements LoopDuty
 {
     private static final int MAX_QUERIES = 16;
     /** A route is partial while its topic is being created, and after the start of the NameServers. */

@@ -8,8 +8,8 @@ import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.loop.Reports;
 import io.perigee.gateway.remoting.Budget;
-import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RemotingConnection;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
@@ -139,7 +139,7 @@ public final class BrokerGroups
         final Request request, final String group, final QueueName name, final long offset, final boolean isPull)
     {
         final GroupQueue queue = queue(request.caller().owner(), group, name);
-        final Connection connection = request.connection();
+        final RemotingConnection connection = request.connection();
         final ClientOffsets client = staleOffsets.of(connection, group, name);
         if (NONE != client.returnOffset && hasPushConsumer(group))
         {
@@ -147,7 +147,7 @@ public final class BrokerGroups
             client.returnOffset = NONE;
         }
         queue.check(connection, offset, isPull,
-            (stored, isAhead) -> isStale(new Pulls.Key(connection, group, name), queue, stored, offset, isAhead));
+            (stored, isAhead) -> isStale(new HeldPulls.Key(connection, group, name), queue, stored, offset, isAhead));
         return queue;
     }
 
@@ -194,7 +194,7 @@ public final class BrokerGroups
         return clients.consumers(broker, group);
     }
 
-    void refreshSubscriptions(final String group, final Connection connection)
+    void refreshSubscriptions(final String group, final RemotingConnection connection)
     {
         clients.refresh(broker, group, connection);
     }
@@ -240,7 +240,11 @@ public final class BrokerGroups
     }
 
     private CompletableFuture<Boolean> isStale(
-        final Pulls.Key key, final GroupQueue queue, final GroupOffset stored, final long offset, final boolean isAhead)
+        final HeldPulls.Key key,
+        final GroupQueue queue,
+        final GroupOffset stored,
+        final long offset,
+        final boolean isAhead)
     {
         final ClientOffsets client = staleOffsets.of(key.connection(), key.group(), key.queue());
         if (client.hasStartedHere() && !isAhead)
@@ -270,7 +274,7 @@ public final class BrokerGroups
             }));
     }
 
-    private CompletableFuture<Boolean> followsGroup(final Pulls.Key key, final ClientOffsets client)
+    private CompletableFuture<Boolean> followsGroup(final HeldPulls.Key key, final ClientOffsets client)
     {
         if (client.isChoosing || staleOffsets.hasSought(key.connection(), key.queue()))
         {

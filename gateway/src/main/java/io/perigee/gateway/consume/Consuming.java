@@ -9,9 +9,9 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.session.ReadAhead;
 import io.perigee.protocol.access.Right;
 
@@ -50,10 +50,10 @@ public final class Consuming
         clients.listen(new AwaitedTopics(loop, cluster, clients, this::announceMembers)::onConsumersChanged);
     }
 
-    public void addRequests(final RequestTable requests)
+    public void addRequests(final HandlerTable requests)
     {
         requests.atBroker(RequestCode.GET_CONSUMER_LIST_BY_GROUP, Need.right(Right.GROUPS, GROUP), this::listMembers);
-        new Pulls(loop, cluster, brokers::get).addRequests(requests);
+        new HeldPulls(loop, cluster, brokers::get).addRequests(requests);
         new Offsets(brokers::get).addRequests(requests);
         locks.addRequests(requests);
         retries.addRequests(requests);

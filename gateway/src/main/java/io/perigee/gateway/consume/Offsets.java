@@ -4,9 +4,9 @@ import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.GroupOffset;
 import io.perigee.gateway.session.GroupSession;
@@ -40,7 +40,7 @@ final class Offsets
         this.brokers = brokers;
     }
 
-    void addRequests(final RequestTable requests)
+    void addRequests(final HandlerTable requests)
     {
         requests.atBroker(RequestCode.QUERY_CONSUMER_OFFSET, Consuming.CONSUME, this::query);
         requests.atBroker(RequestCode.UPDATE_CONSUMER_OFFSET, Consuming.CONSUME, this::commit);

@@ -1,6 +1,6 @@
 package io.perigee.gateway.consume;
 
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Budget;
@@ -9,9 +9,9 @@ import io.perigee.gateway.remoting.JsonObject;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.protocol.access.Right;
 
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ final class QueueLocks
         loop.every(SCAN_INTERVAL_MS, this::expire);
     }
 
-    void addRequests(final RequestTable requests)
+    void addRequests(final HandlerTable requests)
     {
         final Need need =
             (request) -> request.caller().require(Right.GROUPS, request.command().json().text(Consuming.GROUP));
@@ -123,9 +123,10 @@ final class QueueLocks
 
     private static List<Key> keys(final Request request, final JsonObject body)
     {
-        final String group = Names.checkGroup(body.text(Consuming.GROUP));
+        final String group = NameChecks.checkGroup(body.text(Consuming.GROUP));
         return body.objects("mqSet").stream().map((queue) -> new Key(
-            request.broker(), group, Names.checkTopic(queue.text("topic")), queue.longValue("queueId", 0))).toList();
+            request.broker(), group, NameChecks.checkTopic(queue.text("topic")), queue.longValue("queueId", 0)))
+            .toList();
     }
 
     private record Key(Broker broker, String group, String topic, long queueId)

@@ -1,7 +1,7 @@
 package io.perigee.gateway.consume;
 
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Refusals;
@@ -24,12 +24,13 @@ public final class Requests
 
     public static String group(final Request request)
     {
-        return Names.checkGroup(request.command().text(Consuming.GROUP));
+        return NameChecks.checkGroup(request.command().text(Consuming.GROUP));
     }
 
     public static QueueName queue(final Request request)
     {
-        return new QueueName(Names.checkTopic(request.command().text("topic")), request.command().intValue("queueId"));
+        return new QueueName(
+            NameChecks.checkTopic(request.command().text("topic")), request.command().intValue("queueId"));
     }
 
     /** Continue with the result of a future. A failure of either becomes the answer. */

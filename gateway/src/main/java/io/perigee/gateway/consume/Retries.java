@@ -1,7 +1,7 @@
 package io.perigee.gateway.consume;
 
 import io.perigee.client.MessageLocation;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.message.StoredFormat;
@@ -9,9 +9,9 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.session.QueueName;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.access.Right;
@@ -64,7 +64,7 @@ public final class Retries
         send.accept(message.to(topic, 0));
     }
 
-    void addRequests(final RequestTable requests)
+    void addRequests(final HandlerTable requests)
     {
         requests.atBroker(RequestCode.CONSUMER_SEND_MSG_BACK, Need.right(Right.GROUPS, "group"), this::sendBack);
     }
@@ -73,7 +73,7 @@ public final class Retries
     {
         final Command command = request.command();
         final BrokerGroups groups = brokers.apply(request.broker());
-        final String group = Names.checkGroup(command.text("group"));
+        final String group = NameChecks.checkGroup(command.text("group"));
         final int maxRetries = command.intValue("maxReconsumeTimes", MAX_RETRIES);
         final int delayLevel =
             groups.retryCounts().level(command.longValue("offset"), command.intValue("delayLevel", 0), maxRetries);

@@ -3,12 +3,12 @@ package io.perigee.gateway.consume;
 import io.perigee.client.StoredMessage;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.loop.Reports;
-import io.perigee.gateway.remoting.Connection;
+import io.perigee.gateway.remoting.RemotingConnection;
 import io.perigee.gateway.session.Filter;
 import io.perigee.gateway.session.GroupOffset;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.gateway.session.QueueName;
-import io.perigee.gateway.session.QueueReader;
+import io.perigee.gateway.session.QueueReadAhead;
 import io.perigee.gateway.session.QueueReaders;
 
 import java.net.InetSocketAddress;
@@ -51,7 +51,7 @@ final class StaleOffsets
         reports = new Reports(loop);
     }
 
-    ClientOffsets of(final Connection connection, final String group, final QueueName name)
+    ClientOffsets of(final RemotingConnection connection, final String group, final QueueName name)
     {
         final ClientOffsets client =
             clients.computeIfAbsent(new Key(connection.remoteAddress(), group, name), (key) -> new ClientOffsets());
@@ -63,20 +63,20 @@ final class StaleOffsets
     }
 
     /** @param isStart whether the client has queried the start of the queue, as each seek does. */
-    void onQueueQuery(final Connection connection, final QueueName name, final boolean isStart)
+    void onQueueQuery(final RemotingConnection connection, final QueueName name, final boolean isStart)
     {
         final ClientOffsets client = of(connection, NO_GROUP, name);
         client.isChoosing |= isStart;
         client.queueQueryNs = loop.nowNs();
     }
 
-    boolean hasSought(final Connection connection, final QueueName name)
+    boolean hasSought(final RemotingConnection connection, final QueueName name)
     {
         return hasQueriedQueue(connection, name) && of(connection, NO_GROUP, name).isChoosing;
     }
 
     /** Log an offset that may be stale, and stays. */
-    void report(final Connection connection, final String group, final QueueName name, final long offset)
+    void report(final RemotingConnection connection, final String group, final QueueName name, final long offset)
     {
         final boolean isJustChosen = hasQueriedQueue(connection, name) &&
             loop.nowNs() - of(connection, NO_GROUP, name).queueQueryNs < CHOICE_NS;
@@ -111,7 +111,7 @@ final class StaleOffsets
             termAt(owner, name, offset - 1), (first, last) -> UNKNOWN_TERM == first || !first.equals(last)));
     }
 
-    private boolean hasQueriedQueue(final Connection connection, final QueueName name)
+    private boolean hasQueriedQueue(final RemotingConnection connection, final QueueName name)
     {
         return clients.containsKey(new Key(connection.remoteAddress(), NO_GROUP, name));
     }
@@ -119,13 +119,13 @@ final class StaleOffsets
     private CompletableFuture<Long> termAt(final Object owner, final QueueName name, final long offset)
     {
         final CompletableFuture<Long> term = new CompletableFuture<>();
-        final QueueReader reader = readers.open(owner, name, Filter.of("TAG", "*"), offset);
+        final QueueReadAhead reader = readers.open(owner, name, Filter.of("TAG", "*"), offset);
         reader.listen(() -> readTerm(reader, offset, term));
         loop.after(READ_WAIT_MS, () -> term.complete(UNKNOWN_TERM));
         return term.whenComplete((ignored, failure) -> reader.close());
     }
 
-    private static void readTerm(final QueueReader reader, final long offset, final CompletableFuture<Long> term)
+    private static void readTerm(final QueueReadAhead reader, final long offset, final CompletableFuture<Long> term)
     {
         try
         {

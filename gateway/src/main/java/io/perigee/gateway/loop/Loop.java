@@ -57,7 +57,7 @@ public final class Loop implements Executor, AutoCloseable
     private final EpochClock epochClock;
     private final ErrorHandler errorHandler;
     private final Consumer<String> noticeHandler;
-    private Duty[] duties = {};
+    private LoopDuty[] duties = {};
     /** Done by a wait in the selector, which also reads the sockets; -1 without one. */
     private int selectedWork = -1;
     private int workCount;
@@ -104,7 +104,7 @@ public final class Loop implements Executor, AutoCloseable
         return workers;
     }
 
-    public void add(final Duty duty)
+    public void add(final LoopDuty duty)
     {
         duties = ArrayUtil.add(duties, duty);
     }
@@ -112,7 +112,7 @@ public final class Loop implements Executor, AutoCloseable
     /**
      * Takes effect in the next cycle.
      */
-    public void remove(final Duty duty)
+    public void remove(final LoopDuty duty)
     {
         duties = ArrayUtil.remove(duties, duty);
     }
@@ -248,7 +248,7 @@ public final class Loop implements Executor, AutoCloseable
         selectedWork = -1;
         final long nowNs = nowNs();
         isExpecting = false;
-        for (final Duty duty : duties)
+        for (final LoopDuty duty : duties)
         {
             try
             {

@@ -6,7 +6,7 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.classic.producer.HalfMessage;
 import io.perigee.client.internal.classic.producer.MessageAttributes;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageAccessor;
 import io.perigee.common.message.MessageConst;
@@ -65,7 +65,7 @@ public final class IncomingMessage
 
     public static String topicOf(final Command send)
     {
-        return Names.checkTopic(send.text(field(send, "b", "topic")));
+        return NameChecks.checkTopic(send.text(field(send, "b", "topic")));
     }
 
     /**
@@ -158,7 +158,7 @@ public final class IncomingMessage
     public String transactionGroup()
     {
         return Boolean.parseBoolean(properties.get(MessageConst.PROPERTY_TRANSACTION_PREPARED)) ?
-            Names.checkGroup(properties.get(MessageConst.PROPERTY_PRODUCER_GROUP)) : null;
+            NameChecks.checkGroup(properties.get(MessageConst.PROPERTY_PRODUCER_GROUP)) : null;
     }
 
     /**

@@ -8,7 +8,7 @@ import io.perigee.gateway.session.Filter;
 import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.GroupOffset;
 import io.perigee.gateway.session.QueueName;
-import io.perigee.gateway.session.QueueReader;
+import io.perigee.gateway.session.QueueReadAhead;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 
@@ -43,7 +43,7 @@ final class PopQueue
     private CompletableFuture<Long> joining;
     /** Whether the group is new and the queue has messages; null unless a notification waits for that. */
     private CompletableFuture<Boolean> backlog;
-    private QueueReader reader;
+    private QueueReadAhead reader;
     private Filter filter;
     /** Where the next reader starts. */
     private long startOffset = GroupOffset.NONE;

@@ -6,8 +6,8 @@ import io.perigee.gateway.consume.Consuming;
 import io.perigee.gateway.consume.Requests;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Budget;
-import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RemotingConnection;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.session.Filter;
 import io.perigee.gateway.session.QueueName;
@@ -136,7 +136,7 @@ final class PopTopic
 
     private boolean tryAnswer(final Pop pop)
     {
-        final Connection connection = pop.request.connection();
+        final RemotingConnection connection = pop.request.connection();
         if (!connection.isOpen())
         {
             return true;

@@ -12,8 +12,8 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 
 import java.util.HashMap;
 import java.util.List;
@@ -60,7 +60,7 @@ public final class Popping
         loop.beforeClose(() -> 0 == topics.values().stream().filter((topic) -> !topic.flush()).count());
     }
 
-    public void addRequests(final RequestTable requests)
+    public void addRequests(final HandlerTable requests)
     {
         requests.atBroker(RequestCode.POP_MESSAGE, Consuming.CONSUME,
             (request) -> add(new Pop(request, new Batch(request, cluster.name()), invisibleMs(request), loop.nowNs())));
@@ -68,9 +68,9 @@ public final class Popping
             (request) -> add(new Pop(request, null, 0, loop.nowNs())));
         requests.atBroker(RequestCode.POLLING_INFO, Consuming.CONSUME, this::countWaitingPops);
         requests.atBroker(RequestCode.ACK_MESSAGE, Consuming.CONSUME,
-            (request) -> acknowledgeAll(request, List.of(Receipt.of(request))));
-        requests.atBroker(RequestCode.BATCH_ACK_MESSAGE, Receipt::checkRightsOfBatch,
-            (request) -> acknowledgeAll(request, Receipt.ofBatch(request)));
+            (request) -> acknowledgeAll(request, List.of(PopReceipt.of(request))));
+        requests.atBroker(RequestCode.BATCH_ACK_MESSAGE, PopReceipt::checkRightsOfBatch,
+            (request) -> acknowledgeAll(request, PopReceipt.ofBatch(request)));
         requests.atBroker(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, Consuming.CONSUME, this::changeInvisibleTime);
     }
 
@@ -110,11 +110,11 @@ public final class Popping
     }
 
     /** A repeated or late acknowledgement is no error. Those that need the broker end at the first that fails. */
-    private void acknowledgeAll(final Request request, final List<Receipt> receipts)
+    private void acknowledgeAll(final Request request, final List<PopReceipt> receipts)
     {
         CompletableFuture<Boolean> arePassed = completedFuture(true);
         boolean areDone = true;
-        for (final Receipt receipt : receipts)
+        for (final PopReceipt receipt : receipts)
         {
             final PopQueue queue = queue(request.broker(), receipt);
             if (null == queue)
@@ -138,7 +138,7 @@ public final class Popping
     }
 
     /** The message must be older than its receipt, because the topic may have been recreated. */
-    private CompletableFuture<Boolean> acknowledgeAtBroker(final Request request, final Receipt receipt)
+    private CompletableFuture<Boolean> acknowledgeAtBroker(final Request request, final PopReceipt receipt)
     {
         final BrokerGroups groups = consuming.at(request.broker());
         return groups.session().offsetAt(receipt.queue(), receipt.popTimeMs() + 1).thenCompose((end) ->
@@ -158,7 +158,7 @@ public final class Popping
 
     private void changeInvisibleTime(final Request request)
     {
-        final Receipt receipt = Receipt.of(request);
+        final PopReceipt receipt = PopReceipt.of(request);
         final PopQueue queue = queue(request.broker(), receipt);
         final long invisibleMs = invisibleMs(request);
         if (null == queue || !queue.hide(receipt.offset(), receipt.popTimeMs(), invisibleMs))
@@ -168,7 +168,7 @@ public final class Popping
         request.reply(Pop.withReceipt(Command.success(), loop.epochMs(), invisibleMs));
     }
 
-    private PopQueue queue(final Broker broker, final Receipt receipt)
+    private PopQueue queue(final Broker broker, final PopReceipt receipt)
     {
         final PopTopic topic = topics.get(new Key(broker, receipt.group(), receipt.queue().topic()));
         return null == topic ? null : topic.queue(receipt.queue().queueId());

@@ -4,7 +4,7 @@ import io.perigee.client.MessageBatch;
 import io.perigee.client.MessageLocation;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
-import io.perigee.client.internal.lowlatency.publish.BrokerPublisher;
+import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
@@ -78,7 +78,7 @@ final class BatchSend extends Send
     }
 
     @Override
-    long offer(final BrokerPublisher publisher, final PublishedTopic target, final int toQueueId)
+    long offer(final DefaultPublisher publisher, final PublishedTopic target, final int toQueueId)
     {
         maxMessageLength = publisher.maxMessageLengthBytes();
         publisher.nextBornTimestampMs(bornTimestampMs);

@@ -3,7 +3,7 @@ package io.perigee.gateway.produce;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.internal.classic.producer.RecallHandle;
-import io.perigee.client.internal.lowlatency.publish.BrokerPublisher;
+import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.remoting.Command;
@@ -42,7 +42,7 @@ class MessageSend extends Send
     }
 
     @Override
-    long offer(final BrokerPublisher publisher, final PublishedTopic target, final int toQueueId)
+    long offer(final DefaultPublisher publisher, final PublishedTopic target, final int toQueueId)
     {
         publisher.nextBornTimestampMs(bornTimestampMs);
         return publisher.offer(message.topic(target).queueId(isHalf ? HalfSend.mark(toQueueId) : toQueueId));

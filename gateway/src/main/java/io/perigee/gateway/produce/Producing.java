@@ -1,6 +1,6 @@
 package io.perigee.gateway.produce;
 
-import io.perigee.client.internal.lowlatency.publish.BrokerPublisher;
+import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.cluster.Broker;
@@ -10,9 +10,9 @@ import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
@@ -28,7 +28,7 @@ import java.util.function.Function;
  */
 public final class Producing
 {
-    private final Map<Broker, BrokerSends> sends = new HashMap<>();
+    private final Map<Broker, GatewaySends> sends = new HashMap<>();
     private final Map<Broker, Transactions> transactions = new HashMap<>();
     private final RequestReply requestReply;
     private final GroupTopics groupTopics;
@@ -64,13 +64,14 @@ public final class Producing
         cluster.onBroker((broker) ->
         {
             final GroupSession session = sessions.apply(broker);
-            final BrokerPublisher sender = new BrokerPublisher(cluster.client().context(), "", broker.name(), 0, true);
-            sends.put(broker, new BrokerSends(loop, broker, sender, session, silentBrokers, keyRoutes, this::add));
+            final DefaultPublisher sender =
+                new DefaultPublisher(cluster.client().context(), "", broker.name(), 0, true);
+            sends.put(broker, new GatewaySends(loop, broker, sender, session, silentBrokers, keyRoutes, this::add));
             transactions.put(broker, new Transactions(loop, cluster.client(), clients, broker, session));
         });
     }
 
-    public void addRequests(final RequestTable requests)
+    public void addRequests(final HandlerTable requests)
     {
         final Need write =
             (request) -> request.caller().require(Right.WRITE, IncomingMessage.topicOf(request.command()));

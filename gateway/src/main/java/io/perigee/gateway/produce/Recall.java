@@ -3,8 +3,8 @@ package io.perigee.gateway.produce;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.classic.producer.RecallHandle;
-import io.perigee.client.internal.lowlatency.publish.BrokerPublisher;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.message.BrokerProperties;
 import io.perigee.gateway.remoting.Command;
@@ -29,7 +29,7 @@ final class Recall extends Send
 
     Recall(final Request request)
     {
-        super(request, Names.checkTopic(request.command().text("topic")), 0);
+        super(request, NameChecks.checkTopic(request.command().text("topic")), 0);
         handle = parse(request.command().text("recallHandle"));
         if (null == handle || !topic.equals(handle.topic()) || !request.broker().name().equals(handle.brokerName()))
         {
@@ -45,7 +45,7 @@ final class Recall extends Send
     }
 
     @Override
-    long offer(final BrokerPublisher publisher, final PublishedTopic target, final int toQueueId)
+    long offer(final DefaultPublisher publisher, final PublishedTopic target, final int toQueueId)
     {
         if (!target.isResolved())
         {

@@ -2,8 +2,8 @@ package io.perigee.gateway.produce;
 
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Command;
-import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RemotingConnection;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Request;
 
@@ -27,9 +27,9 @@ final class Redirects
     private static final long IDLE_MS = 250;
 
     /** Sends that were redirected once, the oldest first. */
-    private final Map<Fingerprint, Connection> connectionBySend = new LinkedHashMap<>();
+    private final Map<Fingerprint, RemotingConnection> connectionBySend = new LinkedHashMap<>();
     /** Until their clients close them, or the server's idle timeout does. */
-    private final Set<Connection> abandoned = new HashSet<>();
+    private final Set<RemotingConnection> abandoned = new HashSet<>();
 
     Redirects(final Loop loop)
     {
@@ -58,9 +58,9 @@ final class Redirects
     }
 
     /** A send that comes again on another connection shows that the client has left the first. */
-    private void track(final Connection connection, final Fingerprint send)
+    private void track(final RemotingConnection connection, final Fingerprint send)
     {
-        final Connection former = connectionBySend.put(send, connection);
+        final RemotingConnection former = connectionBySend.put(send, connection);
         if (null != former && former != connection)
         {
             connectionBySend.remove(send);

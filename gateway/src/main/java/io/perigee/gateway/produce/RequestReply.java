@@ -7,14 +7,14 @@ import io.perigee.client.internal.shared.reply.ReplyInbox;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
-import io.perigee.gateway.loop.Duty;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.loop.LoopDuty;
 import io.perigee.gateway.message.Compression;
 import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.message.PropertyText;
 import io.perigee.gateway.remoting.Command;
-import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RemotingConnection;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Request;
@@ -50,10 +50,10 @@ final class RequestReply
     private final Map<Broker, Inbox> inboxes = new HashMap<>();
     private final Loop loop;
     private final Cluster cluster;
-    private final Function<Broker, BrokerSends> sends;
+    private final Function<Broker, GatewaySends> sends;
     private final String tag;
 
-    RequestReply(final Loop loop, final Cluster cluster, final Function<Broker, BrokerSends> sends)
+    RequestReply(final Loop loop, final Cluster cluster, final Function<Broker, GatewaySends> sends)
     {
         this.loop = loop;
         this.cluster = cluster;
@@ -187,7 +187,8 @@ final class RequestReply
         waiter.connection.hold(-waiter.footprintBytes());
     }
 
-    private record Waiter(String id, String clientId, Connection connection, Compression compression, long deadlineNs)
+    private record Waiter(
+        String id, String clientId, RemotingConnection connection, Compression compression, long deadlineNs)
     {
         private int footprintBytes()
         {
@@ -198,7 +199,7 @@ final class RequestReply
     /**
      * Reads the gateway's replies at a broker, and holds requests back until it cannot miss any.
      */
-    private final class Inbox implements Duty
+    private final class Inbox implements LoopDuty
     {
         private final ArrayDeque<Send> held = new ArrayDeque<>();
         private final MessageHandler onStoredReply = this::onStoredReply;

@@ -4,7 +4,7 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.classic.producer.SendQueue;
-import io.perigee.client.internal.lowlatency.publish.BrokerPublisher;
+import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.remoting.Command;
@@ -23,7 +23,7 @@ abstract class Send implements SendQueue.Entry
     Broker broker;
     int queueId;
 
-    /** The state of {@link BrokerSends}. */
+    /** The state of {@link GatewaySends}. */
     long startNs;
     long sequence;
     TopicSends topicSends;
@@ -55,7 +55,7 @@ abstract class Send implements SendQueue.Entry
     /**
      * Returns a sequence, or a negative result of {@link Publisher}.
      */
-    abstract long offer(BrokerPublisher publisher, PublishedTopic target, int toQueueId);
+    abstract long offer(DefaultPublisher publisher, PublishedTopic target, int toQueueId);
 
     /**
      * Add the fields of a stored send to its response.

@@ -1,7 +1,7 @@
 package io.perigee.gateway.produce;
 
 import io.perigee.client.BrokerInfo;
-import io.perigee.client.internal.lowlatency.publish.BrokerPublisher;
+import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
@@ -41,7 +41,7 @@ final class SilentBrokers
         this.redirects = new Redirects(loop);
     }
 
-    Silence watch(final Broker broker, final BrokerPublisher publisher)
+    Silence watch(final Broker broker, final DefaultPublisher publisher)
     {
         final Silence silence = new Silence();
         silenceByBroker.put(broker.name(), silence);
@@ -97,7 +97,7 @@ final class SilentBrokers
             return routeByTopic.getOrDefault(topic, List.of());
         }
 
-        private void check(final Broker broker, final BrokerPublisher publisher)
+        private void check(final Broker broker, final DefaultPublisher publisher)
         {
             checkCount = publisher.hasHeardWithin(QUIET_NS) ? 0 : checkCount + 1;
             isLasting = checkCount >= SILENT_CHECKS && 0 == broker.info().memberId();

@@ -3,7 +3,7 @@ package io.perigee.gateway.produce;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.classic.producer.SendQueue;
-import io.perigee.client.internal.lowlatency.publish.BrokerPublisher;
+import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.message.IncomingMessage;
@@ -29,7 +29,7 @@ final class TopicSends
     int lookupCount;
 
     private final Broker broker;
-    private final BrokerPublisher publisher;
+    private final DefaultPublisher publisher;
     private final GroupSession session;
     private int nextQueue;
     private boolean isCreating;
@@ -38,7 +38,7 @@ final class TopicSends
 
     TopicSends(
         final Broker broker,
-        final BrokerPublisher publisher,
+        final DefaultPublisher publisher,
         final GroupSession session,
         final String name)
     {

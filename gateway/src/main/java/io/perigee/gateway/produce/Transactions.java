@@ -5,25 +5,25 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.TransactionInfo;
 import io.perigee.client.internal.classic.producer.HalfMessage;
 import io.perigee.client.internal.lowlatency.admin.FailoverCalls;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.client.internal.shared.TransactionSession;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.client.Member;
 import io.perigee.gateway.cluster.Broker;
-import io.perigee.gateway.loop.Duty;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.loop.LoopDuty;
 import io.perigee.gateway.message.Compression;
 import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.message.StoredFormat;
 import io.perigee.gateway.remoting.Budget;
 import io.perigee.gateway.remoting.Command;
-import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RemotingConnection;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
-import io.perigee.gateway.request.Caller;
 import io.perigee.gateway.request.Request;
+import io.perigee.gateway.request.RequestUser;
 import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.journal.record.RecordView;
@@ -169,7 +169,7 @@ final class Transactions
         }
 
         // The broker would take an empty name for an operator.
-        final Group group = use(request.caller().owner(), Names.checkGroup(command.text("producerGroup")));
+        final Group group = use(request.caller().owner(), NameChecks.checkGroup(command.text("producerGroup")));
         if (isOutcome(command))
         {
             group.end(request, new End(id, COMMIT == command.intValue("commitOrRollback")));
@@ -269,11 +269,11 @@ final class Transactions
     {
     }
 
-    private record Producer(Connection connection, Caller caller, Compression compression)
+    private record Producer(RemotingConnection connection, RequestUser caller, Compression compression)
     {
     }
 
-    private final class Group implements Duty, TransactionSession.Listener
+    private final class Group implements LoopDuty, TransactionSession.Listener
     {
         private final Object owner;
         private final String name;

@@ -14,8 +14,8 @@ final class Turns
     private static final long CHECK_INTERVAL_MS = 25;
     private static final int MAX_CHECKS = 40;
 
-    private final Set<Connection> waiting = new LinkedHashSet<>();
-    private Connection current;
+    private final Set<RemotingConnection> waiting = new LinkedHashSet<>();
+    private RemotingConnection current;
     private int checkCount;
     private long receivedBytes;
 
@@ -24,7 +24,7 @@ final class Turns
         loop.every(CHECK_INTERVAL_MS, this::check);
     }
 
-    void add(final Connection connection)
+    void add(final RemotingConnection connection)
     {
         waiting.add(connection);
         if (null == current)
@@ -33,7 +33,7 @@ final class Turns
         }
     }
 
-    void remove(final Connection connection)
+    void remove(final RemotingConnection connection)
     {
         waiting.remove(connection);
         if (connection == current)

@@ -3,8 +3,8 @@ package io.perigee.gateway.request;
 import io.netty.channel.ChannelPipeline;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.remoting.Command;
-import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RemotingConnection;
 
 /**
  * Secures connections, and finds the user of each request.
@@ -21,5 +21,5 @@ public interface Access
      *
      * @param broker of the port; null for the NameServer's.
      */
-    Caller authenticate(Connection connection, Command command, Broker broker);
+    RequestUser authenticate(RemotingConnection connection, Command command, Broker broker);
 }

@@ -5,8 +5,8 @@ import io.perigee.client.PerigeeException;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Command;
-import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RemotingConnection;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.protocol.ErrorCode;
 
@@ -20,7 +20,7 @@ import java.util.function.Function;
 public final class Request
 {
     private final Loop loop;
-    private final Connection connection;
+    private final RemotingConnection connection;
     private final Command command;
     private final Broker broker;
     private final RefusalLog refusalLog;
@@ -28,14 +28,14 @@ public final class Request
     private final int bodyLengthBytes;
     private final long startNs;
     private BiConsumer<Request, Command> observer = (request, response) -> {};
-    private Caller caller;
+    private RequestUser caller;
     private Runnable refund = () -> {};
     private Runnable bytesRefund = () -> {};
     private boolean isAnswered;
 
     Request(
         final Loop loop,
-        final Connection connection,
+        final RemotingConnection connection,
         final Command command,
         final Broker broker,
         final RefusalLog refusalLog)
@@ -56,7 +56,7 @@ public final class Request
         return command;
     }
 
-    public Connection connection()
+    public RemotingConnection connection()
     {
         return connection;
     }
@@ -69,7 +69,7 @@ public final class Request
         return broker;
     }
 
-    public Caller caller()
+    public RequestUser caller()
     {
         return caller;
     }

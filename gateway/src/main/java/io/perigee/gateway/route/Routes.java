@@ -4,13 +4,13 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.remoting.Command;
-import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RemotingConnection;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.access.SystemTopics;
@@ -36,7 +36,7 @@ public final class Routes
     /** RocketMQ's permission of a topic from which others are created. */
     private static final int INHERIT = 1;
 
-    private final Map<Connection, Integer> waitingCounts = new HashMap<>();
+    private final Map<RemotingConnection, Integer> waitingCounts = new HashMap<>();
     private final Cluster cluster;
     private final Predicate<Broker> isAbsent;
     private final Executor afterFirstContact;
@@ -52,7 +52,7 @@ public final class Routes
         this.isAbsent = isAbsent;
     }
 
-    public void addRequests(final RequestTable requests)
+    public void addRequests(final HandlerTable requests)
     {
         requests.atNameServer(RequestCode.GET_ROUTEINFO_BY_TOPIC, Need.USER, this::onRoute);
         requests.atNameServer(RequestCode.GET_BROKER_CLUSTER_INFO, Need.USER, this::onClusterInfo);
@@ -121,7 +121,7 @@ public final class Routes
     private void lookUp(
         final Request request, final String topic, final BiConsumer<ErrorCode, List<BrokerInfo>> onRoute)
     {
-        final Connection connection = request.connection();
+        final RemotingConnection connection = request.connection();
         final int bytes = request.command().footprintBytes();
         if (waitingBytes + bytes > MAX_WAITING_BYTES ||
             waitingCounts.getOrDefault(connection, 0) >= MAX_WAITING_PER_CONNECTION)

@@ -41,10 +41,10 @@ public final class QueueReaders
         this.memory = memory;
     }
 
-    public QueueReader open(final Object owner, final QueueName queue, final Filter filter, final long queueOffset)
+    public QueueReadAhead open(final Object owner, final QueueName queue, final Filter filter, final long queueOffset)
     {
-        final PullSession pulls = sessionOf(owner, filter.sql());
-        final QueueReader reader = new QueueReader(pulls, memory, owner, queue, filter, queueOffset);
+        final ReadSession pulls = sessionOf(owner, filter.sql());
+        final QueueReadAhead reader = new QueueReadAhead(pulls, memory, owner, queue, filter, queueOffset);
         pulls.readers.add(reader);
         reader.request();
         return reader;
@@ -85,7 +85,7 @@ public final class QueueReaders
         sessions.forEach((entry) -> entry.pulls.reads.close());
     }
 
-    private PullSession sessionOf(final Object owner, final String sql)
+    private ReadSession sessionOf(final Object owner, final String sql)
     {
         for (final Entry entry : sessions)
         {
@@ -100,13 +100,13 @@ public final class QueueReaders
                 ErrorCode.TOO_MANY_FILTERS, "this client has its share of the gateway's " + MAX_FILTERS + " filters");
         }
 
-        final PullSession pulls = new PullSession(context, requests, sql, onDamage);
+        final ReadSession pulls = new ReadSession(context, requests, sql, onDamage);
         sessions.add(new Entry(owner, sql, pulls));
         filters.take(owner, null == sql ? 0 : 1);
         return pulls;
     }
 
-    private record Entry(Object owner, String sql, PullSession pulls)
+    private record Entry(Object owner, String sql, ReadSession pulls)
     {
     }
 }

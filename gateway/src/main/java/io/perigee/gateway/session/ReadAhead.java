@@ -23,7 +23,7 @@ public final class ReadAhead
     private static final long PACE_NS_PER_BYTE = 25;
 
     /** Those with messages; the first has had some for the longest time. */
-    private final Set<QueueReader> readers = new LinkedHashSet<>();
+    private final Set<QueueReadAhead> readers = new LinkedHashSet<>();
     private final Budget readerBytes = new Budget(MAX_READER_BYTES);
     private final BooleanSupplier isCongested;
     private long pacedAtNs;
@@ -52,7 +52,7 @@ public final class ReadAhead
         readerBytes.take(owner, -footprintBytes);
     }
 
-    void onBuffered(final QueueReader reader, final long bytesBefore, final long bytesAfter)
+    void onBuffered(final QueueReadAhead reader, final long bytesBefore, final long bytesAfter)
     {
         bufferedBytes += bytesAfter - bytesBefore;
         if (0 == bytesAfter)
@@ -93,7 +93,7 @@ public final class ReadAhead
     {
         paceDebtNs = 0 == paceDebtNs ? 0 : Math.max(0, paceDebtNs - (nowNs - pacedAtNs));
         pacedAtNs = nowNs;
-        final boolean isDue = paceDebtNs < QueueReader.RETRY_PAUSE_NS;
+        final boolean isDue = paceDebtNs < QueueReadAhead.RETRY_PAUSE_NS;
         paceDebtNs += isDue ? lengthBytes * PACE_NS_PER_BYTE : 0;
         return isDue;
     }

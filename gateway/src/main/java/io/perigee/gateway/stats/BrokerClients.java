@@ -6,7 +6,7 @@ import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.remoting.Command;
-import io.perigee.gateway.remoting.Connection;
+import io.perigee.gateway.remoting.RemotingConnection;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.session.GroupSession;
@@ -33,7 +33,7 @@ final class BrokerClients
     /** The ends of about so many queues are read each second. */
     private static final int ENDS_PER_SECOND = 256;
 
-    private final Map<Connection, ClientMeter> meters = new LinkedHashMap<>();
+    private final Map<RemotingConnection, ClientMeter> meters = new LinkedHashMap<>();
     private final Loop loop;
     private final Broker broker;
     private final ClientTable clients;

@@ -5,9 +5,9 @@ import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.access.Right;
 
@@ -42,7 +42,7 @@ public final class BrokerStatus
         this.traffic = traffic;
     }
 
-    public void addRequests(final RequestTable requests)
+    public void addRequests(final HandlerTable requests)
     {
         requests.atBroker(RequestCode.GET_BROKER_RUNTIME_INFO, Need.right(Right.MONITOR), this::onStatus);
     }

@@ -3,9 +3,9 @@ package io.perigee.gateway.stats;
 import io.netty.util.NetUtil;
 import io.perigee.gateway.client.Member;
 import io.perigee.gateway.loop.Loop;
-import io.perigee.gateway.remoting.Connection;
-import io.perigee.gateway.request.Caller;
+import io.perigee.gateway.remoting.RemotingConnection;
 import io.perigee.gateway.request.Request;
+import io.perigee.gateway.request.RequestUser;
 import io.perigee.protocol.ClientName;
 import io.perigee.protocol.ClientRow;
 import io.perigee.protocol.ClientTraffic;
@@ -33,7 +33,7 @@ final class ClientMeter
     /** A connection has at most so many rows, each with a key of its own. */
     private static final int KEYS = 1024;
 
-    final Connection connection;
+    final RemotingConnection connection;
     final Set<String> writes = new TreeSet<>();
     final Map<QueueProgress.Key, QueueProgress> queues = new HashMap<>();
 
@@ -98,8 +98,8 @@ final class ClientMeter
         ofKind.distinct().sorted().limit(ClientRow.MAX_NAMES).forEach((name) -> names.add(kind + name));
     }
 
-    private static String userOf(final Caller caller)
+    private static String userOf(final RequestUser caller)
     {
-        return Caller.ANONYMOUS.equals(caller.name()) ? "" : caller.name();
+        return RequestUser.ANONYMOUS.equals(caller.name()) ? "" : caller.name();
     }
 }

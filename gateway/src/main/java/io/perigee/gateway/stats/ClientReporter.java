@@ -7,7 +7,7 @@ import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Refusal;
-import io.perigee.gateway.request.RequestTable;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.protocol.ClientRow;
@@ -61,7 +61,7 @@ public final class ClientReporter
         final Loop loop,
         final Cluster cluster,
         final ClientTable table,
-        final RequestTable requests,
+        final HandlerTable requests,
         final Function<Broker, GroupSession> sessions)
     {
         final Map<Broker, ClientReporter> reporters = new HashMap<>();

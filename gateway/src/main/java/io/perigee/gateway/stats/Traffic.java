@@ -8,9 +8,9 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.request.RequestTable;
 import io.perigee.protocol.access.Right;
 
 import java.nio.ByteBuffer;
@@ -42,7 +42,7 @@ public final class Traffic
         });
     }
 
-    public void addRequests(final RequestTable requests)
+    public void addRequests(final HandlerTable requests)
     {
         requests.observe(this::onResponse);
         requests.atBroker(RequestCode.VIEW_BROKER_STATS_DATA, Need.right(Right.MONITOR), this::onQuery);

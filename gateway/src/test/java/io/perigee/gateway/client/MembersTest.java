@@ -1,6 +1,6 @@
 package io.perigee.gateway.client;
 
-import io.perigee.gateway.request.Caller;
+import io.perigee.gateway.request.RequestUser;
 import org.junit.jupiter.api.Test;
 
 import java.lang.reflect.Proxy;
@@ -68,11 +68,11 @@ class MembersTest
         return members.all().stream().map(Member::clientId).toList();
     }
 
-    /** It subscribes to the topics a and b. Its caller answers only {@link Caller#may}. */
+    /** It subscribes to the topics a and b. Its caller answers only {@link RequestUser#may}. */
     private Member member(final String clientId, final Set<String> deniedNames)
     {
-        final Caller caller = (Caller)Proxy.newProxyInstance(
-            getClass().getClassLoader(), new Class<?>[]{ Caller.class }, (proxy, method, arguments) ->
+        final RequestUser caller = (RequestUser)Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[]{ RequestUser.class }, (proxy, method, arguments) ->
             {
                 checkCount++;
                 return !deniedNames.contains(arguments[1]);

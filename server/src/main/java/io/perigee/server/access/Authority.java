@@ -210,7 +210,7 @@ public final class Authority
     {
         final String uri = new Principal(cluster, kind, name).uri();
         final Keytool.Entry entry = Keytool.generate(signer, subject(kind + " " + name, cluster), days,
-            "SubjectAlternativeName=uri:" + uri + HostNames.alternativeNames(hosts),
+            "SubjectAlternativeName=uri:" + uri + CertificateHosts.alternativeNames(hosts),
             "KeyUsage:critical=digitalSignature", "ExtendedKeyUsage=serverAuth,clientAuth");
         final String text = Pem.encode(entry.key()) +
             Stream.concat(Stream.of(entry.certificate(), signer.certificate()), trusted.stream())

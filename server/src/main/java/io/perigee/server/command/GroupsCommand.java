@@ -7,7 +7,7 @@ import io.perigee.protocol.access.SystemTopics;
 import io.perigee.server.command.admin.GroupReport;
 import io.perigee.server.command.admin.GroupSum;
 import io.perigee.server.command.admin.OffsetReset;
-import io.perigee.server.command.admin.StartPoint;
+import io.perigee.server.command.admin.QueueStart;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Table;
@@ -156,10 +156,10 @@ final class GroupsCommand implements Callable<Integer>
         @Option(names = "--topic", paramLabel = "T", required = true, description = "Topic that it consumes.")
         final String topic,
         @Option(
-            names = "--to", paramLabel = "WHERE", required = true, converter = StartPoint.Converter.class,
+            names = "--to", paramLabel = "WHERE", required = true, converter = QueueStart.Converter.class,
             description = "earliest, latest, an offset, or a time such as 2026-11-22T18:31:16Z, which is the first " +
                 "message stored from then on.")
-        final StartPoint target)
+        final QueueStart target)
     {
         return options.request(
             terminal, topic, (brokers) -> new OffsetReset(group, topic, target).apply(brokers, options.isJson()));

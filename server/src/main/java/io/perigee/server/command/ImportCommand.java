@@ -5,7 +5,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.rocketmq.AccessImport;
 import io.perigee.server.command.rocketmq.BrokerImport;
-import io.perigee.server.command.rocketmq.Metadata;
+import io.perigee.server.command.rocketmq.ImportedMetadata;
 import io.perigee.server.command.rocketmq.Omissions;
 import io.perigee.server.command.rocketmq.Plan;
 import io.perigee.server.terminal.CommandException;
@@ -79,7 +79,7 @@ final class ImportCommand implements Runnable
 
         final Omissions omissions = new Omissions();
         final Plan plan = new Plan(omissions);
-        final Metadata metadata = Metadata.read(null == exports ? List.of() : exports, omissions);
+        final ImportedMetadata metadata = ImportedMetadata.read(null == exports ? List.of() : exports, omissions);
         if (null != aclFiles)
         {
             new AccessImport(metadata, allowsDeadLetters, omissions).addTo(plan, aclFiles, directory);

@@ -8,7 +8,7 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;
-import io.perigee.server.command.admin.StartPoint;
+import io.perigee.server.command.admin.QueueStart;
 import io.perigee.server.command.message.SubscriptionReporter;
 import io.perigee.server.command.message.TopicReader;
 import io.perigee.server.command.message.TypedPatterns;
@@ -58,10 +58,10 @@ final class ReadOptions
     private String topic;
 
     @Option(
-        names = "--from", paramLabel = "WHERE", converter = StartPoint.ReadConverter.class, defaultValue = "earliest",
+        names = "--from", paramLabel = "WHERE", converter = QueueStart.ReadConverter.class, defaultValue = "earliest",
         description = "earliest, latest, a time such as 2026-11-22T18:31:16Z or -10m, an offset of each queue, or -N " +
             "for the last N messages of each queue. Default: ${DEFAULT-VALUE}.")
-    private StartPoint from;
+    private QueueStart from;
 
     @Option(
         names = "--until", paramLabel = "end|TIME", converter = EndConverter.class,

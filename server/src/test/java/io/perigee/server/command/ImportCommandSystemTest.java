@@ -11,7 +11,7 @@ import io.perigee.server.access.PolicyFile;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.rocketmq.AccessImport;
 import io.perigee.server.command.rocketmq.BrokerImport;
-import io.perigee.server.command.rocketmq.Metadata;
+import io.perigee.server.command.rocketmq.ImportedMetadata;
 import io.perigee.server.command.rocketmq.Omissions;
 import io.perigee.server.command.rocketmq.Plan;
 import io.perigee.server.terminal.CommandException;
@@ -121,7 +121,7 @@ class ImportCommandSystemTest
         importAs("undo", 10).expect(ExitCode.FAILED);
         final Omissions omissions = new Omissions();
         final Plan plan = new Plan(omissions);
-        final Metadata metadata = Metadata.read(List.of(directory.resolve("undo.json")), omissions);
+        final ImportedMetadata metadata = ImportedMetadata.read(List.of(directory.resolve("undo.json")), omissions);
         final Path acl = Files.writeString(
             directory.resolve("undo.yml"), "accounts: [{accessKey: operator, secretKey: only-for-tests, admin: true}]");
         new AccessImport(metadata, false, omissions).addTo(plan, List.of(acl), directory.resolve("undo"));
@@ -163,7 +163,7 @@ class ImportCommandSystemTest
             final Path export = Files.writeString(directory.resolve("used.json"), """
                 {topicConfigTable: {used: {readQueueNums: 1, writeQueueNums: 1, perm: 6},
                     wide: {readQueueNums: 5, writeQueueNums: 5, perm: 6}}}""");
-            BrokerImport.addTo(plan, client, brokers, Metadata.read(List.of(export), omissions));
+            BrokerImport.addTo(plan, client, brokers, ImportedMetadata.read(List.of(export), omissions));
             brokers.request((admin) -> admin.createTopic("used", 1));
             run("pub", "used", "x", "--broker", "b2").expect(ExitCode.OK);
 

@@ -7,7 +7,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.classic.message.MessageReader;
+import io.perigee.client.internal.classic.message.MessageExtReader;
 import io.perigee.common.message.MessageExt;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
@@ -250,7 +250,7 @@ public final class GatewayFixture implements AutoCloseable
     public List<MessageExt> readNatively(final String topic, final int count)
     {
         final List<MessageExt> messages = new ArrayList<>();
-        final MessageReader reader = new MessageReader();
+        final MessageExtReader reader = new MessageExtReader();
         try (Subscriber subscriber = client.addSubscriber(new Subscription().topic(topic).fromEarliest()))
         {
             Await.until(() ->

@@ -8,7 +8,7 @@ import io.perigee.gateway.session.Filter;
 import io.perigee.gateway.session.GroupOffset;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.gateway.session.QueueName;
-import io.perigee.gateway.session.QueueReader;
+import io.perigee.gateway.session.QueueReadAhead;
 import io.perigee.gateway.session.QueueReaders;
 import io.perigee.gateway.session.ReadAhead;
 import io.perigee.testkit.Node;
@@ -57,7 +57,7 @@ class ReaderFailoverTest
         final Publisher publisher = client.addIdempotentPublisher(QUEUE.topic(), "b0", 0);
         final GroupSession session = new GroupSession(context, "b0", () -> {});
         final QueueReaders readers = new QueueReaders(context, session, new ReadAhead(() -> false), Assertions::fail);
-        final QueueReader reader = readers.open(this, QUEUE, filter, 0);
+        final QueueReadAhead reader = readers.open(this, QUEUE, filter, 0);
         reader.listen(() -> drain(reader));
         cluster.poll(client, () -> publisher.poll() +
             session.poll(context.nanoClock().nanoTime()) + readers.poll(context.nanoClock().nanoTime()));
@@ -101,7 +101,7 @@ class ReaderFailoverTest
         cluster.await(Duration.ofSeconds(5), () -> readCount == sentCount);
     }
 
-    private void drain(final QueueReader reader)
+    private void drain(final QueueReadAhead reader)
     {
         for (StoredMessage message = reader.peek(); null != message; message = reader.advance())
         {

@@ -7,7 +7,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameHandler;
 import io.perigee.transport.aeron.doorbell.Wire;
-import io.perigee.transport.aeron.driver.Failures;
+import io.perigee.transport.aeron.driver.AeronFailures;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 
@@ -273,7 +273,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
         }
         catch (final RuntimeException ex)
         {
-            if (Failures.isTemporary(ex))
+            if (AeronFailures.isTemporary(ex))
             {
                 subscriptionId = null == subscription ? AeronConnection.NOT_NOW : subscriptionId;
                 publicationId = AeronConnection.NOT_NOW;
@@ -334,13 +334,13 @@ final class AeronClientLink extends AeronLink implements ClientLink
 
     private void onRefused(final Throwable failure)
     {
-        if (ErrorCode.SHARED_MEMORY_TOO_SMALL == Failures.codeOf(failure))
+        if (ErrorCode.SHARED_MEMORY_TOO_SMALL == AeronFailures.codeOf(failure))
         {
             endWithoutMemory();
         }
         else
         {
-            end("the media driver refused a link to " + target() + ": " + Failures.firstLine(failure));
+            end("the media driver refused a link to " + target() + ": " + AeronFailures.firstLine(failure));
         }
     }
 

@@ -12,13 +12,13 @@ import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.PortProbe;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.Uninterruptible;
+import io.perigee.transport.aeron.driver.AeronFailures;
 import io.perigee.transport.aeron.driver.AeronVersions;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.DriverInvoker;
 import io.perigee.transport.aeron.driver.DriverSockets;
 import io.perigee.transport.aeron.driver.DriverThreads;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
-import io.perigee.transport.aeron.driver.Failures;
 import io.perigee.transport.idle.Doorbell;
 import io.perigee.transport.idle.Lull;
 import io.perigee.transport.tls.TlsConnector;
@@ -208,7 +208,7 @@ public final class AeronClientTransport implements ClientTransport
         final ErrorCode code = failure instanceof TransportException ex ? ex.code() : ErrorCode.BROKER_UNREACHABLE;
         final boolean isLocal = ErrorCode.SHARED_MEMORY_TOO_SMALL == code || ErrorCode.LIBRARY_UNSUPPORTED == code ||
             ErrorCode.DRIVER_DIRECTORY_NOT_WRITABLE == code;
-        return new AeronClientLink(isLocal ? code : ErrorCode.BROKER_UNREACHABLE, Failures.firstLine(failure));
+        return new AeronClientLink(isLocal ? code : ErrorCode.BROKER_UNREACHABLE, AeronFailures.firstLine(failure));
     }
 
     private void closeDrivers()

@@ -5,8 +5,8 @@ import io.aeron.Image;
 import io.aeron.logbuffer.Header;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.perigee.transport.AcceptorHandler;
-import io.perigee.transport.aeron.driver.Failures;
 import io.perigee.transport.aeron.doorbell.WireListener;
+import io.perigee.transport.aeron.driver.AeronFailures;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
@@ -208,11 +208,11 @@ final class AeronServerLink extends AeronLink
         }
         catch (final RuntimeException ex)
         {
-            if (Failures.isTemporary(ex))
+            if (AeronFailures.isTemporary(ex))
             {
                 publicationId = AeronConnection.NOT_NOW;
             }
-            else if (Failures.isClientGone(ex))
+            else if (AeronFailures.isClientGone(ex))
             {
                 close();
             }

@@ -17,12 +17,12 @@ import io.perigee.transport.TransportException;
 import io.perigee.transport.Uninterruptible;
 import io.perigee.transport.aeron.doorbell.FifoDoorbell;
 import io.perigee.transport.aeron.doorbell.WireListener;
+import io.perigee.transport.aeron.driver.AeronFailures;
 import io.perigee.transport.aeron.driver.CheckedReceiveEndpoint;
 import io.perigee.transport.aeron.driver.DriverAccess;
 import io.perigee.transport.aeron.driver.DriverSockets;
 import io.perigee.transport.aeron.driver.DriverThreads;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
-import io.perigee.transport.aeron.driver.Failures;
 import io.perigee.transport.aeron.driver.Limits;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.idle.Doorbell;
@@ -100,7 +100,7 @@ public final class AeronServerTransport implements ServerTransport
         catch (final RuntimeException ex)
         {
             CloseHelper.quietClose(driver);
-            throw Failures.translate("the media driver in " + directory + " did not answer", ex);
+            throw AeronFailures.translate("the media driver in " + directory + " did not answer", ex);
         }
 
         counters = null == driver ?
@@ -144,7 +144,7 @@ public final class AeronServerTransport implements ServerTransport
         catch (final RuntimeException ex)
         {
             transport.close();
-            throw Failures.translate("cannot use UDP port " + context.get(CONTROL_PORT), ex);
+            throw AeronFailures.translate("cannot use UDP port " + context.get(CONTROL_PORT), ex);
         }
     }
 
@@ -166,7 +166,7 @@ public final class AeronServerTransport implements ServerTransport
         }
         catch (final RuntimeException ex)
         {
-            throw Failures.translate("cannot listen on UDP port " + context.get(REQUEST_PORT), ex);
+            throw AeronFailures.translate("cannot listen on UDP port " + context.get(REQUEST_PORT), ex);
         }
     }
 

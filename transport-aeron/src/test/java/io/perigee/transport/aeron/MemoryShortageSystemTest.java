@@ -4,7 +4,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.testkit.process.Shell;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.Lane;
-import io.perigee.transport.aeron.driver.Failures;
+import io.perigee.transport.aeron.driver.AeronFailures;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -94,7 +94,7 @@ class MemoryShortageSystemTest
         assertTrue(first.isConnected() && !first.isClosed(), first.explanation());
         for (final Throwable error : pair.serverErrors)
         {
-            assertEquals(ErrorCode.SHARED_MEMORY_TOO_SMALL, Failures.codeOf(error), error.toString());
+            assertEquals(ErrorCode.SHARED_MEMORY_TOO_SMALL, AeronFailures.codeOf(error), error.toString());
         }
     }
 

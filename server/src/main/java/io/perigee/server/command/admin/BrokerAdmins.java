@@ -4,7 +4,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
@@ -127,7 +127,7 @@ public final class BrokerAdmins implements AutoCloseable
     public static List<BrokerInfo> brokers(final Admin admin, final String topic)
     {
         final long startNs = System.nanoTime();
-        String queried = topic.isEmpty() ? "" : Names.checkTopic(topic);
+        String queried = topic.isEmpty() ? "" : NameChecks.checkTopic(topic);
         while (true)
         {
             try

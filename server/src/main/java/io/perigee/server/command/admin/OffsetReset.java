@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * @param topic  name.
  * @param target in each queue.
  */
-public record OffsetReset(String group, String topic, StartPoint target)
+public record OffsetReset(String group, String topic, QueueStart target)
 {
     /** Move the group, and print its new offsets. */
     public String apply(final BrokerAdmins brokers, final boolean isJson)

@@ -37,7 +37,7 @@ final class ClusterSampler implements Agent, AutoCloseable
     private final History totals = new History();
     private final History lags = new History();
     private final AgentRunner runner;
-    private volatile Snapshot snapshot;
+    private volatile ClusterSample snapshot;
 
     /** Starts its threads, or throws if there is no broker. */
     ClusterSampler(final PerigeeClient client)
@@ -50,7 +50,7 @@ final class ClusterSampler implements Agent, AutoCloseable
         AgentRunner.startOnThread(runner);
     }
 
-    Snapshot snapshot()
+    ClusterSample snapshot()
     {
         return snapshot;
     }
@@ -126,7 +126,7 @@ final class ClusterSampler implements Agent, AutoCloseable
     private void publish(final List<String> faults)
     {
         final long nowMs = System.currentTimeMillis();
-        final Snapshot next = new Snapshot(samplers.values().stream().map(BrokerSampler::sample).toList(),
+        final ClusterSample next = new ClusterSample(samplers.values().stream().map(BrokerSampler::sample).toList(),
             faults, nowMs, lags.since(nowMs - TREND_MS));
         if (next.isCurrent())
         {

@@ -11,7 +11,7 @@ import io.perigee.server.command.admin.DeadLetterResend;
 import io.perigee.server.command.admin.GroupReport;
 import io.perigee.server.command.admin.LastValueReport;
 import io.perigee.server.command.admin.OffsetReset;
-import io.perigee.server.command.admin.StartPoint;
+import io.perigee.server.command.admin.QueueStart;
 import io.perigee.server.command.admin.TestMessage;
 import io.perigee.server.command.admin.TopicCreation;
 import io.perigee.server.command.admin.TopicQueues;
@@ -70,7 +70,7 @@ final class ConsoleApi implements AutoCloseable
 
     String call(final ApiRoute route, final Query query, final boolean mayWrite, final boolean hasLogin)
     {
-        final Snapshot snapshot = sampler.snapshot();
+        final ClusterSample snapshot = sampler.snapshot();
 
         return switch (route)
         {
@@ -193,7 +193,7 @@ final class ConsoleApi implements AutoCloseable
     private static OffsetReset offsetReset(final Query query)
     {
         return new OffsetReset(
-            query.text("group"), query.text("topic"), query.parse("to", new StartPoint.Converter()::convert));
+            query.text("group"), query.text("topic"), query.parse("to", new QueueStart.Converter()::convert));
     }
 
     /** Send requests to the brokers of a topic. The result names the brokers that failed or did not answer. */

@@ -29,11 +29,11 @@ public final class AccessImport
     private static final String SECRETS_FILE = "gateway.secrets";
     private static final String SAMPLE_SECRET = "12345678";
 
-    private final Metadata metadata;
+    private final ImportedMetadata metadata;
     private final boolean allowsDeadLetters;
     private final Omissions omissions;
 
-    public AccessImport(final Metadata metadata, final boolean allowsDeadLetters, final Omissions omissions)
+    public AccessImport(final ImportedMetadata metadata, final boolean allowsDeadLetters, final Omissions omissions)
     {
         this.metadata = metadata;
         this.allowsDeadLetters = allowsDeadLetters;

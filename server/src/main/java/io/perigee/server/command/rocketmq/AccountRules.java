@@ -24,13 +24,16 @@ final class AccountRules
     private static final List<String> ALL = List.of("*");
 
     private final Account account;
-    private final Metadata metadata;
+    private final ImportedMetadata metadata;
     private final boolean allowsDeadLetters;
     private final Omissions omissions;
 
     /** @param allowsDeadLetters whether a group's user may read its dead letters, unless an entry denies them. */
     AccountRules(
-        final Account account, final Metadata metadata, final boolean allowsDeadLetters, final Omissions omissions)
+        final Account account,
+        final ImportedMetadata metadata,
+        final boolean allowsDeadLetters,
+        final Omissions omissions)
     {
         this.account = account;
         this.metadata = metadata;

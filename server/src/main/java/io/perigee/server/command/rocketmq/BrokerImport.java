@@ -40,7 +40,7 @@ public final class BrokerImport
 
     /** The brokers must stay open until the plan is applied. Fails unless all of them answer. */
     public static void addTo(
-        final Plan plan, final PerigeeClient client, final BrokerAdmins brokers, final Metadata metadata)
+        final Plan plan, final PerigeeClient client, final BrokerAdmins brokers, final ImportedMetadata metadata)
     {
         final Map<String, List<TopicInfo>> topics = brokers.request(Admin::listTopics);
         brokers.checkAllAnswered("an import needs all brokers");
@@ -51,11 +51,12 @@ public final class BrokerImport
     }
 
     /** An undivided topic is left out if it is placed at another broker. */
-    private void add(final Metadata metadata, final List<TopicInfo> topics, final Set<String> placed)
+    private void add(final ImportedMetadata metadata, final List<TopicInfo> topics, final Set<String> placed)
     {
-        final Map<String, Metadata.Queues> present = topics.stream().collect(Collectors.toMap(TopicInfo::name,
-            (topic) -> new Metadata.Queues(topic.readQueueCount(), topic.writeQueueCount(), topic.permission())));
-        final Map<String, Metadata.Topic> wanted = new TreeMap<>(metadata.topics);
+        final Map<String, ImportedMetadata.Queues> present = topics.stream().collect(Collectors.toMap(TopicInfo::name,
+            (topic) -> new ImportedMetadata.Queues(topic.readQueueCount(), topic.writeQueueCount(),
+                topic.permission())));
+        final Map<String, ImportedMetadata.Topic> wanted = new TreeMap<>(metadata.topics);
         wanted.keySet().removeIf((name) ->
             wanted.get(name).isTotal() && placed.contains(name) && !present.containsKey(name));
         placed.addAll(wanted.keySet());
@@ -82,10 +83,12 @@ public final class BrokerImport
         capacity.checkTotals();
     }
 
-    private void addTopic(final String name, final Metadata.Queues wanted, final Metadata.Queues present)
+    private void addTopic(
+        final String name, final ImportedMetadata.Queues wanted, final ImportedMetadata.Queues present)
     {
         final Plan.Entry entry = new Plan.Entry("topic", name, broker, wanted.toString());
-        final Metadata.Queues created = new Metadata.Queues(wanted.count(), wanted.count(), Permission.READ_WRITE);
+        final ImportedMetadata.Queues created =
+            new ImportedMetadata.Queues(wanted.count(), wanted.count(), Permission.READ_WRITE);
         if (null == present)
         {
             plan.change("create", entry, () -> admin.createTopic(name, wanted.count()), () -> delete(name, wanted));
@@ -135,7 +138,7 @@ public final class BrokerImport
     }
 
     /** A topic that has got messages stays. Sends are stopped first, so that none arrives after the check. */
-    private void delete(final String name, final Metadata.Queues queues)
+    private void delete(final String name, final ImportedMetadata.Queues queues)
     {
         admin.alterTopic(name, 0, 0, Permission.READ);
         if (!isUnused(name, queues))
@@ -146,12 +149,12 @@ public final class BrokerImport
         admin.deleteTopic(name);
     }
 
-    private void alter(final String name, final Metadata.Queues queues)
+    private void alter(final String name, final ImportedMetadata.Queues queues)
     {
         admin.alterTopic(name, queues.readCount(), queues.writeCount(), queues.permission());
     }
 
-    private boolean isUnused(final String name, final Metadata.Queues queues)
+    private boolean isUnused(final String name, final ImportedMetadata.Queues queues)
     {
         return IntStream.range(0, queues.count()).allMatch((queue) -> 0 == admin.queueOffsets(name, queue).maxOffset());
     }

@@ -65,7 +65,7 @@ final class ExportFile
         this.omissions = omissions;
     }
 
-    void addTo(final Metadata metadata)
+    void addTo(final ImportedMetadata metadata)
     {
         final Value root = parse();
         if (!root.fields.containsKey(TOPICS) && !root.fields.containsKey(GROUPS))
@@ -89,7 +89,7 @@ final class ExportFile
         reportRest("the export", "", root);
     }
 
-    private void addTopic(final Metadata metadata, final String name, final Value config, final boolean isTotal)
+    private void addTopic(final ImportedMetadata metadata, final String name, final Value config, final boolean isTotal)
     {
         final String subject = "topic " + name;
         checkName(config, "topicName", name);
@@ -109,12 +109,13 @@ final class ExportFile
             omissions.add(subject, "A count of 0 queues becomes 1, without the permission to read or write.");
         }
 
-        final Metadata.Queues queues = new Metadata.Queues(Math.max(1, readCount), Math.max(1, writeCount), permission);
-        put(metadata.topics, name, new Metadata.Topic(queues, isTotal, messageType(config)), config);
+        final ImportedMetadata.Queues queues =
+            new ImportedMetadata.Queues(Math.max(1, readCount), Math.max(1, writeCount), permission);
+        put(metadata.topics, name, new ImportedMetadata.Topic(queues, isTotal, messageType(config)), config);
         reportRest(subject, "", config);
     }
 
-    private void addGroup(final Metadata metadata, final String name, final Value config)
+    private void addGroup(final ImportedMetadata metadata, final String name, final Value config)
     {
         checkName(config, "groupName", name);
         if (!isTrue(config, "consumeEnable", true))
@@ -135,7 +136,7 @@ final class ExportFile
         reportRest("group " + name, "", config);
     }
 
-    private void disable(final Metadata metadata, final String group)
+    private void disable(final ImportedMetadata metadata, final String group)
     {
         metadata.disabledGroups.add(group);
         omissions.add("group " + group,

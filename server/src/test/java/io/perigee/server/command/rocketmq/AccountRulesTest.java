@@ -100,13 +100,14 @@ class AccountRulesTest
             final long seed = seeds.nextLong();
             final Random random = new Random(seed);
             final Model model = Model.of(random);
-            final Metadata metadata = metadata(0 == random.nextInt(20) ? UserRules.MAX_PATTERNS + 10 : 2);
+            final ImportedMetadata metadata = metadata(0 == random.nextInt(20) ? UserRules.MAX_PATTERNS + 10 : 2);
             metadata.disabledGroups.addAll(0 == random.nextInt(5) ? Set.of("b") : Set.of());
             check(model, metadata, random.nextBoolean(), "seed " + seed + "\n" + model.yaml());
         }
     }
 
-    private static void check(final Model model, final Metadata metadata, final boolean allowsDead, final String input)
+    private static void check(
+        final Model model, final ImportedMetadata metadata, final boolean allowsDead, final String input)
     {
         final Omissions omissions = new Omissions();
         final Map<String, Account> accounts = new TreeMap<>();
@@ -137,18 +138,19 @@ class AccountRulesTest
     }
 
     /** Retry topics follow their group. Others may be missing only if no file names them, and with a report. */
-    private static boolean mayLack(final Model model, final Metadata metadata, final String topic, final boolean isTold)
+    private static boolean mayLack(
+        final Model model, final ImportedMetadata metadata, final String topic, final boolean isTold)
     {
         return topic.startsWith("%RETRY%") ||
             isTold && !metadata.topics.containsKey(topic) && model.entry(topic).isEmpty();
     }
 
-    private static Metadata metadata(final int count)
+    private static ImportedMetadata metadata(final int count)
     {
-        final Metadata metadata = new Metadata();
+        final ImportedMetadata metadata = new ImportedMetadata();
         Stream.concat(Stream.of("abc", "%R1"), IntStream.range(0, count).mapToObj((i) -> "n" + i)).forEach((name) ->
         {
-            metadata.topics.put(name, new Metadata.Topic(new Metadata.Queues(1, 1, 6), true, "MIXED"));
+            metadata.topics.put(name, new ImportedMetadata.Topic(new ImportedMetadata.Queues(1, 1, 6), true, "MIXED"));
             metadata.groups.put(name, ImportedSettings.Group.DEFAULT);
         });
 

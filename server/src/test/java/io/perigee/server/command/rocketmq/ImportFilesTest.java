@@ -38,9 +38,10 @@ class ImportFilesTest
     @Test
     void shouldReadBothVersionsWithoutOmissions()
     {
-        final Metadata old = Metadata.read(List.of(SAMPLES.resolve("metadata-4.9.json")), omissions);
+        final ImportedMetadata old = ImportedMetadata.read(List.of(SAMPLES.resolve("metadata-4.9.json")), omissions);
 
-        assertEquals(new Metadata.Topic(new Metadata.Queues(4, 2, 4), true, "MIXED"), old.topics.get("archive"));
+        assertEquals(
+            new ImportedMetadata.Topic(new ImportedMetadata.Queues(4, 2, 4), true, "MIXED"), old.topics.get("archive"));
         assertEquals(Map.of("risk", new ImportedSettings.Group(3, false)), old.groups);
         assertEquals("FIFO", export(EXPORT).topics.get("orders").messageType());
         assertEquals(Map.of("risk", new ImportedSettings.Group(3, true)), export(EXPORT).groups);
@@ -59,14 +60,15 @@ class ImportFilesTest
     @Test
     void shouldNameWhatItCannotTranslate()
     {
-        final Metadata metadata = export("""
+        final ImportedMetadata metadata = export("""
             {"topicConfigTable": {"a.b": {}, "%DLQ%g": {}, "t": {"readQueueNums": 2, "writeQueueNums": 0, "perm": 7,
                 "order": true, "attributes": {"cleanup.policy": "COMPACTION", "message.type": "LITE"}}},
             "topicQueueMappingDetailMap": {"t": {"hostedQueues": {0: []}}},
             "subscriptionGroupTable": {"off": {"consumeEnable": false, "future": 1}},
             "forbiddenTable": {"barred": {"t": 4}}}""");
 
-        assertEquals(Map.of("t", new Metadata.Topic(new Metadata.Queues(2, 1, 4), true, "MIXED")), metadata.topics);
+        assertEquals(Map.of("t", new ImportedMetadata.Topic(new ImportedMetadata.Queues(2, 1, 4), true, "MIXED")),
+            metadata.topics);
         assertEquals(Set.of("off", "barred"), metadata.disabledGroups);
         assertEquals(Map.of(), acl(ACL.replace("operator", "ops").replace("risk-service", "risk@desk")));
         assertReported("a.b", "%DLQ%g", "order=true", "COMPACTION", "LITE", "static", "future=1", "group off",
@@ -86,7 +88,7 @@ class ImportFilesTest
         {
             assertEquals(acl(ACL), acl(TextFile.read(Files.write(file, editor.apply(ACL))).text()));
             assertEquals(export(EXPORT).topics,
-                Metadata.read(List.of(Files.write(file, editor.apply(EXPORT))), omissions).topics);
+                ImportedMetadata.read(List.of(Files.write(file, editor.apply(EXPORT))), omissions).topics);
         }
     }
 
@@ -179,9 +181,9 @@ class ImportFilesTest
         }
     }
 
-    private Metadata export(final String text)
+    private ImportedMetadata export(final String text)
     {
-        final Metadata metadata = new Metadata();
+        final ImportedMetadata metadata = new ImportedMetadata();
         new ExportFile(new TextFile(Path.of("export"), text), omissions).addTo(metadata);
 
         return metadata;

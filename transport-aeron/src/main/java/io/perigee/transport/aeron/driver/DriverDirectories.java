@@ -181,7 +181,7 @@ public final class DriverDirectories
     private static TransportException notCreated(final String name, final Exception cause)
     {
         final ErrorCode code = ErrorCode.DRIVER_DIRECTORY_NOT_WRITABLE;
-        final TransportException failure = Failures.translate(code.sentence() + name, cause);
+        final TransportException failure = AeronFailures.translate(code.sentence() + name, cause);
         // Java reports EMFILE only in the text of the exception.
         final boolean isLasting = cause instanceof IOException && !failure.getMessage().contains("Too many open files");
         return isLasting && ErrorCode.CONFIGURATION_INVALID == failure.code() ?

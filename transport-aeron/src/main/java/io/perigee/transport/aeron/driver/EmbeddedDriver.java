@@ -121,7 +121,7 @@ public final class EmbeddedDriver implements AutoCloseable
         catch (final IOException | RuntimeException ex)
         {
             CloseHelper.quietCloseAll(shared, driver, () -> DriverDirectories.release(lock));
-            throw Failures.translate("the media driver in " + directory + " did not start", ex);
+            throw AeronFailures.translate("the media driver in " + directory + " did not start", ex);
         }
         catch (final LinkageError error)
         {
@@ -295,7 +295,7 @@ public final class EmbeddedDriver implements AutoCloseable
             errorHandler.onError(new TransportException(
                 ErrorCode.SHARED_MEMORY_TOO_SMALL, "the media driver has no room for another stream"));
         }
-        else if (!isOfTimedOutClient && !Failures.isClientGone(throwable))
+        else if (!isOfTimedOutClient && !AeronFailures.isClientGone(throwable))
         {
             errorHandler.onError(throwable);
         }

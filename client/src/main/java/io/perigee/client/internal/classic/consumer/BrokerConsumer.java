@@ -282,7 +282,7 @@ public final class BrokerConsumer
      *
      * @return false if the queue is not read.
      */
-    boolean sendBack(final String topic, final int queueId, final SendBackRequest request)
+    boolean sendBack(final String topic, final int queueId, final PendingSendBack request)
     {
         final QueueIntake intake = queues.find(topic, queueId);
         if (null != intake)

@@ -19,12 +19,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 final class FailedMessages
 {
-    private record Sent(QueueWindow window, SendBackRequest request)
+    private record Sent(QueueWindow window, PendingSendBack request)
     {
     }
 
     private final Queue<FailedMessage> added = new ConcurrentLinkedQueue<>();
-    private final Map<QueueWindow, ArrayDeque<SendBackRequest>> waiting = new LinkedHashMap<>();
+    private final Map<QueueWindow, ArrayDeque<PendingSendBack>> waiting = new LinkedHashMap<>();
     private final Long2ObjectHashMap<Sent> sent = new Long2ObjectHashMap<>();
     private final ConsumerLog log;
     private final DeadLetterCopies copies;
@@ -49,7 +49,7 @@ final class FailedMessages
         added.add(failed);
     }
 
-    void add(final QueueWindow window, final SendBackRequest request)
+    void add(final QueueWindow window, final PendingSendBack request)
     {
         waiting.computeIfAbsent(window, (key) -> new ArrayDeque<>()).add(request);
     }
@@ -102,11 +102,11 @@ final class FailedMessages
     private int sendWaiting(final Subscriber subscriber)
     {
         int workCount = 0;
-        final Iterator<Map.Entry<QueueWindow, ArrayDeque<SendBackRequest>>> entries = waiting.entrySet().iterator();
+        final Iterator<Map.Entry<QueueWindow, ArrayDeque<PendingSendBack>>> entries = waiting.entrySet().iterator();
         while (entries.hasNext())
         {
-            final Map.Entry<QueueWindow, ArrayDeque<SendBackRequest>> entry = entries.next();
-            final ArrayDeque<SendBackRequest> requests = entry.getValue();
+            final Map.Entry<QueueWindow, ArrayDeque<PendingSendBack>> entry = entries.next();
+            final ArrayDeque<PendingSendBack> requests = entry.getValue();
             while (!requests.isEmpty() && trySend(entry.getKey(), requests.peek(), subscriber))
             {
                 requests.remove();
@@ -120,7 +120,7 @@ final class FailedMessages
         return workCount;
     }
 
-    private boolean trySend(final QueueWindow window, final SendBackRequest request, final Subscriber subscriber)
+    private boolean trySend(final QueueWindow window, final PendingSendBack request, final Subscriber subscriber)
     {
         if (request.isCancelled())
         {
@@ -144,7 +144,7 @@ final class FailedMessages
     }
 
     /** A message that a listener has failed on. */
-    private final class Failure implements SendBackRequest
+    private final class Failure implements PendingSendBack
     {
         private final FailedMessage failed;
 

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 /**
  * A message that the application sends back itself, and for whose answer it waits.
  */
-public final class MessageReturn implements SendBackRequest
+public final class MessageReturn implements PendingSendBack
 {
     private record Answer(ErrorCode code, String explanation)
     {

@@ -6,7 +6,7 @@ import io.perigee.client.internal.classic.consumer.dispatch.CachedMessage;
 import io.perigee.client.internal.classic.consumer.dispatch.DecimalText;
 import io.perigee.client.internal.classic.consumer.dispatch.QueueWindow;
 import io.perigee.client.internal.classic.message.CommonProperty;
-import io.perigee.client.internal.classic.message.MessageReader;
+import io.perigee.client.internal.classic.message.MessageExtReader;
 import io.perigee.client.internal.shared.Namespace;
 import io.perigee.common.message.MessageClientExt;
 import io.perigee.common.message.MessageConst;
@@ -18,7 +18,7 @@ import io.perigee.journal.record.RecordView;
  */
 final class QueueReader
 {
-    private final MessageReader reader = new MessageReader();
+    private final MessageExtReader reader = new MessageExtReader();
     private final DecimalText minOffsetText = new DecimalText();
     private final DecimalText maxOffsetText = new DecimalText();
     private final Namespace namespace;

@@ -342,7 +342,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
      *
      * @return false if the consumer does not read the queue.
      */
-    boolean sendBack(final MessageQueue queue, final SendBackRequest request)
+    boolean sendBack(final MessageQueue queue, final PendingSendBack request)
     {
         return call(() ->
         {

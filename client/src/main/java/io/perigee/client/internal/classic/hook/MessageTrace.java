@@ -9,7 +9,7 @@ import io.perigee.client.Publisher;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.client.internal.shared.Namespace;
-import io.perigee.client.internal.shared.TopicCreation;
+import io.perigee.client.internal.shared.OwnTopicCreation;
 import io.perigee.client.internal.shared.thread.SharedRunner;
 import io.perigee.common.message.MessageConst;
 import io.perigee.protocol.ErrorCode;
@@ -57,7 +57,7 @@ public final class MessageTrace implements Agent
     private final PerigeeClient client;
     private final NanoClock clock;
     private final String topic;
-    private final TopicCreation creation;
+    private final OwnTopicCreation creation;
     private final SharedRunner runner;
     /** Null until the first record. */
     private Publisher publisher;
@@ -73,7 +73,7 @@ public final class MessageTrace implements Agent
         this.client = owner.auxiliary();
         this.clock = client.context().nanoClock();
         this.topic = Namespace.of(client.context()).qualify(topic);
-        this.creation = new TopicCreation(this.topic, client::admin, clock);
+        this.creation = new OwnTopicCreation(this.topic, client::admin, clock);
         this.runner = new SharedRunner(this, owner.context(), () -> false);
         this.flushNs = clock.nanoTime();
         this.nextWarningNs = flushNs;

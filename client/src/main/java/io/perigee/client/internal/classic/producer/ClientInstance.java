@@ -19,7 +19,7 @@ import java.util.function.ToIntFunction;
 public final class ClientInstance
 {
     private final ClientRuntime runtime = ClientRuntime.current();
-    private final ConcurrentHashMap<String, TopicRoute> routes = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, ProducerRoute> routes = new ConcurrentHashMap<>();
     private final PerigeeClient client;
     private final ProducerAgent agent;
     private final SharedRunner runner;
@@ -149,9 +149,9 @@ public final class ClientInstance
     }
 
     /** The route of a topic, which is followed from now on. */
-    TopicRoute route(final String topic)
+    ProducerRoute route(final String topic)
     {
-        final TopicRoute known = routes.get(topic);
+        final ProducerRoute known = routes.get(topic);
         if (null != known)
         {
             if (known.forgetAbsence())
@@ -160,8 +160,8 @@ public final class ClientInstance
             }
             return known;
         }
-        final TopicRoute route = new TopicRoute(topic, Namespace.of(client.context()));
-        final TopicRoute other = routes.putIfAbsent(topic, route);
+        final ProducerRoute route = new ProducerRoute(topic, Namespace.of(client.context()));
+        final ProducerRoute other = routes.putIfAbsent(topic, route);
         if (null != other)
         {
             return other;

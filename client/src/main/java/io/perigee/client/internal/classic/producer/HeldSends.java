@@ -31,11 +31,11 @@ final class HeldSends
         /** The sends whose queues the producer's thread is choosing. */
         private final List<SendOperation> selecting = new ArrayList<>();
         private final SendOrigin producer;
-        private final TopicRoute route;
+        private final ProducerRoute route;
         private long reviewNs;
         private boolean awaitsTopic;
 
-        private Line(final SendOrigin producer, final TopicRoute route)
+        private Line(final SendOrigin producer, final ProducerRoute route)
         {
             this.producer = producer;
             this.route = route;
@@ -50,7 +50,7 @@ final class HeldSends
     }
 
     private final Set<Line> lines = new LinkedHashSet<>();
-    private final Map<TopicRoute, Map<SendOrigin, Line>> linesByRoute = new HashMap<>();
+    private final Map<ProducerRoute, Map<SendOrigin, Line>> linesByRoute = new HashMap<>();
     private final SendRouter router;
     private final Queue<ProducerCommand> commands;
     private final NanoClock cycle;
@@ -98,7 +98,7 @@ final class HeldSends
         }
     }
 
-    void onRoute(final TopicRoute route)
+    void onRoute(final ProducerRoute route)
     {
         List.copyOf(linesOf(route).values()).forEach(this::release);
     }
@@ -179,7 +179,7 @@ final class HeldSends
         }
     }
 
-    private Map<SendOrigin, Line> linesOf(final TopicRoute route)
+    private Map<SendOrigin, Line> linesOf(final ProducerRoute route)
     {
         return linesByRoute.computeIfAbsent(route, (key) -> new LinkedHashMap<>());
     }
@@ -197,7 +197,7 @@ final class HeldSends
     /** End a send that cannot wait any longer. One whose selector has thrown is done already. */
     private static boolean fails(final SendOperation send, final KnownQueues known, final long nowNs)
     {
-        final TopicRoute route = send.route();
+        final ProducerRoute route = send.route();
         if (!suffices(known, send) && (known.isHopeless() || send.isExpired(nowNs)))
         {
             send.completeExceptionally(SendFailure.noRoute(route, known.fault()));

@@ -29,7 +29,7 @@ final class HookedSend
     private final ClientContext client;
     private final long timeoutMs;
     private final long startNs;
-    private TopicRoute route;
+    private ProducerRoute route;
     private Destination destination;
     private Runnable after;
 
@@ -65,7 +65,7 @@ final class HookedSend
      *
      * @param number of the first choice, if any queue will do.
      */
-    void begin(final SendHooks hooks, final TopicRoute topicRoute, final Destination wanted, final int number)
+    void begin(final SendHooks hooks, final ProducerRoute topicRoute, final Destination wanted, final int number)
         throws MQClientException
     {
         route = topicRoute;

@@ -4,7 +4,7 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.TransactionInfo;
 import io.perigee.client.hook.EndTransactionContext;
 import io.perigee.client.internal.classic.hook.SendHooks;
-import io.perigee.client.internal.classic.message.MessageReader;
+import io.perigee.client.internal.classic.message.MessageExtReader;
 import io.perigee.client.producer.LocalTransactionState;
 import io.perigee.client.producer.TransactionMQProducer;
 import io.perigee.common.message.Message;
@@ -35,7 +35,7 @@ record LocalTransactions(TransactionMQProducer settings, MessageSender sender)
     /** The answer to the check of a broker. Called by a thread for checks. */
     LocalTransactionState check(final TransactionInfo transaction, final RecordView record, final BrokerInfo broker)
     {
-        final MessageExt msg = new MessageReader().read(record, transaction.topic(), broker);
+        final MessageExt msg = new MessageExtReader().read(record, transaction.topic(), broker);
         msg.setQueueOffset(-1);
         msg.setTransactionId(MessageClientIDSetter.getUniqID(msg));
         MessageAccessor.putProperty(

@@ -170,7 +170,7 @@ public final class MessageSender implements AutoCloseable
     {
         try
         {
-            final TopicRoute route = instance.route(topic);
+            final ProducerRoute route = instance.route(topic);
             if (!endsWithFault)
             {
                 instance.submit(route);
@@ -179,7 +179,7 @@ public final class MessageSender implements AutoCloseable
             final KnownQueues known = await(route, Destination.ALL, deadlineNs - clock.nanoTime(), endsWithFault);
             if (route.startWarmUp())
             {
-                instance.submit(new WarmUp(route));
+                instance.submit(new ConnectionWait(route));
                 route.awaitWarmUp(deadlineNs - clock.nanoTime());
             }
             return Destination.copyOf(known.list());
@@ -236,7 +236,7 @@ public final class MessageSender implements AutoCloseable
         final long startNs = clock.nanoTime();
         final long deadlineNs = startNs + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         final MessageQueue queue = new MessageQueue(topic, handle.brokerName(), 0);
-        final TopicRoute route = instance.route(topic);
+        final ProducerRoute route = instance.route(topic);
         await(route, Destination.queue(queue), deadlineNs - startNs, true);
         final EncodedMessage recall = EncodedMessage.recall(handle);
         acquire(recall, deadlineNs, timeoutMs);
@@ -342,7 +342,7 @@ public final class MessageSender implements AutoCloseable
     {
         final Destination destination = destinationOf(msg, wanted);
         final HookedSend hooked = new HookedSend(settings, client().context(), msg, mode, timeoutMs);
-        final TopicRoute route = instance.route(msg.getTopic());
+        final ProducerRoute route = instance.route(msg.getTopic());
         if (CommunicationMode.ASYNC != mode)
         {
             await(route, destination, TimeUnit.MILLISECONDS.toNanos(timeoutMs), true);
@@ -363,7 +363,7 @@ public final class MessageSender implements AutoCloseable
         final long deadlineNs = startNs + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         final Destination destination = destinationOf(msg, wanted);
         final EncodedMessage message = EncodedMessage.of(msg, settings);
-        final TopicRoute route = instance.route(msg.getTopic());
+        final ProducerRoute route = instance.route(msg.getTopic());
         final KnownQueues known = waitsForRoute ? await(route, destination, deadlineNs - startNs, true) : route.known();
         final boolean isDecided = known.sufficeFor(destination);
         final MessageQueue queue = isDecided ? destination.queue(route.topic(), known.list()) : null;
@@ -392,7 +392,7 @@ public final class MessageSender implements AutoCloseable
             return wanted;
         }
         final Destination destination = ReplyDestination.of(msg, wanted);
-        final TopicRoute route = instance.route(Replies.TOPIC);
+        final ProducerRoute route = instance.route(Replies.TOPIC);
         if (!route.known().sufficeFor(destination))
         {
             instance.submit(route);
@@ -430,7 +430,7 @@ public final class MessageSender implements AutoCloseable
     }
 
     static KnownQueues await(
-        final TopicRoute route, final Destination destination, final long timeoutNs, final boolean endsWithFault)
+        final ProducerRoute route, final Destination destination, final long timeoutNs, final boolean endsWithFault)
         throws MQClientException, InterruptedException
     {
         final KnownQueues known = route.await(destination, timeoutNs, endsWithFault);

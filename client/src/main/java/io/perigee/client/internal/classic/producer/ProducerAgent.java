@@ -48,8 +48,8 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     /** The time of the current cycle, which all stages read. */
     private final CachedNanoClock cycle = new CachedNanoClock();
     private final HeldSends held;
-    private final Map<String, TopicRoute> routes = new HashMap<>();
-    private final List<WarmUp> warmUps = new ArrayList<>();
+    private final Map<String, ProducerRoute> routes = new HashMap<>();
+    private final List<ConnectionWait> warmUps = new ArrayList<>();
     /** Topics whose first query is not answered yet. */
     private final Set<String> unanswered = new HashSet<>();
     private long nextTickNs;
@@ -168,9 +168,9 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     public void onClose()
     {
         executeCommands(Integer.MAX_VALUE);
-        warmUps.forEach(WarmUp::abandon);
+        warmUps.forEach(ConnectionWait::abandon);
         held.close();
-        routes.values().forEach(TopicRoute::abandon);
+        routes.values().forEach(ProducerRoute::abandon);
         router.brokers.forEach((sends) -> sends.close(cycle.nanoTime()));
         topicRoutes.close();
     }
@@ -184,7 +184,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     @Override
     public void onRoute(final String topic, final List<BrokerInfo> found, final ErrorCode code)
     {
-        final TopicRoute route = routes.get(topic);
+        final ProducerRoute route = routes.get(topic);
         if (ErrorCode.OK == code)
         {
             route.onRoute(found, true, router::broker);
@@ -201,7 +201,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     @Override
     public void onPartialRoute(final String topic, final List<BrokerInfo> found)
     {
-        final TopicRoute route = routes.get(topic);
+        final ProducerRoute route = routes.get(topic);
         route.onRoute(found, false, router::broker);
         onAnswered(route);
     }
@@ -222,11 +222,11 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
             {
                 send.completeExceptionally(SendFailure.abandoned(send, clock.nanoTime()));
             }
-            else if (command instanceof final TopicRoute route)
+            else if (command instanceof final ProducerRoute route)
             {
                 route.abandon();
             }
-            else if (command instanceof final WarmUp warmUp)
+            else if (command instanceof final ConnectionWait warmUp)
             {
                 warmUp.abandon();
             }
@@ -243,14 +243,14 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     }
 
     /** Follow a route, or ask for it again. */
-    void follow(final TopicRoute route)
+    void follow(final ProducerRoute route)
     {
         routes.put(route.topic(), route);
         unanswered.add(route.topic());
         topicRoutes.add(route.topic());
     }
 
-    private void onAnswered(final TopicRoute route)
+    private void onAnswered(final ProducerRoute route)
     {
         unanswered.remove(route.topic());
         held.onRoute(route);
@@ -274,11 +274,11 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         {
             held.passOrHold(send);
         }
-        else if (command instanceof final TopicRoute route)
+        else if (command instanceof final ProducerRoute route)
         {
             follow(route);
         }
-        else if (command instanceof final WarmUp warmUp)
+        else if (command instanceof final ConnectionWait warmUp)
         {
             warmUp.start(cycle.nanoTime());
             warmUps.add(warmUp);

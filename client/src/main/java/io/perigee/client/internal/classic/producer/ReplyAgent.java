@@ -4,7 +4,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQClientException;
-import io.perigee.client.internal.classic.message.MessageReader;
+import io.perigee.client.internal.classic.message.MessageExtReader;
 import io.perigee.client.internal.shared.reply.Replies;
 import io.perigee.client.internal.shared.reply.ReplyInbox;
 import io.perigee.client.internal.shared.thread.ClientRuntime;
@@ -43,7 +43,7 @@ final class ReplyAgent implements Agent
     private final AtomicLong lastId = new AtomicLong();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private final MessageReader reader = new MessageReader();
+    private final MessageExtReader reader = new MessageExtReader();
     private final PerigeeClient client;
     private final NanoClock clock;
     private final String tag;

@@ -126,7 +126,7 @@ final class SendFailure
     /**
      * No queues of the topic are known.
      */
-    static MQClientException noRoute(final TopicRoute route, final ErrorCode reason)
+    static MQClientException noRoute(final ProducerRoute route, final ErrorCode reason)
     {
         final PerigeeException refusal = route.refusal();
         return null != refusal && ErrorCode.TOPIC_NOT_FOUND == reason ?

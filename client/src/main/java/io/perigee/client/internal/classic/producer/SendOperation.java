@@ -27,7 +27,7 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
     }
 
     private final SendOrigin producer;
-    private final TopicRoute route;
+    private final ProducerRoute route;
     private final EncodedMessage message;
     private final long startNs;
     private final long deadlineNs;
@@ -57,7 +57,7 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
      */
     SendOperation(
         final SendOrigin producer,
-        final TopicRoute route,
+        final ProducerRoute route,
         final EncodedMessage message,
         final MessageQueue queue,
         final int number,
@@ -174,7 +174,7 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
         return isOutOfRetries;
     }
 
-    TopicRoute route()
+    ProducerRoute route()
     {
         return route;
     }

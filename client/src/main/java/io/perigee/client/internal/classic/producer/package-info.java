@@ -4,7 +4,7 @@
  * <li>{@code MessageSender} encodes the message and bounds the sends in flight, in the caller's thread.</li>
  * <li>{@code ClientInstance} passes the send into a duty cycle of the {@code ProducerAgent}.</li>
  * <li>{@code HeldSends} holds it until a queue can be chosen for it and for earlier sends.</li>
- * <li>{@code SendRouter} starts an attempt at a queue of the {@code TopicRoute}.</li>
+ * <li>{@code SendRouter} starts an attempt at a queue of the {@code ProducerRoute}.</li>
  * <li>{@code BrokerSends} offers it to the publisher of that broker, and ends the attempt.</li>
  * </ol>
  * A stage names only later stages, and sends and routes name none. A retry repeats stages 4 and 5, through one

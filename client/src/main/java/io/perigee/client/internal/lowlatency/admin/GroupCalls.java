@@ -7,7 +7,7 @@ import io.perigee.client.Admin.Rebalance;
 import io.perigee.client.internal.lowlatency.session.Answer;
 import io.perigee.client.internal.lowlatency.session.Call;
 import io.perigee.client.internal.lowlatency.session.Result;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.protocol.CommitKind;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupDeleteEncoder;
@@ -46,7 +46,7 @@ public final class GroupCalls
     /** 0 if there is no such group. */
     public static Call<Integer> id(final String group)
     {
-        final String name = Names.checkGroup(group);
+        final String name = NameChecks.checkGroup(group);
         return Call.of((out) -> out.write(out.frame(new GroupDescribeEncoder()::wrapAndApplyHeader)
             .groupName(out.namespace().qualify(name)).encodedLength()), (answer) -> answer.group().groupId());
     }
@@ -54,7 +54,7 @@ public final class GroupCalls
     /** Become the only member, until the session ends. */
     public static Call<Membership> join(final String group)
     {
-        final String name = Names.checkGroup(group);
+        final String name = NameChecks.checkGroup(group);
         return Call.of((out) -> out.groupJoin(name, 0, 0, 0, CommitKind.NOT_STATED, ""),
             (answer) -> new Membership(answer.group().groupId(), answer.group().generation()));
     }
@@ -67,7 +67,7 @@ public final class GroupCalls
 
     static Call<?> delete(final String group)
     {
-        final String name = Names.checkGroup(group);
+        final String name = NameChecks.checkGroup(group);
         return Call.of((out) -> out.write(out.frame(new GroupDeleteEncoder()::wrapAndApplyHeader)
             .groupName(out.namespace().qualify(name)).encodedLength()), Answer::status);
     }
@@ -75,7 +75,8 @@ public final class GroupCalls
     static Group describe(final BlockingCalls calls, final String group)
     {
         return complete(
-            calls, calls.get(page(Names.checkGroup(group), 0, 0), group, calls.connection.needs(Right.GROUPS, group)));
+            calls, calls.get(
+                page(NameChecks.checkGroup(group), 0, 0), group, calls.connection.needs(Right.GROUPS, group)));
     }
 
     static List<Group> list(final BlockingCalls calls)

@@ -6,7 +6,7 @@ import io.perigee.client.internal.lowlatency.session.Answer;
 import io.perigee.client.internal.lowlatency.session.Call;
 import io.perigee.client.internal.lowlatency.session.PendingCall;
 import io.perigee.client.internal.lowlatency.session.Result;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.LastValueBounds;
 import io.perigee.protocol.LastValuesReplyDecoder;
@@ -41,7 +41,7 @@ public final class TopicCalls
 
     public static Call<TopicInfo> describe(final String topic)
     {
-        final String name = Names.checkTopic(topic);
+        final String name = NameChecks.checkTopic(topic);
         return Call.of((out) -> out.topicDescribe(name, 0), TopicCalls::decode);
     }
 
@@ -54,7 +54,7 @@ public final class TopicCalls
     /** @param maxAutoQueues limits an automatic creation; 0 for no limit. */
     public static Call<TopicInfo> create(final String topic, final int queueCount, final int maxAutoQueues)
     {
-        final String name = Names.checkTopic(topic);
+        final String name = NameChecks.checkTopic(topic);
         return Call.of((out) -> out.write(out.frame(new TopicCreateEncoder()::wrapAndApplyHeader)
             .queueCount(queueCount).maxAutoQueues(maxAutoQueues).topicName(out.namespace().qualify(name))
             .encodedLength()), TopicCalls::decode);
@@ -72,7 +72,7 @@ public final class TopicCalls
     static Call<TopicInfo> alter(
         final String topic, final int readQueueCount, final int writeQueueCount, final int permission)
     {
-        final String name = Names.checkTopic(topic);
+        final String name = NameChecks.checkTopic(topic);
         return Call.of((out) -> out.write(out.frame(new TopicAlterEncoder()::wrapAndApplyHeader)
             .readQueueCount(readQueueCount).writeQueueCount(writeQueueCount).permission(permission)
             .topicName(out.namespace().qualify(name)).encodedLength()), TopicCalls::decode);
@@ -80,7 +80,7 @@ public final class TopicCalls
 
     static Call<?> delete(final String topic)
     {
-        final String name = Names.checkTopic(topic);
+        final String name = NameChecks.checkTopic(topic);
         return Call.of((out) -> out.write(out.frame(new TopicDeleteEncoder()::wrapAndApplyHeader)
             .topicName(out.namespace().qualify(name)).encodedLength()), Answer::status);
     }
@@ -88,7 +88,7 @@ public final class TopicCalls
     /** @param maxKeys -1 to change nothing. */
     public static Call<LastValueInfo> lastValues(final String topic, final int maxKeys, final int maxLengthBytes)
     {
-        final String name = Names.checkTopic(topic);
+        final String name = NameChecks.checkTopic(topic);
         return Call.of((out) -> out.write(out.frame(new LastValuesRequestEncoder()::wrapAndApplyHeader)
             .maxKeys(maxKeys).maxLengthBytes(maxLengthBytes).topicName(out.namespace().qualify(name)).encodedLength()),
             TopicCalls::decodeLastValues)

@@ -6,7 +6,7 @@ import io.perigee.client.internal.lowlatency.session.Answer;
 import io.perigee.client.internal.lowlatency.session.Call;
 import io.perigee.client.internal.lowlatency.transaction.TransactionProxy;
 import io.perigee.client.internal.shared.AccessRefusals;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.client.internal.shared.Namespace;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
@@ -42,7 +42,7 @@ public final class TransactionCalls
 
     static List<TransactionInfo> list(final BlockingCalls calls, final String group, final int maxCount)
     {
-        final String name = group.isEmpty() ? "" : Names.checkGroup(group);
+        final String name = group.isEmpty() ? "" : NameChecks.checkGroup(group);
         final List<TransactionInfo> found = new ArrayList<>();
         long next = 0;
         while (next >= 0 && found.size() < maxCount)

@@ -6,7 +6,7 @@ import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.Step;
 import io.perigee.client.internal.lowlatency.session.Connection;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ public final class StepChannel
     /** @param isOptional whether only the inputs with outputs for the topic wait if it is refused. */
     public PublishedTopic addTopic(final String name, final boolean isOptional)
     {
-        final TopicLookup topic = topics.add(Names.checkTopic(name));
+        final TopicLookup topic = topics.add(NameChecks.checkTopic(name));
         if (!topic.isResolved() && !outputs.contains(topic))
         {
             outputs.add(topic);

@@ -5,7 +5,7 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.Step;
-import io.perigee.client.internal.lowlatency.publish.BrokerPublisher;
+import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
@@ -36,7 +36,7 @@ final class CopySender implements AckHandler, AutoCloseable
     private final RelayStatus status;
     private final TargetState target;
     private final BookmarkMessage bookmark;
-    private final BrokerPublisher publisher;
+    private final DefaultPublisher publisher;
     private final PublishedTopic[] topics;
     private final PublishedTopic bookmarkTopic;
 
@@ -72,7 +72,7 @@ final class CopySender implements AckHandler, AutoCloseable
         this.bookmark = bookmark;
         singleCount = sendsSingly ? SINGLE_COUNT : 0;
         nextEnd = end;
-        publisher = new BrokerPublisher(setup.target(), "", setup.targetBroker(), 0, false);
+        publisher = new DefaultPublisher(setup.target(), "", setup.targetBroker(), 0, false);
         publisher.ackHandler(this);
         topics = Stream.concat(setup.topics().stream().map(RelaySetup.Topic::target), Stream.of(setup.bookmarkTopic()))
             .map(publisher::addTopic).toArray(PublishedTopic[]::new);

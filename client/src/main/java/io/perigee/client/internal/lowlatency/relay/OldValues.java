@@ -3,7 +3,7 @@ package io.perigee.client.internal.lowlatency.relay;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.lowlatency.subscribe.BrokerSubscriber;
+import io.perigee.client.internal.lowlatency.subscribe.QueueSubscriber;
 import io.perigee.journal.record.RecordView;
 
 import java.util.List;
@@ -29,7 +29,7 @@ final class OldValues implements AutoCloseable
         this.endPosition = endPosition;
         final Subscription subscription = new Subscription().broker(setup.sourceBroker()).decompress(false);
         topics.forEach((topic) -> subscription.topic(topic).fromLastValues());
-        subscriber = new BrokerSubscriber(setup.source(), subscription);
+        subscriber = new QueueSubscriber(setup.source(), subscription);
     }
 
     /** Read the snapshot; true once it is complete. */

@@ -32,7 +32,11 @@ final class Placement implements Phase
 
     /** @param instance {@link BookmarkMessage#NO_INSTANCE} for an operator's order. */
     Placement(
-        final RelaySetup setup, final RelayStatus status, final Startup startup, final Reset order, final long instance)
+        final RelaySetup setup,
+        final RelayStatus status,
+        final RelayStartup startup,
+        final Reset order,
+        final long instance)
     {
         final TargetState target = startup.state();
         this.setup = setup;

@@ -11,7 +11,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * An instance of a relay, which copies topics from one broker to another exactly once and in the order of the log.
  * Belongs to one thread, and never waits.
  * <ol>
- * <li>A {@link Startup} reads the bookmark, which is a last value at the target, until no other instance advances it.
+ * <li>A {@link RelayStartup} reads the bookmark, a last value at the target, until no other instance advances it.
  * <li>Without a bookmark, a {@link Placement} stores the first one, and another startup follows.
  * <li>A {@link Tenure} reads the source from the bookmark on. It sends the copies in steps, each with the bookmark
  *     after them.
@@ -73,7 +73,7 @@ public final class Relay implements AutoCloseable
         }
         if (null == phase && !isEnded && nowNs - resumeNs >= 0)
         {
-            phase = new Startup(setup, status, reset, instance, lastState, nowNs);
+            phase = new RelayStartup(setup, status, reset, instance, lastState, nowNs);
         }
         final int workCount = null == phase ? 0 : phase.poll(nowNs);
         if (null != phase && phase.isEnded())
@@ -117,7 +117,7 @@ public final class Relay implements AutoCloseable
         if (null != watch)
         {
             watch.poll(nowNs);
-            if (null == fault && RelayStatus.Role.STANDBY == status.role() && phase instanceof Startup standby &&
+            if (null == fault && RelayStatus.Role.STANDBY == status.role() && phase instanceof RelayStartup standby &&
                 null != standby.state().bookmark())
             {
                 fault = watch.faultOfStandby(setup, standby.state().bookmark().logId);
@@ -129,13 +129,13 @@ public final class Relay implements AutoCloseable
     /** Returns null if a startup follows, or nothing. */
     private Phase next(final Phase ended, final long nowNs)
     {
-        lastState = ended instanceof Startup startup ? startup.state() : lastState;
+        lastState = ended instanceof RelayStartup startup ? startup.state() : lastState;
         sendsSingly = ended instanceof Tenure tenure ? tenure.hasRefusedMessage() : sendsSingly;
         if (null != ended.failure())
         {
             onFailure(ended.failure(), nowNs);
         }
-        else if (ended instanceof Startup startup)
+        else if (ended instanceof RelayStartup startup)
         {
             return null == reset && null != lastState.bookmark() ?
                 new Tenure(setup, status, startup, instance, sendsSingly, nowNs) :

@@ -3,7 +3,7 @@ package io.perigee.client.internal.lowlatency.relay;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterLimits;
 
@@ -50,7 +50,8 @@ public record RelaySetup(
         public static Topic parse(final String text)
         {
             final String[] names = text.split("=", 2);
-            return new Topic(Names.checkTopic(names[0].strip()), Names.checkTopic(names[names.length - 1].strip()));
+            return new Topic(
+                NameChecks.checkTopic(names[0].strip()), NameChecks.checkTopic(names[names.length - 1].strip()));
         }
     }
 

@@ -49,7 +49,7 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
     Tenure(
         final RelaySetup setup,
         final RelayStatus status,
-        final Startup startup,
+        final RelayStartup startup,
         final long instance,
         final boolean sendsSingly,
         final long nowNs)

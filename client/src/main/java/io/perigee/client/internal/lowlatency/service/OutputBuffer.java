@@ -1,7 +1,7 @@
 package io.perigee.client.internal.lowlatency.service;
 
 import io.perigee.client.OutgoingMessage;
-import io.perigee.client.internal.shared.Names;
+import io.perigee.client.internal.shared.NameChecks;
 import org.agrona.BitUtil;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Object2IntHashMap;
@@ -182,7 +182,7 @@ final class OutputBuffer
 
     private int indexOf(final String topic)
     {
-        final int index = topicIndexes.getValue(Names.checkTopic(topic));
+        final int index = topicIndexes.getValue(NameChecks.checkTopic(topic));
         if (index >= 0)
         {
             return index;

@@ -34,7 +34,7 @@ final class OutputSender
     private final long graceNs;
     private long nextTenure;
     private long tenure = NO_TENURE;
-    private Term term;
+    private ConfirmedTerm term;
     private int breakCount;
     private long seenEnd;
     private long waitingSinceNs;

@@ -88,11 +88,11 @@ final class ProgressReader implements SubscriptionListener, AutoCloseable
     }
 
     /** The last one in which a broker had all progress that was read; null without a connection to the master. */
-    Term term()
+    ConfirmedTerm term()
     {
         final Subscriber.Position position =
             isAtMaster() ? subscriber.position(topicId, ServiceNames.PROGRESS_QUEUE) : null;
-        return null == position ? null : new Term(position.logId(), position.term());
+        return null == position ? null : new ConfirmedTerm(position.logId(), position.term());
     }
 
     /** Whether the master has reported an end of the progress queue, and it is not past this offset. */

@@ -33,7 +33,7 @@ final class Replica implements AutoCloseable
     private final Subscriber inputs;
     private final ProgressReader records;
     private final Manifest loaded;
-    private final Term loadedTerm;
+    private final ConfirmedTerm loadedTerm;
     private final long startEnd;
     private final String ticksTopic;
     private MessageHandler tickHandler = (tick) -> {};
@@ -82,7 +82,7 @@ final class Replica implements AutoCloseable
         state = new StateMachine(setup).load(snapshot.bytes());
         outputs = state.outputs();
         loaded = snapshot.manifest();
-        loadedTerm = new Term(snapshot.nextManifest().logId(), snapshot.nextManifest().term());
+        loadedTerm = new ConfirmedTerm(snapshot.nextManifest().logId(), snapshot.nextManifest().term());
         newest = loaded;
         manifestEnd = snapshot.nextManifest().queueOffset();
         // Only this age depends on the clocks of two hosts, so a wrong clock causes at most one snapshot.
@@ -250,9 +250,9 @@ final class Replica implements AutoCloseable
     }
 
     /** In which the log holds all that both subscribers have read; null while they do not agree on one. */
-    Term term()
+    ConfirmedTerm term()
     {
-        final Term term = Term.of(inputs);
+        final ConfirmedTerm term = ConfirmedTerm.of(inputs);
         return null != term && term.equals(records.term()) ? term : null;
     }
 

@@ -187,7 +187,7 @@ final class ServicePublisher implements AckHandler, AutoCloseable
     }
 
     /** Valid until the next call. */
-    Step newStep(final Term term)
+    Step newStep(final ConfirmedTerm term)
     {
         return step.clear().expectTerm(term.logId(), term.number());
     }

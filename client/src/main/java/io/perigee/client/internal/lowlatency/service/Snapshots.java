@@ -25,7 +25,7 @@ final class Snapshots
     private final SnapshotWatch watch;
     private final long intervalNs;
     private final long distanceBytes;
-    private SnapshotWriter writer;
+    private SnapshotPublisher writer;
     private long pauseNs = PAUSE_NS;
     private long pauseEndNs;
     private long notDueNs;
@@ -86,7 +86,7 @@ final class Snapshots
         final boolean hasRemovedItself = isExpired() && readBytes() < 2L * replica.newestSnapshot().length();
         pauseNs = hasRemovedItself ? Math.min(2 * pauseNs, intervalNs) : PAUSE_NS;
         reportExpiry();
-        writer = SnapshotWriter.of(setup, publisher, replica);
+        writer = SnapshotPublisher.of(setup, publisher, replica);
         return 1;
     }
 

@@ -45,7 +45,7 @@ final class Startup implements AutoCloseable
     private Queues queues;
     private ServicePublisher publisher;
     private SavedState initialState;
-    private SnapshotWriter writer;
+    private SnapshotPublisher writer;
     private SnapshotReader reader;
     private Replica replica;
     private long manifestOffset;
@@ -285,11 +285,11 @@ final class Startup implements AutoCloseable
                 enter(Stage.LOCATING);
                 return 1;
             }
-            if (null == Term.of(probe) || !publisher.isReady())
+            if (null == ConfirmedTerm.of(probe) || !publisher.isReady())
             {
                 return 0;
             }
-            writer = SnapshotWriter.first(setup, publisher, probe, initialState);
+            writer = SnapshotPublisher.first(setup, publisher, probe, initialState);
         }
 
         final int workCount = writer.poll(nowNs);

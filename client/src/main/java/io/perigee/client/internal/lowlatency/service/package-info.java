@@ -5,7 +5,7 @@
  *                                         ▲                                                │
  *                                         └──────── Replica compares and drops ◄───────────┘
  * </pre>
- * {@code Startup} finds a snapshot and creates the {@code Replica}. {@code BrokerService} adds the parts that write,
- * and returns to {@code Startup} when the state is void.
+ * {@code Startup} finds a snapshot and creates the {@code Replica}. {@code DefaultServiceInstance} adds the parts that
+ * write, and returns to {@code Startup} when the state is void.
  */
 package io.perigee.client.internal.lowlatency.service;

@@ -10,8 +10,8 @@ import io.perigee.client.internal.lowlatency.session.BoundCalls;
 import io.perigee.client.internal.lowlatency.session.Calls;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.RequestProxy;
-import io.perigee.client.internal.lowlatency.subscribe.delivery.DeliverySession;
 import io.perigee.client.internal.lowlatency.subscribe.delivery.Pulls;
+import io.perigee.client.internal.lowlatency.subscribe.delivery.QueueStream;
 import io.perigee.client.internal.lowlatency.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.lowlatency.subscribe.queue.OffsetCommits;
 import io.perigee.client.internal.lowlatency.subscribe.queue.PlainCommits;
@@ -38,12 +38,12 @@ final class SubscriberSessions extends SessionPair
 
     final GroupMembership membership;
     final OffsetCommits commits;
-    final DeliverySession delivery;
+    final QueueStream delivery;
     final SentBackMessages sentBack;
     final QueueRefusals refusals;
 
     private final SubscriptionSetup setup;
-    private final QueueLeases leases;
+    private final MemberLeases leases;
     private final SubscriberStarts starts;
     private final BoundCalls<QueueSubscription> endQueries;
     /** Whether the application's code runs within the polls of a group member. The classic API only copies there. */
@@ -64,7 +64,7 @@ final class SubscriberSessions extends SessionPair
         this.commits = null != steps ? new StepCommits(context, connection, membership, topics, this::pulls, steps) :
             new PlainCommits(calls, membership, topics, context.get(COMMIT_INTERVAL), requestPollNs);
         this.refusals = new QueueRefusals(topics, subscription.listener(), connection.namespace());
-        this.delivery = new DeliverySession(context, subscription, topics, membership, commits, refusals);
+        this.delivery = new QueueStream(context, subscription, topics, membership, commits, refusals);
         this.isPaced = subscription.hasGroup() && !subscription.returnsCredit();
         if (isPaced)
         {
@@ -76,7 +76,8 @@ final class SubscriberSessions extends SessionPair
         this.setup = new SubscriptionSetup(
             this, requests, subscription, membership, starts, locator, context.get(ROUTE_INTERVAL));
         this.sentBack = new SentBackMessages(calls, membership, subscription.listener());
-        this.leases = new QueueLeases(connection, requests, membership, topics, subscription.listener(), setup, commits,
+        this.leases =
+            new MemberLeases(connection, requests, membership, topics, subscription.listener(), setup, commits,
             delivery.pulls());
     }
 
@@ -92,7 +93,7 @@ final class SubscriberSessions extends SessionPair
     }
 
     @Override
-    DeliverySession delivery()
+    QueueStream delivery()
     {
         return delivery;
     }

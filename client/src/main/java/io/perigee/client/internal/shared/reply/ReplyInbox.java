@@ -7,7 +7,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.shared.AccessRefusals;
-import io.perigee.client.internal.shared.TopicCreation;
+import io.perigee.client.internal.shared.OwnTopicCreation;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.NanoClock;
 
@@ -22,7 +22,7 @@ public final class ReplyInbox implements AutoCloseable
     private final String brokerName;
     private final String tag;
     private final Function<Subscription, Subscriber> subscribers;
-    private final TopicCreation creation;
+    private final OwnTopicCreation creation;
     private Subscriber subscriber;
     private boolean isStarted;
     private boolean isDenied;
@@ -41,7 +41,7 @@ public final class ReplyInbox implements AutoCloseable
         this.brokerName = brokerName;
         this.tag = tag;
         this.subscribers = subscribers;
-        this.creation = new TopicCreation(Replies.TOPIC, admins, clock);
+        this.creation = new OwnTopicCreation(Replies.TOPIC, admins, clock);
         subscribe();
     }
 

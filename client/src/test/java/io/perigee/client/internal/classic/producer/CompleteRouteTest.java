@@ -37,7 +37,7 @@ class CompleteRouteTest
     private final ScriptedNameServers servers = new ScriptedNameServers();
     private final DefaultMQProducer settings = new DefaultMQProducer("group");
     private final SendOrigin producer = new SendOrigin(Long.MAX_VALUE, Set.of(), selectors::add, () -> {});
-    private final TopicRoute route = new TopicRoute(TOPIC);
+    private final ProducerRoute route = new ProducerRoute(TOPIC);
     private int sends;
     private ProducerAgent agent;
 

@@ -34,7 +34,7 @@ class ManyBrokersTest
     private final ScriptedNameServers servers = new ScriptedNameServers();
     private final DefaultMQProducer settings = new DefaultMQProducer("group");
     private final SendOrigin producer = new SendOrigin(ATTEMPT_TIMEOUT_NS);
-    private final TopicRoute route = new TopicRoute(TOPIC);
+    private final ProducerRoute route = new ProducerRoute(TOPIC);
     private long nowNs;
     private int sends;
     private ProducerAgent agent;

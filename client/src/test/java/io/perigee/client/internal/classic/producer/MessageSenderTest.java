@@ -350,7 +350,7 @@ class MessageSenderTest
     {
         start(true);
         final EncodedMessage message = EncodedMessage.of(new Message("TopicTest", BODY), settings);
-        final TopicRoute route = new TopicRoute("TopicTest");
+        final ProducerRoute route = new ProducerRoute("TopicTest");
         sender.close();
         final SendOperation send =
             new SendOperation(new SendOrigin(Long.MAX_VALUE), route, message, null, 0, 1, 0, Long.MAX_VALUE);

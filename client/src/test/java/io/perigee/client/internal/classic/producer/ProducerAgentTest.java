@@ -43,8 +43,8 @@ class ProducerAgentTest
         new RouteQueries(servers.context.nanoClock(() -> nowNs).conclude(), listener),
         new LatencyFaults(settings), () -> nowNs);
     private final SendOrigin producer = new SendOrigin(Long.MAX_VALUE);
-    private final TopicRoute route = new TopicRoute("TopicTest");
-    private final TopicRoute otherRoute = new TopicRoute("Other");
+    private final ProducerRoute route = new ProducerRoute("TopicTest");
+    private final ProducerRoute otherRoute = new ProducerRoute("Other");
 
     @BeforeEach
     void before()
@@ -335,7 +335,7 @@ class ProducerAgentTest
     @Test
     void shouldReturnQueuesOnceKnown() throws Exception
     {
-        final TopicRoute unknown = new TopicRoute("Unknown");
+        final ProducerRoute unknown = new ProducerRoute("Unknown");
         assertEquals(List.of(), unknown.queues());
         agent.submit(unknown);
         awaitRoutes();
@@ -371,7 +371,7 @@ class ProducerAgentTest
         agent.doWork();
     }
 
-    private SendOperation send(final TopicRoute topic, final int queueId, final int maxAttempts)
+    private SendOperation send(final ProducerRoute topic, final int queueId, final int maxAttempts)
     {
         final SendOperation operation = operation(topic, new byte[10], queueId, maxAttempts);
         agent.submit(operation);
@@ -379,7 +379,7 @@ class ProducerAgentTest
     }
 
     private SendOperation operation(
-        final TopicRoute topic, final byte[] body, final int queueId, final int maxAttempts)
+        final ProducerRoute topic, final byte[] body, final int queueId, final int maxAttempts)
     {
         try
         {

@@ -32,8 +32,8 @@ class SharedProducersTest
     private final DefaultMQProducer settings = new DefaultMQProducer();
     private final List<String> events = new ArrayList<>();
     private final SendOrigin[] producers = {producer(FIRST), producer(SECOND)};
-    private final TopicRoute route = new TopicRoute("TopicTest");
-    private final TopicRoute otherRoute = new TopicRoute("Other");
+    private final ProducerRoute route = new ProducerRoute("TopicTest");
+    private final ProducerRoute otherRoute = new ProducerRoute("Other");
     private long nowNs;
     private ProducerAgent agent;
 
@@ -131,7 +131,7 @@ class SharedProducersTest
         return publisher.taken.stream().filter((taken) -> producer == taken.queueId()).count();
     }
 
-    private void send(final int producer, final TopicRoute topic, final int count) throws MQClientException
+    private void send(final int producer, final ProducerRoute topic, final int count) throws MQClientException
     {
         final EncodedMessage message = EncodedMessage.of(new Message(topic.topic(), new byte[10]), settings);
         final MessageQueue queue = new MessageQueue(topic.topic(), FakePublisher.BROKER, producer);

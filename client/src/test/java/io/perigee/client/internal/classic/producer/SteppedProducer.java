@@ -19,7 +19,7 @@ public final class SteppedProducer
     private final DefaultMQProducer settings = new DefaultMQProducer("stepped");
     private final NanoClock clock;
     private final ProducerAgent agent;
-    private final TopicRoute route;
+    private final ProducerRoute route;
     private final SendOrigin producer = new SendOrigin(Long.MAX_VALUE);
     private int sends;
 
@@ -28,7 +28,7 @@ public final class SteppedProducer
         clock = client.context().nanoClock();
         agent = new ProducerAgent((brokerName) -> client.addIdempotentPublisher("", brokerName, 0),
             client::followOrCreateRoutes, new LatencyFaults(settings), clock);
-        route = new TopicRoute(topic);
+        route = new ProducerRoute(topic);
         agent.submit(route);
     }
 

@@ -32,7 +32,7 @@ public final class DirectReader
     /** After so many of these polls in a row, a pull is the faster way to the next message. */
     private static final int MAX_EMPTY_POLLS = 16;
 
-    private final DeliverySession delivery;
+    private final QueueStream delivery;
     private final HandlerInvoker invoker;
     private final BrokerSession session;
     private final SubscriberTopics topics;
@@ -54,7 +54,7 @@ public final class DirectReader
     private long nowNs;
     private long messageCount;
 
-    DirectReader(final DeliverySession delivery, final Subscription subscription, final SubscriberTopics topics)
+    DirectReader(final QueueStream delivery, final Subscription subscription, final SubscriberTopics topics)
     {
         this.delivery = delivery;
         this.invoker = delivery.invoker();

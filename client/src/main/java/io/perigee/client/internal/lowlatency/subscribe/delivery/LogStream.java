@@ -101,7 +101,7 @@ public final class LogStream extends PullStream<PullCursor>
     {
         nowNs = newNowNs;
         invoker.beginPoll(handler, limit);
-        session.poll(nowNs, DeliverySession.frameLimit(limit));
+        session.poll(nowNs, QueueStream.frameLimit(limit));
         invoker.endPoll();
         if (log.pull().isCreditDue())
         {
@@ -216,7 +216,7 @@ public final class LogStream extends PullStream<PullCursor>
     @Override
     boolean admitPart(final PullCursor queue, final int recordLength)
     {
-        if (recordLength <= DeliverySession.maxRecordLength(context))
+        if (recordLength <= QueueStream.maxRecordLength(context))
         {
             return true;
         }

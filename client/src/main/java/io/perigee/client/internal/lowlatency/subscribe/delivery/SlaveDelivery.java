@@ -21,11 +21,11 @@ final class SlaveDelivery
     private final ClientContext context;
     private final Pulls pulls;
     private final SessionHandshake masterHandshake;
-    private final Supplier<DeliverySession> sessions;
+    private final Supplier<QueueStream> sessions;
     private BrokerInfo broker;
     /** Null without a session or an attempt to open one. */
     private Connection connection;
-    private DeliverySession delivery;
+    private QueueStream delivery;
     private boolean isOpen;
     private long suggestedNs;
     private long pauseEndNs;
@@ -34,7 +34,7 @@ final class SlaveDelivery
         final ClientContext context,
         final Pulls pulls,
         final SessionHandshake masterHandshake,
-        final Supplier<DeliverySession> sessions)
+        final Supplier<QueueStream> sessions)
     {
         this.context = context;
         this.pulls = pulls;

@@ -1,0 +1,688 @@
+package io.perigee.client.internal.lowlatency.publish;
+
+import io.perigee.client.AckHandler;
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.ClientContext;
+import io.perigee.client.MessageBatch;
+import io.perigee.client.MessageClaim;
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PublishedTopic;
+import io.perigee.client.Publisher;
+import io.perigee.client.Step;
+import io.perigee.client.internal.lowlatency.session.Connection;
+import io.perigee.client.internal.lowlatency.session.Deadline;
+import io.perigee.client.internal.shared.CallGuard;
+import io.perigee.client.internal.shared.CounterTable;
+import io.perigee.client.internal.shared.FaultReporter;
+import io.perigee.client.internal.shared.NameChecks;
+import io.perigee.protocol.AckLevel;
+import io.perigee.protocol.Delay;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.HalfSend;
+import io.perigee.transport.session.BrokerSession;
+import org.agrona.DirectBuffer;
+
+import java.time.Duration;
+
+/**
+ * The application's side of a publisher at one broker: checks each offer against the limits and the window, and writes
+ * it. Its {@link PublisherSessions} do the rest when it is polled.
+ */
+public final class DefaultPublisher implements Publisher, MessageClaim.Owner
+{
+    private static final long SENDABLE = 0;
+
+    private final ClientContext context;
+    private final CallGuard guard;
+    private final CounterTable counters;
+    private final CounterTable.Levels levels;
+    private final PublisherSessions sessions;
+    private final Connection connection;
+    private final BrokerSession session;
+    private final TopicLookups topics;
+    private final SendProxy sends;
+    private final InFlightSends inFlight;
+    private final StepResolver stepResolver;
+    private final SendCopies copies;
+    private final TopicLookup topic;
+    private final int queueId;
+    private final OutgoingMessage bodyOnly = new OutgoingMessage();
+    private final OutgoingMessage recall = new OutgoingMessage();
+    private boolean isPolling;
+    private volatile boolean isClosed;
+
+    /**
+     * @param topicName    of the publisher's own topic; empty for none.
+     * @param brokerName   to send to; empty for any.
+     * @param queueId      of offers that do not name one.
+     * @param isIdempotent whether unanswered sends are sent again.
+     */
+    public DefaultPublisher(
+        final ClientContext context,
+        final String topicName,
+        final String brokerName,
+        final int queueId,
+        final boolean isIdempotent)
+    {
+        this.context = context;
+        this.guard = new CallGuard(context.monitor());
+        this.counters = context.monitor().counters();
+        this.levels = counters.addLevels();
+        this.copies = isIdempotent ? new SendCopies() : null;
+        this.sessions = new PublisherSessions(context, topicName, brokerName, copies);
+        this.connection = sessions.connection;
+        this.session = connection.session();
+        this.topics = sessions.topics;
+        this.sends = sessions.sends;
+        this.inFlight = sessions.inFlight;
+        this.stepResolver = new StepResolver(session, topics, sends);
+        this.topic = topicName.isEmpty() ? null : topics.add(topicName);
+        this.queueId = queueId;
+        ackHandler(null);
+    }
+
+    /** Log lasting faults, slow calls, and the failed sends that no ack handler takes. */
+    public DefaultPublisher reporter(final FaultReporter reporter)
+    {
+        guard.reporter(reporter.sample(this::fault, this::faultDetail));
+        return this;
+    }
+
+    @Override
+    public Publisher ackHandler(final AckHandler handler)
+    {
+        inFlight.ackHandler(null != handler ? handler :
+            (sequence, count, status, queue, queueOffset, position, length) -> onUnhandledAck(sequence, status));
+        return this;
+    }
+
+    @Override
+    public PublishedTopic addTopic(final String name)
+    {
+        return topics.add(NameChecks.checkTopic(name));
+    }
+
+    @Override
+    public PublishedTopic topic()
+    {
+        return topic;
+    }
+
+    @Override
+    public int queueId()
+    {
+        return queueId;
+    }
+
+    @Override
+    public long offer(final int toQueueId, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            return counted(send(bodyOnly.queueId(toQueueId).body(buffer, offset, length)));
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    @Override
+    public long offer(final OutgoingMessage message)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            if (0 != queueId && !message.namesQueue())
+            {
+                warnOfDefaultQueue(message);
+            }
+            return counted(send(message));
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private long send(final OutgoingMessage message)
+    {
+        final TopicLookup target = own(null == message.topic() ? topic : message.topic());
+        final long choice = isClosed() ? CLOSED : message.chooseQueue(target);
+        final long result = SENDABLE != choice ? choice : check(
+            target, message.queueId(), message.bodyLength(), message.payloadLength() - message.bodyLength());
+
+        if (SENDABLE != result)
+        {
+            return result;
+        }
+
+        return Delay.NONE == message.delayKind() ?
+            onSent(sends.send(target.topicId(), message)) : offerDelayed(target.topicId(), message);
+    }
+
+    @Override
+    public long offer(final Step step)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            return counted(send(step));
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private long send(final Step step)
+    {
+        if (0 == step.messageCount() || step.inputCount() > 0)
+        {
+            throw new IllegalArgumentException("the step of a publisher must have a message, and no inputs");
+        }
+        final StepEpoch epoch = inFlight.stepEpoch();
+        final long result = isClosed() ? CLOSED : epoch.hasFailed() ? REWIND_NEEDED : stepResolver.resolve(step, 0, 0);
+        if (SENDABLE != result)
+        {
+            return result;
+        }
+
+        final long sequence = hasRoom(step.lengthBytes() + SendProxy.STEP_OVERHEAD - SendProxy.SEND_OVERHEAD) ?
+            onSent(sends.sendStep(step, 0, epoch.number())) : BACK_PRESSURED;
+        if (sequence > 0)
+        {
+            epoch.onSent(sequence);
+        }
+        return sequence;
+    }
+
+    @Override
+    public void rewind()
+    {
+        inFlight.stepEpoch().rewind();
+    }
+
+    @Override
+    public long recall(final long dueTime, final long position)
+    {
+        return recall(topic, dueTime, position);
+    }
+
+    @Override
+    public long recall(final PublishedTopic target, final long dueTime, final long position)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            final int topicId = null == target ? 0 : own(target).topicId();
+            final boolean isLookingUp = null != target && 0 == topicId && ErrorCode.OK == target.fault();
+            if (isClosed() || !session.isOpen() || isLookingUp)
+            {
+                return isClosed() ? CLOSED : connection.isRefused() ? REFUSED : NOT_CONNECTED;
+            }
+
+            return counted(offerDelayed(topicId, recall.delay(Delay.RECALL, dueTime).tagHash(position)));
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    @Override
+    public long offerBatch(final PublishedTopic target, final int toQueueId, final MessageBatch batch)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            if (0 == batch.messageCount())
+            {
+                throw new IllegalArgumentException("the batch is empty");
+            }
+            final TopicLookup known = own(target);
+            final long result = check(known, toQueueId, batch.lengthBytes(), batch.longestAttributesLength());
+
+            return counted(SENDABLE == result ? onSent(sends.sendBatch(known.topicId(), toQueueId, batch)) : result);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    @Override
+    public long tryClaim(final int toQueueId, final int length, final MessageClaim claim)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            return counted(claim(toQueueId, length, claim));
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private long claim(final int toQueueId, final int length, final MessageClaim claim)
+    {
+        if (claim.isOpen())
+        {
+            throw new IllegalStateException("the claim is open");
+        }
+        final TopicLookup target = own(topic);
+        final long refusal = check(target, toQueueId, length, 0);
+        if (SENDABLE != refusal)
+        {
+            return refusal;
+        }
+        if (length > sends.maxSliceLength())
+        {
+            return MESSAGE_TOO_LARGE;
+        }
+
+        final long sequence = sends.claim(target.topicId(), bodyOnly.queueId(toQueueId), length);
+        if (sequence > 0)
+        {
+            final int offset = session.offset();
+            claim.wrap(this, session.buffer(), offset, offset + SendProxy.SEND_OVERHEAD, length, sequence);
+            guard.isClaimed(true);
+            return inFlight.publicSequence(sequence);
+        }
+
+        return sequence;
+    }
+
+    @Override
+    public long commitClaim(final long sequence)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            guard.isClaimed(false);
+            if (isClosed())
+            {
+                sends.abortClaim();
+            }
+            if (!sends.isClaimed())
+            {
+                return CLOSED;
+            }
+
+            sends.commitClaim();
+            return counted(onSent(sequence));
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    @Override
+    public void abortClaim()
+    {
+        final long outer = guard.enter();
+        try
+        {
+            guard.isClaimed(false);
+            sends.abortClaim();
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    @Override
+    public long lastBornTimestampMs()
+    {
+        return sends.lastBornTimestampMs();
+    }
+
+    /**
+     * Give the next offer before a poll the born time of the producer that it is relayed for.
+     */
+    public void nextBornTimestampMs(final long timestampMs)
+    {
+        sends.nextBornTimestampMs(timestampMs);
+    }
+
+    /**
+     * Stop looking a topic up. It takes no more offers, and its name can be added again.
+     */
+    public void removeTopic(final PublishedTopic target)
+    {
+        topics.remove(own(target));
+    }
+
+    /**
+     * The id of a topic at the broker; 0 until it is looked up. Only a poll changes it.
+     */
+    public int topicId(final PublishedTopic target)
+    {
+        return own(target).topicId();
+    }
+
+    /**
+     * Whether the session is open, and a poll within this time has found a frame of the broker.
+     */
+    public boolean hasHeardWithin(final long intervalNs)
+    {
+        return session.hasHeardWithin(intervalNs);
+    }
+
+    /**
+     * Free the buffers that long messages have needed, if the publisher is idempotent and all sends are answered.
+     */
+    public void shrinkBuffers()
+    {
+        sends.shrinkBuffers();
+    }
+
+    @Override
+    public void giveUp(final long sequence)
+    {
+        inFlight.giveUp(sequence);
+    }
+
+    @Override
+    public int poll()
+    {
+        final long outer = guard.enter();
+        try
+        {
+            if (isPolling)
+            {
+                throw guard.misuse(outer, "an ack handler must not poll its publisher");
+            }
+            return sends.isClaimed() ? 0 : pollSessions();
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private int pollSessions()
+    {
+        guard.reporter().poll();
+        isPolling = true;
+        try
+        {
+            return isClosed() ? 0 : sessions.poll(context.nanoClock().nanoTime());
+        }
+        finally
+        {
+            isPolling = false;
+            levels.inFlight(inFlight.size());
+            if (isClosed())
+            {
+                closeSessions();
+            }
+        }
+    }
+
+    @Override
+    public boolean isConnected()
+    {
+        return !isClosed() && session.isOpen() && (null == topic || topic.isResolved());
+    }
+
+    @Override
+    public boolean isClosed()
+    {
+        return isClosed || guard.isClientClosed();
+    }
+
+    @Override
+    public ErrorCode fault()
+    {
+        if (guard.isClientClosed())
+        {
+            return ErrorCode.CLIENT_CLOSED;
+        }
+        if (null != topic && ErrorCode.OK != topic.fault())
+        {
+            return topic.fault();
+        }
+        return ErrorCode.OK == connection.fault() ? topics.routeFault() : connection.fault();
+    }
+
+    @Override
+    public ErrorCode lastSessionEnd()
+    {
+        return connection.lastSessionEnd();
+    }
+
+    @Override
+    public BrokerInfo broker()
+    {
+        return connection.broker();
+    }
+
+    @Override
+    public AckLevel ackLevel()
+    {
+        return sessions.ackLevel();
+    }
+
+    @Override
+    public int inFlight()
+    {
+        return inFlight.size();
+    }
+
+    @Override
+    public int maxInFlight()
+    {
+        return inFlight.window();
+    }
+
+    @Override
+    public int maxMessageLengthBytes()
+    {
+        return sends.maxMessageLength();
+    }
+
+    @Override
+    public int maxAttributesLengthBytes()
+    {
+        return session.handshake().maxAttributesLengthBytes();
+    }
+
+    @Override
+    public int maxClaimLengthBytes()
+    {
+        return sends.maxSliceLength();
+    }
+
+    @Override
+    public void awaitConnected(final Duration timeout)
+    {
+        if (isClosed())
+        {
+            throw new IllegalStateException("the publisher is closed");
+        }
+        final Deadline deadline = new Deadline(context, timeout);
+        connection.clearFault();
+        topics.clearFaults();
+        while (!isConnected() || topics.hasUnanswered() && !deadline.isOver())
+        {
+            final int workCount = poll();
+            if (!isConnected())
+            {
+                if (null != topic && ErrorCode.OK != topic.fault())
+                {
+                    deadline.check(fault(), faultDetail());
+                }
+                else
+                {
+                    connection.check(deadline);
+                }
+            }
+            if (!isConnected() || topics.hasUnanswered())
+            {
+                deadline.idle(workCount);
+            }
+        }
+    }
+
+    @Override
+    public boolean awaitAnswers(final Duration timeout)
+    {
+        final Deadline deadline = new Deadline(context, timeout);
+        while (inFlight.size() > 0 && !deadline.isOver())
+        {
+            deadline.idle(poll());
+        }
+        guard.reporter().flush();
+
+        return 0 == inFlight.size();
+    }
+
+    @Override
+    public void close()
+    {
+        isClosed = true;
+        sessions.stopRepeating();
+        // Otherwise a poll of the owner closes the sessions.
+        if (!isPolling && !guard.isUsedByOtherThread())
+        {
+            closeSessions();
+        }
+    }
+
+    private void closeSessions()
+    {
+        final long outer = guard.enter();
+        try
+        {
+            if (!connection.isClosed())
+            {
+                sessions.stopRepeating();
+                levels.close();
+                sessions.close();
+                guard.close();
+            }
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private String faultDetail()
+    {
+        if (null == topic || ErrorCode.OK == topic.fault())
+        {
+            return connection.explanation();
+        }
+        return ErrorCode.ACCESS_DENIED == topic.fault() ? topic.explanation() : topic.name();
+    }
+
+    /** Released programs rely on queue 0, so the message cannot inherit the publisher's queue. */
+    private void warnOfDefaultQueue(final OutgoingMessage message)
+    {
+        if ((null == message.topic() || topic == message.topic()) && guard.reporter().isNew(ErrorCode.OK, "queue"))
+        {
+            guard.reporter().warn("an OutgoingMessage without a queue goes to queue 0, not to the publisher's queue " +
+                queueId + ". Call queueId(publisher.queueId()), queueId(0) or queueByKey() on the message.");
+        }
+    }
+
+    private void onUnhandledAck(final long sequence, final int status)
+    {
+        if (ErrorCode.OK.status() != status && guard.reporter().isNew(ErrorCode.of(status), "send"))
+        {
+            guard.reporter().log(ErrorCode.of(status),
+                "this is the result of send " + sequence + ", and no ack handler is set for it or for later ones");
+        }
+    }
+
+    private TopicLookup own(final PublishedTopic target)
+    {
+        if (null == target)
+        {
+            throw new IllegalArgumentException("the publisher has no topic of its own: name one in the message");
+        }
+        if (!(target instanceof TopicLookup) || !((TopicLookup)target).isOf(topics))
+        {
+            throw new IllegalArgumentException("topic '" + target.name() + "' belongs to another publisher");
+        }
+
+        return (TopicLookup)target;
+    }
+
+    private long check(final TopicLookup target, final int toQueueId, final int length, final long attributesLength)
+    {
+        if (isClosed())
+        {
+            return CLOSED;
+        }
+        if (length > sends.maxMessageLength() || length < 0)
+        {
+            return MESSAGE_TOO_LARGE;
+        }
+        if (!session.isOpen() || !target.isResolved())
+        {
+            return target.unresolved();
+        }
+        if (toQueueId < 0 || toQueueId >= target.queueCount())
+        {
+            if (!HalfSend.isMarked(toQueueId))
+            {
+                return target.unknownQueue(toQueueId);
+            }
+            return session.handshake().schemaVersion() < HalfSend.SCHEMA_VERSION ?
+                TRANSACTIONS_UNSUPPORTED : check(target, HalfSend.queueId(toQueueId), length, attributesLength);
+        }
+        if (attributesLength > maxAttributesLengthBytes())
+        {
+            return MESSAGE_TOO_LARGE;
+        }
+
+        return hasRoom(length + (int)attributesLength) ? SENDABLE : BACK_PRESSURED;
+    }
+
+    private long offerDelayed(final int topicId, final OutgoingMessage message)
+    {
+        if (session.handshake().schemaVersion() < Delay.SCHEMA_VERSION)
+        {
+            return DELAY_UNSUPPORTED;
+        }
+
+        return hasRoom((int)message.payloadLength() + SendProxy.DELAYED_OVERHEAD - SendProxy.SEND_OVERHEAD) ?
+            onSent(sends.sendDelayed(topicId, message)) : BACK_PRESSURED;
+    }
+
+    private boolean hasRoom(final int payloadLength)
+    {
+        return inFlight.hasRoom() && !sends.isClaimed() && !sends.hasParts() &&
+            (null == copies || copies.hasRoom(SendProxy.SEND_OVERHEAD + payloadLength));
+    }
+
+    /** Returns the result of an offer or claim. */
+    private long counted(final long result)
+    {
+        if (result > 0)
+        {
+            levels.inFlight(inFlight.size());
+        }
+        else if (BACK_PRESSURED == result)
+        {
+            counters.onBackPressure();
+        }
+        else if (NOT_CONNECTED != result && CLOSED != result)
+        {
+            counters.onRefusals(1);
+        }
+        return result;
+    }
+
+    private long onSent(final long sequence)
+    {
+        return sequence > 0 ? inFlight.add(sequence, sends.copyPosition()) : sequence;
+    }
+}

@@ -1,0 +1,235 @@
+package io.perigee.client.internal.lowlatency.relay;
+
+import io.perigee.client.PerigeeException;
+import io.perigee.client.internal.lowlatency.admin.CallSession;
+import io.perigee.client.internal.lowlatency.session.Call;
+import io.perigee.client.internal.lowlatency.session.Connection;
+import io.perigee.client.internal.lowlatency.session.PendingCall;
+import io.perigee.client.internal.lowlatency.session.Retry;
+import io.perigee.protocol.ErrorCode;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+/**
+ * Reads the bookmark until this instance may copy: at once if the bookmark is its own or a reset's, and otherwise when
+ * it has not changed for the takeover time. Sets the topics up for a new relay and for a reset.
+ */
+final class RelayStartup implements Phase
+{
+    /** A standby reads the bookmark so many times in the takeover time. */
+    private static final int READS = 6;
+
+    private final RelaySetup setup;
+    private final RelayStatus status;
+    private final Reset reset;
+    private final long instance;
+    private final CallSession target;
+    private CallSession source;
+    private PendingCall<?> call;
+    private long nextReadNs;
+    /** The time from which on this instance may copy. */
+    private long copyNs;
+    private TargetState state;
+    private TopicSetup topics;
+    private RelayFault failure;
+    private boolean isDone;
+
+    /** @param lastState that this instance has read; null if it has read none. */
+    RelayStartup(
+        final RelaySetup setup,
+        final RelayStatus status,
+        final Reset reset,
+        final long instance,
+        final TargetState lastState,
+        final long nowNs)
+    {
+        this.setup = setup;
+        this.status = status;
+        this.reset = reset;
+        this.instance = instance;
+        state = lastState;
+        nextReadNs = nowNs;
+        copyNs = nowNs;
+        target = new CallSession(setup.target(), setup.targetBroker(), Connection.MASTER, () -> {}, (ended) -> {});
+    }
+
+    @Override
+    public int poll(final long nowNs)
+    {
+        if (null == call && nowNs - nextReadNs >= 0)
+        {
+            start(target, () -> TargetState.read(setup, target.connection()), this::onState);
+        }
+        return target.poll(nowNs) + (null == source ? 0 : source.poll(nowNs));
+    }
+
+    @Override
+    public boolean isEnded()
+    {
+        return isDone || null != failure;
+    }
+
+    TargetState state()
+    {
+        return state;
+    }
+
+    /** The topics at the source that keep last values, if old values may have to be copied. */
+    List<String> valueTopics()
+    {
+        return null == topics ? List.of() : topics.valueTopics;
+    }
+
+    @Override
+    public RelayFault failure()
+    {
+        return failure;
+    }
+
+    @Override
+    public RelayFault fault(final long nowNs)
+    {
+        final boolean waitsForSource = null != source && !source.connection().session().isOpen();
+        final Connection connection = (waitsForSource ? source : target).connection();
+        return faultAt(waitsForSource ? source : target, connection.fault(), connection.explanation());
+    }
+
+    @Override
+    public void close()
+    {
+        target.connection().close();
+        if (null != source)
+        {
+            source.connection().close();
+        }
+    }
+
+    private void onState(final TargetState read)
+    {
+        final long nowNs = setup.target().nanoClock().nanoTime();
+        final BookmarkMessage bookmark = read.bookmark();
+        if (null == reset && null != bookmark && setup.topicsHash() != bookmark.topicsHash)
+        {
+            failure = resetNeeded("the bookmark in " + setup.bookmarkTopic() + " is for other topics or options")
+                .orReset("Copy further topics with another --name.", "continue with these from there", Reset.CURRENT);
+            return;
+        }
+        if (null == state || state.end() != read.end())
+        {
+            onChange(read, nowNs);
+        }
+        state = read;
+
+        if (null == reset && nowNs - copyNs < 0)
+        {
+            nextReadNs = nowNs + setup.takeoverNs() / READS;
+        }
+        else if (null == topics &&
+            (null != reset || null == bookmark || BookmarkMessage.NO_VALUES != bookmark.valuesPosition))
+        {
+            source =
+                new CallSession(setup.source(), setup.sourceBroker(), Connection.ANY_REPLICA, () -> {}, (it) -> {});
+            start(source, () -> TopicSetup.describeSource(setup, source.connection()), this::onSourceTopics);
+        }
+        else
+        {
+            failure = null == reset ? checkBookmark() : checkReset();
+            isDone = null == failure;
+        }
+    }
+
+    private void onChange(final TargetState read, final long nowNs)
+    {
+        final BookmarkMessage bookmark = read.bookmark();
+        copyNs = nowNs;
+        if (null == bookmark)
+        {
+            return;
+        }
+
+        status.onStored(bookmark.position, bookmark.completeMs, 0);
+        if (instance != bookmark.instance && !bookmark.isReset())
+        {
+            // Only the age of the first bookmark counts as silence, so a wrong clock costs one takeover at most.
+            final long ageMs = null != state ? 0 : Math.max(0, setup.target().epochClock().time() - read.storeTimeMs());
+            copyNs += Math.max(0, setup.takeoverNs() - MILLISECONDS.toNanos(ageMs));
+            if (copyNs != nowNs && null == reset)
+            {
+                status.onProgress(RelayStatus.Role.STANDBY);
+            }
+        }
+    }
+
+    /** The bookmark is read again afterwards: another instance may have written the messages that the setup finds. */
+    private void onSourceTopics(final TopicSetup described)
+    {
+        topics = described;
+        final boolean isOneBroker = setup.sourceBroker().equals(setup.targetBroker()) &&
+            source.connection().session().handshake().logId() == state.logId();
+        if (isOneBroker && setup.topics().stream().anyMatch((topic) -> topic.source().equals(topic.target())))
+        {
+            failure = RelayFault.atSource(setup, ErrorCode.CONFIGURATION_INVALID, "it is also the target")
+                .withFix("Name another target, or give each copy another name, as in orders=copy.");
+        }
+        else if (null != reset || null == state.bookmark())
+        {
+            start(target, () -> topics.createAtTarget(target.connection()), (created) -> {});
+        }
+    }
+
+    private RelayFault checkBookmark()
+    {
+        final String topic = setup.bookmarkTopic();
+        if (null != state.bookmark())
+        {
+            return null;
+        }
+        if (state.end() > 0)
+        {
+            return RelayFault.atTarget(setup, ErrorCode.BOOKMARK_INVALID, "the value of " + topic).withFix(
+                "Upgrade this relay, and let no other client write to that topic. --reset replaces the value.");
+        }
+        return null == topics.usedTopic ? null :
+            resetNeeded("topic " + topics.usedTopic + " has messages, and " + topic + " has no bookmark").orReset(
+            "If they are copies, use the --name that has made them.", "add the source's messages", Reset.EARLIEST);
+    }
+
+    private RelayFault checkReset()
+    {
+        return Reset.Kind.CURRENT != reset.kind() || null != state.bookmark() ? null :
+            resetNeeded(setup.bookmarkTopic() + " has no current bookmark")
+            .withFix("Reset to earliest, latest, a time or a bookmark.");
+    }
+
+    private RelayFault resetNeeded(final String detail)
+    {
+        return RelayFault.atTarget(setup, ErrorCode.RELAY_RESET_NEEDED, detail);
+    }
+
+    private RelayFault faultAt(final CallSession session, final ErrorCode code, final String detail)
+    {
+        return source == session ? RelayFault.atSource(setup, code, detail) : RelayFault.atTarget(setup, code, detail);
+    }
+
+    private <T> void start(final CallSession session, final Supplier<Call<T>> attempt, final Consumer<T> next)
+    {
+        final PendingCall<T> started = session.connection().calls().start(attempt, Retry.NEVER, 0, 0);
+        call = started;
+        started.whenDone((done) ->
+        {
+            call = null;
+            try
+            {
+                next.accept(done.result().get());
+            }
+            catch (final PerigeeException ex)
+            {
+                failure = faultAt(session, ex.code(), ex.getMessage());
+            }
+        });
+    }
+}

@@ -1,0 +1,337 @@
+package io.perigee.client.internal.lowlatency.subscribe.delivery;
+
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.ClientContext;
+import io.perigee.client.MessageHandler;
+import io.perigee.client.Subscription;
+import io.perigee.client.internal.lowlatency.subscribe.queue.GroupMembership;
+import io.perigee.client.internal.lowlatency.subscribe.queue.OffsetCommits;
+import io.perigee.client.internal.lowlatency.subscribe.queue.QueueRefusals;
+import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
+import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
+import io.perigee.journal.record.RecordLayout;
+import io.perigee.protocol.DirectStartDecoder;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.SnapshotMarkDecoder;
+import io.perigee.protocol.WatchMarkDecoder;
+import io.perigee.protocol.WindowReplyDecoder;
+import io.perigee.transport.FrameAction;
+import org.agrona.DirectBuffer;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import static io.perigee.client.ClientContext.CREDIT;
+import static io.perigee.client.ClientContext.LONG_POLL;
+import static io.perigee.client.ClientContext.MAX_MESSAGE_LENGTH;
+
+/**
+ * The delivery lane of a subscriber: adds commits, snapshots, direct read and the slave to its {@link PullStream}.
+ */
+public final class QueueStream extends PullStream<QueueSubscription>
+{
+    private static final int MIN_FRAME_LIMIT = 16;
+    private static final int MAX_FRAME_LIMIT = 1024;
+    /** The most keys and properties that a record can hold: the broker may have had a higher limit than today. */
+    private static final int MAX_ATTRIBUTES_LENGTH = 2 * RecordLayout.U16_MAX;
+
+    private final ClientContext context;
+    private final Subscription subscription;
+    private final SubscriberTopics topics;
+    private final OffsetCommits commits;
+    private final Pulls pulls;
+    private final WatchMarkDecoder watchMarkDecoder = new WatchMarkDecoder();
+    /** Null in the session with the slave itself. */
+    private final SlaveDelivery slave;
+    /** Null unless the subscription asks for direct read, and in the session with the slave. */
+    private final DirectReader direct;
+
+    public QueueStream(
+        final ClientContext context,
+        final Subscription subscription,
+        final SubscriberTopics topics,
+        final GroupMembership membership,
+        final OffsetCommits commits,
+        final QueueRefusals refusals)
+    {
+        super(context, subscription, topics.topics(), List.of(topics.topics()), commits, false);
+        this.context = context;
+        this.subscription = subscription;
+        this.topics = topics;
+        this.commits = commits;
+        this.pulls = new Pulls(
+            session,
+            membership,
+            refusals,
+            context.nanoClock(),
+            0 == subscription.creditBytes() ? context.get(CREDIT) : subscription.creditBytes(),
+            (int)TimeUnit.NANOSECONDS.toMillis(context.get(LONG_POLL)));
+        this.slave = new SlaveDelivery(context, pulls, session.handshake(), () -> new QueueStream(this));
+        this.direct = subscription.directRead() ? new DirectReader(this, subscription, topics) : null;
+        Stream.of(topics.topics()).filter((topic) -> null != topic.keys())
+            .forEach((topic) -> topic.keys().additionHandler(pulls::onKeysAdded));
+    }
+
+    private QueueStream(final QueueStream master)
+    {
+        super(master.context, master.subscription, master.topics.topics(), List.of(), master.commits, true);
+        this.context = master.context;
+        this.subscription = master.subscription;
+        this.topics = master.topics;
+        this.commits = master.commits;
+        this.pulls = master.pulls;
+        this.slave = null;
+        this.direct = null;
+    }
+
+    @Override
+    public void connect(final BrokerInfo broker, final long nowNs)
+    {
+        pulls.start(new QueueSubscription[0]);
+        super.connect(broker, nowNs);
+        if (null != direct)
+        {
+            direct.begin(context.transport().mayShareClock(broker.address()));
+        }
+        slave.begin(broker, nowNs);
+    }
+
+    @Override
+    public void close()
+    {
+        if (null != direct)
+        {
+            direct.close();
+        }
+        session.close();
+        slave.close();
+        definitions.endLists();
+    }
+
+    /**
+     * Hand out messages, and send pulls and credits.
+     *
+     * @return number of messages.
+     */
+    public int poll(final long nowNs, final MessageHandler messageHandler, final int messageLimit)
+    {
+        invoker.beginPoll(messageHandler, messageLimit);
+        final int frameLimit = frameLimit(messageLimit);
+        if (null == direct)
+        {
+            session.poll(nowNs, frameLimit);
+        }
+        else
+        {
+            direct.poll(nowNs, frameLimit);
+        }
+        definitions.report();
+        if (definitions.poll(nowNs))
+        {
+            pulls.direct().giveBackChanged();
+        }
+        if (definitions.areAnswered())
+        {
+            pulls.poll(nowNs);
+        }
+        session.tracer().poll();
+        invoker.endPoll();
+
+        final int delivered = invoker.delivered();
+        final int room = invoker.isStopped() ? 0 : messageLimit - delivered;
+        drainCount += room > 0 && delivered < frameLimit ? 1 : 0;
+        final boolean isSlavePolled = null != slave && !invoker.hasFailed() && isReady() && !isDropping;
+        return delivered + (isSlavePolled ? slave.poll(nowNs, messageHandler, room) : 0);
+    }
+
+    /** Make the message that the handler has now the last one of this poll. */
+    public void stopPoll()
+    {
+        invoker.stopPoll();
+        slave.stopPoll();
+    }
+
+    /** Hand out no more messages, but read frames: they confirm positions, so that held commits can be sent. */
+    public void dropMessages()
+    {
+        isDropping = true;
+    }
+
+    /** Whether this poll may hand out another message. */
+    boolean takesMessages()
+    {
+        return !invoker.isAtLimit() && !invoker.hasFailed() && !isDropping;
+    }
+
+    public DirectReader direct()
+    {
+        return direct;
+    }
+
+    public Pulls pulls()
+    {
+        return pulls;
+    }
+
+    /** Whether the session is open and each queue has a pull. */
+    public boolean isPulling()
+    {
+        return pulls.areAllPulled() && session.isOpen();
+    }
+
+    @Override
+    QueueSubscription find(final long pullId)
+    {
+        return pulls.find(pullId);
+    }
+
+    @Override
+    FrameAction onOtherFrame(final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        if (WatchMarkDecoder.TEMPLATE_ID == templateId)
+        {
+            return onWatchMark(watchMarkDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+        }
+        if (SnapshotMarkDecoder.TEMPLATE_ID == templateId)
+        {
+            return onSnapshotMark(new SnapshotMarkDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
+        }
+        if (null == direct ||
+            WindowReplyDecoder.TEMPLATE_ID != templateId && DirectStartDecoder.TEMPLATE_ID != templateId)
+        {
+            return refuseFrame(templateId);
+        }
+        if (!isDropping)
+        {
+            direct.onFrame(templateId, buffer, offset);
+        }
+        return FrameAction.CONTINUE;
+    }
+
+    private FrameAction onWatchMark(final WatchMarkDecoder mark)
+    {
+        final QueueSubscription queue = pulls.find(mark.pullId());
+        if (null == queue || isDropping)
+        {
+            return FrameAction.CONTINUE;
+        }
+        if (null == queue.watch())
+        {
+            return refuseFrame(WatchMarkDecoder.TEMPLATE_ID);
+        }
+
+        queue.onWatchMark(mark);
+        definitions.report();
+        return FrameAction.CONTINUE;
+    }
+
+    private FrameAction onSnapshotMark(final SnapshotMarkDecoder mark)
+    {
+        final QueueSubscription queue = pulls.find(mark.pullId());
+        if (null == queue || isDropping)
+        {
+            return FrameAction.CONTINUE;
+        }
+        if (!queue.onSnapshotMark(1 == mark.isEnd(), mark.queueOffset()))
+        {
+            return refuseFrame(SnapshotMarkDecoder.TEMPLATE_ID);
+        }
+
+        if (0 == mark.isEnd())
+        {
+            subscription.listener().onSnapshotStart(queue.topic().name(), queue.queueId());
+            return FrameAction.CONTINUE;
+        }
+        if (subscription.commitsDelivered())
+        {
+            commits.commit(queue, mark.queueOffset());
+        }
+        subscription.listener().onSnapshotEnd(queue.topic().name(), queue.queueId(), mark.queueOffset());
+        // So that the caller of the poll can see the state at the end of the snapshot.
+        return FrameAction.BREAK;
+    }
+
+    static int frameLimit(final int messageLimit)
+    {
+        return Math.min(Math.max(messageLimit, MIN_FRAME_LIMIT), MAX_FRAME_LIMIT);
+    }
+
+    int maxRecordLength()
+    {
+        return maxRecordLength(context);
+    }
+
+    static int maxRecordLength(final ClientContext context)
+    {
+        return RecordLayout.maxRecordLength(context.get(MAX_MESSAGE_LENGTH) + MAX_ATTRIBUTES_LENGTH);
+    }
+
+    @Override
+    void onProgress(final QueueSubscription queue, final int suggestedBrokerId)
+    {
+        if (queue.topic().hasSql() && subscription.commitsDelivered())
+        {
+            commits.commit(queue, queue.position().nextOffset());
+        }
+        if (null != queue.watch() && queue.watch().onProgress(queue.position().nextOffset(), queue.maxOffset()))
+        {
+            pulls.interrupt(queue);
+        }
+        pulls.giveCredit(queue);
+        // Only this session has the lists.
+        pulls.onSuggestion(queue, queue.topic().needsList() ? 0 : suggestedBrokerId);
+    }
+
+    /** The session goes on, because the next one would meet the same message. The caller raises the limit or seeks. */
+    @Override
+    boolean admitPart(final QueueSubscription queue, final int recordLength)
+    {
+        if (recordLength <= maxRecordLength())
+        {
+            return true;
+        }
+        if (null != queue.watch() && queue.watch().selectAtBroker())
+        {
+            // The key of the record may not be watched.
+            pulls.interrupt(queue);
+            return false;
+        }
+        pulls.stop(queue);
+        pulls.onPullEnd(queue, ErrorCode.MESSAGE_TOO_LARGE);
+        pulls.refusals().block(queue, ErrorCode.MESSAGE_TOO_LARGE, "message " + queue.position().nextOffset() +
+            " of queue " + queue.queueId() + " of '" + queue.topic().name() + "' is a record of " + recordLength +
+            " bytes; raise " + ClientContext.MAX_MESSAGE_LENGTH + ", or seek past it");
+        return false;
+    }
+
+    @Override
+    void onPullEnd(final QueueSubscription queue, final ErrorCode status)
+    {
+        pulls.onPullEnd(queue, status);
+    }
+
+    @Override
+    void onRefused(final QueueSubscription queue, final ErrorCode status)
+    {
+        pulls.onRefused(queue, status);
+    }
+
+    @Override
+    void onDamaged(final QueueSubscription queue, final long offset, final long position, final String file)
+    {
+        queue.onMissed(1);
+        subscription.listener().onMessageDamaged(queue.topic().name(), queue.queueId(), offset, position, file);
+    }
+
+    @Override
+    void onMoved(final QueueSubscription queue, final long toOffset, final ErrorCode status)
+    {
+        final long fromOffset = queue.position().nextOffset();
+        queue.onMissed(ErrorCode.OFFSET_TOO_SMALL == status ? toOffset - fromOffset : 0);
+        // The group may have committed offsets in this log.
+        queue.onMoved(ErrorCode.LOG_CHANGED == status ? Math.max(queue.groupOffset(), toOffset) : toOffset);
+        subscription.listener().onOffsetMoved(
+            queue.topic().name(), queue.queueId(), fromOffset, queue.position().nextOffset(), status);
+    }
+}

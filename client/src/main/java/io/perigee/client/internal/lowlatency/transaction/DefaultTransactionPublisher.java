@@ -1,0 +1,379 @@
+package io.perigee.client.internal.lowlatency.transaction;
+
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.ClientContext;
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Publisher;
+import io.perigee.client.TransactionDecision;
+import io.perigee.client.TransactionHandler;
+import io.perigee.client.TransactionInfo;
+import io.perigee.client.TransactionPublisher;
+import io.perigee.client.internal.lowlatency.session.Deadline;
+import io.perigee.client.internal.shared.CallGuard;
+import io.perigee.client.internal.shared.CompressedRecords;
+import io.perigee.client.internal.shared.FaultReporter;
+import io.perigee.client.internal.shared.Namespace;
+import io.perigee.client.internal.shared.TransactionSession;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.Delay;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.HalfSend;
+import org.agrona.DirectBuffer;
+import org.agrona.LangUtil;
+
+import java.time.Duration;
+
+/** An idempotent publisher for the half messages, and a {@link TransactionSession} at its broker. */
+public final class DefaultTransactionPublisher implements TransactionPublisher, TransactionSession.Listener
+{
+    private final OutgoingMessage bodyOnly = new OutgoingMessage();
+    private final ClientContext context;
+    private final CallGuard guard;
+    private final Publisher publisher;
+    private final String group;
+    private final TransactionHandler handler;
+    /** Null until the publisher has connected. */
+    private TransactionSession session;
+    private Throwable handlerFailure;
+    private boolean hasClosedSessions;
+
+    public DefaultTransactionPublisher(
+        final ClientContext context,
+        final Publisher publisher,
+        final String group,
+        final TransactionHandler handler,
+        final FaultReporter reporter)
+    {
+        this.context = context;
+        this.group = Namespace.of(context).qualify(group);
+        this.handler = handler;
+        this.publisher = publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, length) ->
+        {
+            for (int i = 0; i < count; i++)
+            {
+                onAck(sequence + i, ErrorCode.of(status), queueOffset + i);
+            }
+        });
+        this.guard = new CallGuard(context.monitor());
+        guard.reporter(reporter.sample(this::fault, this::faultDetail));
+    }
+
+    @Override
+    public long prepare(final int queueId, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            return send(bodyOnly.queueId(queueId).body(buffer, offset, length));
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    @Override
+    public long prepare(final OutgoingMessage message)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            return send(message);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private long send(final OutgoingMessage message)
+    {
+        if (Delay.NONE != message.delayKind())
+        {
+            throw new IllegalArgumentException("a message in a transaction cannot be delayed");
+        }
+        if (null == session && publisher.isConnected() || null != session && roomForChecks() <= 0)
+        {
+            return isClosed() ? Publisher.CLOSED : Publisher.BACK_PRESSURED;
+        }
+
+        final long choice = message.chooseQueue(publisher.topic());
+        if (choice < 0 && !publisher.isClosed())
+        {
+            return choice;
+        }
+
+        final boolean isByKey = message.isByKey();
+        final int queueId = message.queueId();
+        final int propertiesLength = message.propertiesLength();
+        try
+        {
+            return publisher.offer(message.property(HalfSend.GROUP, group).queueId(HalfSend.mark(queueId)));
+        }
+        finally
+        {
+            message.queueId(queueId).truncateProperties(propertiesLength);
+            if (isByKey)
+            {
+                message.queueByKey();
+            }
+        }
+    }
+
+    @Override
+    public boolean commit(final long transactionId)
+    {
+        return end(transactionId, true);
+    }
+
+    @Override
+    public boolean rollback(final long transactionId)
+    {
+        return end(transactionId, false);
+    }
+
+    @Override
+    public int poll()
+    {
+        final long outer = guard.enter();
+        try
+        {
+            if (publisher.isClosed())
+            {
+                close();
+                return 0;
+            }
+            guard.reporter().poll();
+
+            int workCount = publisher.poll();
+            if (null == session && publisher.isConnected())
+            {
+                session = new DefaultTransactionSession(context, publisher.broker().name(), group, this);
+            }
+            workCount += null == session ? 0 : session.poll();
+            rethrowFailure();
+
+            return workCount;
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    @Override
+    public int inFlight()
+    {
+        return publisher.inFlight() + (null == session ? 0 : session.pendingEnds());
+    }
+
+    @Override
+    public BrokerInfo broker()
+    {
+        return publisher.broker();
+    }
+
+    @Override
+    public int queueCount()
+    {
+        return publisher.topic().queueCount();
+    }
+
+    @Override
+    public boolean isConnected()
+    {
+        return publisher.isConnected() && null != session && session.isConnected() && ErrorCode.OK == session.fault();
+    }
+
+    @Override
+    public boolean isClosed()
+    {
+        return publisher.isClosed();
+    }
+
+    @Override
+    public ErrorCode fault()
+    {
+        return ErrorCode.OK != publisher.fault() || null == session ? publisher.fault() : session.fault();
+    }
+
+    @Override
+    public void awaitConnected(final Duration timeout)
+    {
+        final Deadline deadline = new Deadline(context, timeout);
+        publisher.awaitConnected(timeout);
+        while (!isConnected())
+        {
+            deadline.idle(poll());
+            if (ErrorCode.TRANSACTIONS_UNSUPPORTED == fault())
+            {
+                throw new PerigeeException(fault(), broker().name());
+            }
+            if (!isConnected())
+            {
+                deadline.check(fault(), null == session ? "" : session.explanation());
+            }
+        }
+    }
+
+    @Override
+    public boolean awaitAnswers(final Duration timeout)
+    {
+        final Deadline deadline = new Deadline(context, timeout);
+        while (inFlight() > 0 && !deadline.isOver())
+        {
+            deadline.idle(poll());
+        }
+        guard.reporter().flush();
+
+        return 0 == inFlight();
+    }
+
+    @Override
+    public void close()
+    {
+        final long outer = guard.enter();
+        try
+        {
+            if (!hasClosedSessions)
+            {
+                hasClosedSessions = true;
+                publisher.close();
+                if (null != session)
+                {
+                    session.close();
+                }
+                guard.close();
+                rethrowFailure();
+            }
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    @Override
+    public int roomForChecks()
+    {
+        return MAX_PENDING_ENDS / 2 - session.pendingEnds();
+    }
+
+    @Override
+    public void onCheck(final TransactionInfo transaction, final RecordView message)
+    {
+        guard.beginCallback("onCheck");
+        TransactionDecision decision = TransactionDecision.UNKNOWN;
+        try
+        {
+            decision = handler.onCheck(transaction, CompressedRecords.restoreOrKeep(message, guard, false));
+        }
+        catch (final Throwable failure)
+        {
+            onHandlerFailure(failure);
+        }
+        if (!decide(transaction.id(), decision))
+        {
+            session.leaveOpen(transaction.id());
+        }
+    }
+
+    @Override
+    public void onEnded(final long id, final boolean isCommit, final ErrorCode status)
+    {
+        if (ErrorCode.OK != status && guard.reporter().isNew(status, "onEnded") &&
+            FaultReporter.ignores(TransactionHandler.class, handler, "onEnded"))
+        {
+            guard.reporter().log(status, (isCommit ? "the commit" : "the rollback") + " of transaction " + id);
+        }
+        guard.beginCallback("onEnded");
+        try
+        {
+            handler.onEnded(id, isCommit, status);
+        }
+        catch (final Throwable failure)
+        {
+            onHandlerFailure(failure);
+        }
+    }
+
+    private void onAck(final long sequence, final ErrorCode status, final long id)
+    {
+        guard.beginCallback(ErrorCode.OK == status ? "onPrepared" : "onFailure");
+        try
+        {
+            if (ErrorCode.OK == status)
+            {
+                decide(id, handler.onPrepared(sequence, id));
+                return;
+            }
+            if (ErrorCode.SLAVE_NOT_AVAILABLE == status)
+            {
+                // It would be lost with the master, and so would the message of a local transaction.
+                session.end(id, false);
+            }
+            handler.onFailure(sequence, status);
+        }
+        catch (final Throwable failure)
+        {
+            onHandlerFailure(failure);
+        }
+    }
+
+    private String faultDetail()
+    {
+        return ErrorCode.OK != publisher.fault() ? publisher.topic().explanation() : session.explanation();
+    }
+
+    /** Returns false if the transaction stays open. */
+    private boolean decide(final long id, final TransactionDecision decision)
+    {
+        final boolean isDecided = TransactionDecision.COMMIT == decision || TransactionDecision.ROLLBACK == decision;
+        if (isDecided)
+        {
+            session.end(id, TransactionDecision.COMMIT == decision);
+        }
+
+        return isDecided;
+    }
+
+    private boolean end(final long id, final boolean isCommit)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            if (id < 1 || id > HalfSend.MAX_ID)
+            {
+                throw new IllegalArgumentException("no transaction has the id " + id);
+            }
+            final boolean hasRoom = null != session && !isClosed() && session.pendingEnds() < MAX_PENDING_ENDS;
+            if (hasRoom)
+            {
+                session.end(id, isCommit);
+            }
+
+            return hasRoom;
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    /** The other answers of a poll must not be lost. */
+    private void onHandlerFailure(final Throwable failure)
+    {
+        handlerFailure = null == handlerFailure ? failure : handlerFailure;
+    }
+
+    private void rethrowFailure()
+    {
+        final Throwable failure = handlerFailure;
+        handlerFailure = null;
+        if (null != failure)
+        {
+            LangUtil.rethrowUnchecked(failure);
+        }
+    }
+}
