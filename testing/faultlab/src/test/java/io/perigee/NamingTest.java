@@ -23,7 +23,7 @@ abstract class NamingTest
     {
         noClasses().that(not(ProductionCode.ROCKETMQ_SHAPED))
             // The stream processor of the client's API.
-            .and().haveNameNotMatching("io.perigee.client.(.*\\.Broker)?Processor")
+            .and().haveNameNotMatching("io.perigee.client.(.*\\.Default)?Processor")
             .should().haveNameMatching(EMPTY_NAMES)
             .because("such a name has no meaning")
             .allowEmptyShould(true).check(ProductionCode.ALL);
