@@ -40,7 +40,8 @@ public enum FaultKind
     OFFSET_RESET(OffsetReset::new),
     SLOW_LISTENER(SlowListener::new),
     CLIENT_KILLED((scene) -> new ClientEnd(scene, Application::kill)),
-    CLIENT_LEAVES((scene) -> new ClientEnd(scene, Application::exit));
+    CLIENT_LEAVES((scene) -> new ClientEnd(scene, Application::exit)),
+    DISCONNECT(Disconnect::new);
 
     private final Function<Scene, Fault> factory;
     private final List<Topology> topologies;
@@ -69,7 +70,7 @@ public enum FaultKind
             case CLOCK_STEP, RETENTION, UNEQUAL_DISKS, OFFSET_RESET, SLOW_LISTENER, CLIENT_KILLED, CLIENT_LEAVES,
                 NAMESERVER_CRASH, LOAD_PEAK -> Set.of();
             case DRAIN -> Set.of(Risk.ROUTES);
-            case PARTITION, HAND_OVER, FULL_DISK, SMALL_DISK, SLOW_NETWORK -> Set.of(Risk.LEASES);
+            case PARTITION, HAND_OVER, FULL_DISK, SMALL_DISK, SLOW_NETWORK, DISCONNECT -> Set.of(Risk.LEASES);
             case TOPIC_DELETED, QUEUES_REMOVED, RESTORE -> EnumSet.allOf(Risk.class);
             default -> Set.of(Risk.LEASES, Risk.ROUTES);
         };
@@ -92,7 +93,7 @@ public enum FaultKind
         return switch (this)
         {
             case LOAD_PEAK, NAMESERVER_CRASH, CLOCK_STEP, RETENTION, HAND_OVER, DRAIN, TOPIC_DELETED, TOPIC_CLOSED,
-                QUEUES_REMOVED, OFFSET_RESET, SLOW_LISTENER, CLIENT_KILLED, CLIENT_LEAVES -> true;
+                QUEUES_REMOVED, OFFSET_RESET, SLOW_LISTENER, CLIENT_KILLED, CLIENT_LEAVES, DISCONNECT -> true;
             default -> false;
         };
     }
