@@ -14,17 +14,12 @@ is_out_of_date()
         "$root"/testing/testkit-process/src/main "$@" -newer "$built" -print -quit)" ]]
 }
 
-# build CHECKOUT HOME MODULES: without checks and tests, which scripts/test runs.
-build()
+# run_maven CHECKOUT LOG ARGUMENTS...: without tests. Its output is shown only after a failure.
+run_maven()
 {
-    local -r root="$1" target="$2" modules="$3" module="${3%%,*}"
-    local stamp log account_home options=(-q -B -Dstyle.color=never -DskipTests)
-    printf 'perigee: building, because sources are new or changed ...\n' >&2
-    find_build_tools
-    stamp="$(mktemp "$root/$module/target/stamp.XXXXXX")"
-    log="$root/$module/target/build.log"
-    # Running servers keep the old jars open; the build must create new files. Older versions kept data there.
-    rm -rf "${target:?}"/{.built,bin,lib,perf}
+    local -r root="$1" log="$2"
+    local account_home options=(-q -B -Dstyle.color=never -DskipTests)
+    shift 2
     # Maven keeps its downloads in the home directory of the account, whatever HOME says.
     account_home="${HOME:-}"
     if command -v getent > /dev/null
@@ -35,12 +30,24 @@ build()
     then
         options+=("-Dmaven.repo.local=$root/target/repository")
     fi
-    if ! (umask 022 && cd "$root" && mvn "${options[@]}" package -pl "$modules" -am) < /dev/null > "$log" 2>&1
+    if ! (umask 022 && cd "$root" && mvn "${options[@]}" "$@") < /dev/null > "$log" 2>&1
     then
-        rm -f "$stamp"
         tail -n 40 "$log" >&2
         fail "the build failed" "The output of Maven is in $log"
     fi
+}
+
+# build CHECKOUT HOME MODULES: without checks and tests, which scripts/test runs.
+build()
+{
+    local -r root="$1" target="$2" modules="$3" module="${3%%,*}"
+    local -r stamp="$root/$module/target/stamp"
+    printf 'perigee: building, because sources are new or changed ...\n' >&2
+    find_build_tools
+    touch "$stamp"
+    # Running servers keep the old jars open; the build must create new files. Older versions kept data there.
+    rm -rf "${target:?}"/{.built,bin,lib,perf}
+    run_maven "$root" "$root/$module/target/build.log" package -pl "$modules" -am
     mv "$stamp" "$target/.built"
 }
 
