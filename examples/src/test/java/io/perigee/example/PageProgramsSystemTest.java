@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -36,6 +37,15 @@ class PageProgramsSystemTest
 {
     private static final Pattern BLOCK = Pattern.compile("(?s)```java\n(.*?)```");
     private static final Pattern PROGRAM = Pattern.compile("(?m)^public class (\\w+)");
+    private static final Path README = Path.of("..", "README.md");
+    /** Runs the fragment of the README, which is the source after this one. */
+    private static final String README_MAIN = """
+        public class Readme extends README_md1 {
+            void handle(io.perigee.common.message.MessageExt message) {}
+            io.perigee.client.Service newService() { return null; }
+            public static void main(String[] args) throws Exception { new Readme().run(); }
+        }
+        """;
     private static final int OUTPUTS_PER_RUN = 20;
 
     @TempDir
@@ -47,6 +57,7 @@ class PageProgramsSystemTest
         try (ReleasedPrograms programs = ReleasedPrograms.compile(writeSources(broker.nameServer()), directory);
             PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(broker.nameServer())))
         {
+            assertEquals(List.of("10843"), programs.run("Readme"));
             final List<String> hello = programs.run("Hello");
             assertTrue(hello.containsAll(List.of("SEND_OK", "received hello")), hello::toString);
             assertEquals(List.of("all answered: true"), programs.run("SendTicks"));
@@ -105,10 +116,12 @@ class PageProgramsSystemTest
 
     private List<Path> writeSources(final String nameServer) throws IOException
     {
+        final Predicate<Path> isPage = (file) -> file.toString().endsWith(".md");
         final List<Path> sources = new ArrayList<>();
+        sources.add(writeSource("", README_MAIN));
         try (Stream<Path> files = Files.walk(Path.of("..", "docs")))
         {
-            for (final Path page : files.filter((file) -> file.toString().endsWith(".md")).toList())
+            for (final Path page : Stream.concat(Stream.of(README), files.filter(isPage)).toList())
             {
                 final Matcher block = BLOCK.matcher(Files.readString(page).replace("127.0.0.1:9876", nameServer));
                 while (block.find())

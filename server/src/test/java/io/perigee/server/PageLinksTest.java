@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,13 +27,17 @@ class PageLinksTest
 {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)(?:#([^)]+))?\\)");
+    private static final Pattern SOURCE = Pattern.compile("[a-z-]+/src/main/java/[\\w/]+\\.java");
     private static final Pattern MENTION = Pattern.compile("(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
 
     /** A link must also work in the tarball, which has only the files that scripts/package copies. */
     @Test
     void shouldLinkOnlyToPackagedFilesAndToEachPage() throws IOException
     {
-        final List<Path> packaged = Files.readAllLines(ROOT.resolve("dist/src/documentation.txt")).stream()
+        final Stream<String> mapped =
+            SOURCE.matcher(Files.readString(ROOT.resolve("docs/internals/code.md"))).results().map(MatchResult::group);
+        final List<Path> packaged =
+            Stream.concat(Files.readAllLines(ROOT.resolve("dist/src/documentation.txt")).stream(), mapped)
             .map(ROOT::resolve).flatMap(PageLinksTest::files).toList();
         final Set<Path> unlinked = new HashSet<>(files(ROOT.resolve("docs")).toList());
         final List<String> broken = new ArrayList<>();
