@@ -117,10 +117,7 @@ public class ClientContext extends Settings<ClientContext>
     /** A message search of an {@link Admin} stops early once the messages that it has read total this many bytes. */
     @Internal
     public static final Setting<Long> MAX_FOUND_BYTES = internal(Long.MAX_VALUE);
-    /**
-     * Whether this client tolerates higher latency. If all clients of a broker do, the broker may sleep between polls
-     * of their connections, instead of keeping a CPU core busy.
-     */
+    /** Whether this client tolerates higher latency. Brokers of 0.3 and 0.4 then sleep between their polls. */
     @Internal
     public static final Setting<Boolean> IS_PATIENT = internal(false);
     /**

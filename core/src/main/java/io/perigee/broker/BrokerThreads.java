@@ -260,12 +260,6 @@ final class BrokerThreads
         }
 
         @Override
-        public boolean areClientsPatient()
-        {
-            return ctx.patience().areAllPatient();
-        }
-
-        @Override
         public boolean needsPolling()
         {
             return isGatheringSends() || isReplica && ctx.masterAccess().links().mayShareMemory();

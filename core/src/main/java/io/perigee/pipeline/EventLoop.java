@@ -54,9 +54,6 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
         /** Of clients and replicas, which could send at any time. */
         long sessions();
 
-        /** Whether all clients accept a nap between any two messages. */
-        boolean areClientsPatient();
-
         /** Whether work can come at any moment without a datagram or a ring. */
         boolean needsPolling();
 
@@ -204,10 +201,7 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
 
     private void idleOnLinks()
     {
-        // Linux moves no waiting thread to the core of one that yields. A datagram would not end the nap.
-        final boolean isPatient = usesDoorbell && budget.areCoresShared() && messages.silenceNs() < REST_NS &&
-            load.areClientsPatient() && !sockets.hasPeers();
-        final WaitPlan plan = isPatient ? WaitPlan.NAP : kind.plan(messages, sessions);
+        final WaitPlan plan = kind.plan(messages, sessions);
         final boolean mayArm = usesDoorbell && !isServing &&
             (messages.silenceNs() >= SILENCE_NS || !waiter.mayPoll()) &&
             !isTimerDue(2 * MAX_WAIT_NS) && !load.needsPolling();

@@ -36,7 +36,6 @@ class EventLoopTest implements EventLoop.Load, ServerTransport
     private boolean isWaitable = true;
     private boolean canArm = true;
     private boolean needsPolling;
-    private boolean arePatient;
     private boolean isCatchingUp;
     private boolean isTimerDue;
     private long sessions = 1;
@@ -78,9 +77,8 @@ class EventLoopTest implements EventLoop.Load, ServerTransport
     @Test
     void shouldLeaveASharedCoreToClients()
     {
-        arePatient = true;
         start(Source.CLIENTS);
-        assertEquals("park-100", flow(1));
+        assertEquals("yield", flow(1));
         assertEquals("yield yield", cycles(1, 4));
         assertEquals("yield", idleAfter(SILENCE_NS), "after work on a quiet log");
     }
@@ -97,7 +95,6 @@ class EventLoopTest implements EventLoop.Load, ServerTransport
     void shouldApplyNoRuleOfSharedCoresWithCoresToSpare()
     {
         budget = CpuBudget.ofCores(8);
-        arePatient = true;
         start(Source.CLIENTS);
         assertEquals("yield", flow(1));
         assertEquals("", cycles(1, 4));
@@ -259,12 +256,6 @@ class EventLoopTest implements EventLoop.Load, ServerTransport
     public long sessions()
     {
         return sessions;
-    }
-
-    @Override
-    public boolean areClientsPatient()
-    {
-        return arePatient;
     }
 
     @Override

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 @Tag("system")
 @Timeout(60)
+@SuppressWarnings("deprecation")
 class PatienceTest
 {
     @Test
