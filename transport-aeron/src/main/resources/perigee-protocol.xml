@@ -39,7 +39,7 @@
     <field name="previousSessionId" id="8" type="int64" sinceVersion="2" description="Session that the client had on this lane before, 0 if none"/>
     <field name="standby" id="30" type="int32" sinceVersion="10" description="1: keep the session at a follower until it leads, and send LeaderNotice then"/>
     <field name="traces" id="40" type="int32" sinceVersion="11" description="1: the client answers Trace"/>
-    <field name="patient" id="50" type="int32" sinceVersion="12" description="1: the broker may pause between its polls"/>
+    <field name="patient" id="50" type="int32" sinceVersion="12" description="1: a broker of 0.3 or 0.4 may pause between its polls"/>
     <field name="processId" id="60" type="int64" sinceVersion="15" description="Of the client; 0 if unknown"/>
     <data name="clientId" id="6" type="text"/>
     <data name="clientVersion" id="7" type="text"/>
@@ -65,6 +65,7 @@
     <field name="maxIdempotentInFlight" id="50" type="int32" sinceVersion="13" description="Sends of an idempotent producer that may be unanswered; at least 1024"/>
     <data name="brokerName" id="9" type="text"/>
     <data name="explanation" id="10" type="text"/>
+    <data name="ancestors" id="60" type="text" sinceVersion="15" description="On the request lane: the ids of up to 16 logs that this one continues, the newest last, with commas between them"/>
   </sbe:message>
 
   <sbe:message name="KeepAlive" id="3" description="Either side, when nothing else was sent for a while">

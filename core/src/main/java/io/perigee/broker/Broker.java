@@ -206,7 +206,12 @@ public final class Broker implements AutoCloseable
         return role.isReady();
     }
 
-    /** Whether it has sessions, and all of them let it pause between its polls. */
+    /**
+     * Whether it has sessions, and all of them are those of gateways.
+     *
+     * @deprecated the broker waits in the same way for all clients.
+     */
+    @Deprecated(since = "0.5")
     public boolean hasOnlyPatientClients()
     {
         return ctx.patience().areAllPatient();
@@ -471,7 +476,9 @@ public final class Broker implements AutoCloseable
             ctx, deliveryAcceptor, tables.groups, commitLog, consumeQueues, dispatcher, damaged, shipper);
         final DeferredReporter<String> slowClients = new DeferredReporter<>(ctx.counters().slowClients());
         final Duty ack = new AckStage(ctx, stages[1], ring, role.ackPolicy(),
-            new SessionPublisher(ctx, logId(), new WindowGrant(ctx, tables.producers)), replyPool, slowClients);
+            new SessionPublisher(
+            ctx, logId(), commitLog.identity().ancestorIds(), new WindowGrant(ctx, tables.producers)),
+            replyPool, slowClients);
         final ThreadAllocations allocations = new ThreadAllocations(ctx.counters());
         final Housekeeping housekeeping = new Housekeeping(
             ctx, commitLog, consumeQueues, ring, allocations, slowClients, damaged);

@@ -104,7 +104,7 @@ final class FrameSamples
         final ConnectEncoder connect = begin(new ConnectEncoder());
         add(connect.clientId("client").clientVersion("0.1").hostName("host"), new ConnectDecoder());
         final ConnectReplyEncoder reply = begin(new ConnectReplyEncoder());
-        add(reply.brokerName("broker-a").explanation(""), new ConnectReplyDecoder());
+        add(reply.brokerName("broker-a").explanation("").ancestors("1,2"), new ConnectReplyDecoder());
         add(begin(new KeepAliveEncoder()), new KeepAliveDecoder());
         add(begin(new CloseSessionEncoder()).explanation("done"), new CloseSessionDecoder());
         add(begin(new ErrorReplyEncoder()).explanation("no"), new ErrorReplyDecoder());

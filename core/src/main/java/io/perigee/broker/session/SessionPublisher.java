@@ -13,8 +13,10 @@ import io.perigee.protocol.ProtocolVersion;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 
 import static io.perigee.broker.config.BrokerContext.KEEP_ALIVE_INTERVAL;
 import static io.perigee.broker.config.BrokerContext.MAX_ATTRIBUTES_LENGTH;
@@ -31,9 +33,11 @@ public final class SessionPublisher
     /** To close a link at once could take its last frame back. */
     private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_FRAME_LENGTH = 1024;
+    private static final int MAX_ANCESTORS = 16;
 
     private final BrokerContext ctx;
     private final long logId;
+    private final String ancestors;
     private final SessionCloseHistory history;
     private final long keepAliveIntervalNs;
     private final IntSupplier windowGrant;
@@ -48,14 +52,20 @@ public final class SessionPublisher
     /** For a lane that takes no sends. */
     public SessionPublisher(final BrokerContext ctx, final long logId)
     {
-        this(ctx, logId, () -> ProducerSequence.MAX_UNANSWERED);
+        this(ctx, logId, List.of(), () -> ProducerSequence.MAX_UNANSWERED);
     }
 
-    /** @param windowGrant supplies {@link #maxIdempotentInFlight()}. */
-    public SessionPublisher(final BrokerContext ctx, final long logId, final IntSupplier windowGrant)
+    /**
+     * @param ancestorIds of the log, the newest last.
+     * @param windowGrant supplies {@link #maxIdempotentInFlight()}.
+     */
+    public SessionPublisher(
+        final BrokerContext ctx, final long logId, final List<Long> ancestorIds, final IntSupplier windowGrant)
     {
         this.ctx = ctx;
         this.logId = logId;
+        this.ancestors = ancestorIds.stream().skip(Math.max(0, ancestorIds.size() - MAX_ANCESTORS))
+            .map(String::valueOf).collect(Collectors.joining(","));
         this.history = new SessionCloseHistory(ctx.get(MAX_SESSIONS));
         this.keepAliveIntervalNs = ctx.get(KEEP_ALIVE_INTERVAL);
         this.windowGrant = windowGrant;
@@ -88,7 +98,8 @@ public final class SessionPublisher
             .brokerName(ctx.get(NAME))
             .explanation(ErrorCode.OK == status ? "" : status.sentence() + session.refusalDetail +
                 (ErrorCode.TOO_MANY_SESSIONS != status ?
-                "" : ": it allows " + ctx.get(MAX_SESSIONS) + " (" + MAX_SESSIONS + ")"));
+                "" : ": it allows " + ctx.get(MAX_SESSIONS) + " (" + MAX_SESSIONS + ")"))
+            .ancestors(ErrorCode.OK == status ? ancestors : "");
         if (!offer(session, connectReplyEncoder.encodedLength()) && !session.link().isClosed())
         {
             return false;

@@ -187,6 +187,12 @@ public final class LogIdentity
             new Promotion(originId(), logId, position, epoch));
     }
 
+    /** The ids of the logs that this one is a branch of, the newest last. */
+    public List<Long> ancestorIds()
+    {
+        return ancestors.stream().map(Ancestor::logId).toList();
+    }
+
     /** Id of the log before the first promotion. */
     public long originId()
     {

@@ -157,7 +157,7 @@ final class ClientOptions
     /** Call it after {@link #loadSettings()}. */
     ClientContext context()
     {
-        return context(nameServers(), credentials);
+        return named(context(nameServers(), credentials), "perigee");
     }
 
     /** The file of the option, or else of the loaded setting; null if there is none. */
@@ -190,6 +190,12 @@ final class ClientOptions
         final ClientContext context = new ClientContext().set(ClientContext.LOGS_FAULTS, false)
             .nameServers(nameServers);
         return NAMESERVER_TIMEOUT.isConfigured() ? context : context.set(NAMESERVER_TIMEOUT, NAMESERVER_TIMEOUT_NS);
+    }
+
+    /** Name a tool in the list of clients, unless the settings do. Members of a group need names that differ. */
+    static ClientContext named(final ClientContext context, final String tool)
+    {
+        return null != context.clientId() ? context : context.clientId(tool + "-" + ProcessHandle.current().pid());
     }
 
     void loadSettings()

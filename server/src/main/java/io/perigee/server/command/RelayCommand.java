@@ -4,8 +4,10 @@ import io.perigee.client.Bookmark;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.lowlatency.relay.Relay;
+import io.perigee.client.internal.lowlatency.relay.RelayFault;
 import io.perigee.client.internal.lowlatency.relay.RelaySetup;
 import io.perigee.client.internal.lowlatency.relay.Reset;
+import io.perigee.journal.Names;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.ConfigFile;
 import io.perigee.server.PerigeeServerContext;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -54,6 +57,7 @@ final class RelayCommand implements Callable<Integer>
     private static final int MAX_MESSAGE_LENGTH = 64 * 1024 * 1024;
     private static final Duration MIN_TAKEOVER = Duration.ofMillis(100);
     private static final Duration MAX_TAKEOVER = Duration.ofHours(1);
+    private static final Duration MAX_CLOCK_DIFFERENCE = Duration.ofMinutes(5);
 
     private final Terminal terminal;
 
@@ -97,9 +101,7 @@ final class RelayCommand implements Callable<Integer>
         description = "Silence of the active instance after which a standby copies. Default: ${DEFAULT-VALUE}.")
     private Duration takeover;
 
-    @Option(
-        names = "--http", paramLabel = "ADDRESS", defaultValue = "off",
-        description = "Address of /metrics and /health, such as :" + HTTP_PORT + ". Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--http", paramLabel = "ADDRESS", defaultValue = "off", descriptionKey = "relay.http")
     private String httpAddress;
 
     @Option(
@@ -121,6 +123,34 @@ final class RelayCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
+        ConfigFile.apply(configFile);
+        final List<RelaySetup.Topic> copied = topics.stream().map(RelaySetup.Topic::parse).toList();
+        checkOptions(copied);
+        final String nameServers = ClientOptions.nameServers(nameServer);
+        final String targetNameServers = null == targetNameServer ? nameServers : targetNameServer;
+
+        try (PerigeeClient source = connect(nameServers, credentials);
+            PerigeeClient target = connect(targetNameServers, targetCredentials);
+            OtherSources otherSources = new OtherSources())
+        {
+            final boolean isOneCluster = nameServers.equals(targetNameServers);
+            final String to = null != targetBroker ? targetBroker :
+                soleBroker(() -> BrokerAdmins.names(target, ""), "--to-broker", RelayFault::hintAtTarget);
+            final String from = null != broker ? broker :
+                soleBroker(() -> sources(source, copied, isOneCluster ? to : ""), "--broker", ErrorCode::hint);
+            final RelaySetup setup = new RelaySetup(
+                name, source.context(), from, target.context(), to, copied, isArchive, takeover.toNanos());
+            if (null == broker && null == reset)
+            {
+                otherSources.watch(source, setup, new TreeSet<>(List.of(from, isOneCluster ? to : from)));
+            }
+            run(setup, from + " at " + nameServers + " to " + to + " at " + targetNameServers, otherSources);
+        }
+        return ExitCode.OK;
+    }
+
+    private void checkOptions(final List<RelaySetup.Topic> copied)
+    {
         if (takeover.compareTo(MIN_TAKEOVER) < 0 || takeover.compareTo(MAX_TAKEOVER) > 0)
         {
             throw new CommandException(ErrorCode.COMMAND_INVALID, "--takeover must be from 100ms to 1h");
@@ -130,30 +160,23 @@ final class RelayCommand implements Callable<Integer>
             throw new CommandException(ErrorCode.COMMAND_INVALID, "the relay has no target",
                 "Name it with --to-nameserver HOST:PORT or --to-broker NAME.");
         }
-        ConfigFile.apply(configFile);
-        final List<RelaySetup.Topic> copied = topics.stream().map(RelaySetup.Topic::parse).toList();
-        final String nameServers = ClientOptions.nameServers(nameServer);
-        final String targetNameServers = null == targetNameServer ? nameServers : targetNameServer;
-
-        try (PerigeeClient source = connect(nameServers, credentials);
-            PerigeeClient target = connect(targetNameServers, targetCredentials))
+        if (!copied.stream().allMatch((topic) -> Names.isTopic(topic.source()) && Names.isTopic(topic.target())))
         {
-            final String to =
-                null != targetBroker ? targetBroker : soleBroker(() -> BrokerAdmins.names(target, ""), "--to-broker");
-            final String from = null != broker ? broker :
-                soleBroker(() -> sources(source, copied, nameServers.equals(targetNameServers) ? to : ""), "--broker");
-            final RelaySetup setup = new RelaySetup(
-                name, source.context(), from, target.context(), to, copied, isArchive, takeover.toNanos());
-            run(setup, from + " at " + nameServers + " to " + to + " at " + targetNameServers);
+            throw new CommandException(ErrorCode.COMMAND_INVALID,
+                "the name of a topic has only letters, digits and the signs % | - _", "List each topic by its name.");
         }
-        return ExitCode.OK;
+        if (null != reset && reset.timeMs() > System.currentTimeMillis() + MAX_CLOCK_DIFFERENCE.toMillis())
+        {
+            throw new CommandException(ErrorCode.COMMAND_INVALID, "--reset " + reset + " lies in the future",
+                "Name an earlier time, or latest.");
+        }
     }
 
-    private void run(final RelaySetup setup, final String route)
+    private void run(final RelaySetup setup, final String route, final OtherSources otherSources)
     {
         try (Relay relay = new Relay(setup, reset); HttpEndpoint http = null == reset ? startHttp() : null)
         {
-            final RelayRun run = new RelayRun(terminal, relay);
+            final RelayRun run = new RelayRun(terminal, relay, otherSources);
             if (null != reset)
             {
                 terminal.out().println("relay '" + name + "' continues after " + run.reset());
@@ -164,7 +187,7 @@ final class RelayCommand implements Callable<Integer>
                 http.serve(run::problem, (out) ->
                 {
                     ProcessMetrics.write(out, null);
-                    RelayMetrics.write(out, name, relay.status(), System.currentTimeMillis());
+                    RelayMetrics.write(out, name, relay.status(), run.hasFault(), System.currentTimeMillis());
                 });
             }
             terminal.out().println("ready  relay '" + name + "' from " + route +
@@ -183,10 +206,11 @@ final class RelayCommand implements Callable<Integer>
             HttpEndpoint.start(address, (error) -> terminal.err().println("error " + error));
     }
 
-    private static PerigeeClient connect(final String nameServers, final Path file)
+    private PerigeeClient connect(final String nameServers, final Path file)
     {
         return PerigeeClient.connect(
-            ClientOptions.context(nameServers, file).maxMessageLengthBytes(MAX_MESSAGE_LENGTH));
+            ClientOptions.named(ClientOptions.context(nameServers, file), "relay-" + name)
+            .maxMessageLengthBytes(MAX_MESSAGE_LENGTH));
     }
 
     /** The brokers that have one of the topics. The target has them too once it has copies. */
@@ -202,7 +226,8 @@ final class RelayCommand implements Callable<Integer>
         return names;
     }
 
-    private static String soleBroker(final Supplier<Set<String>> candidates, final String option)
+    private static String soleBroker(
+        final Supplier<Set<String>> candidates, final String option, final Function<ErrorCode, String> hint)
     {
         final Set<String> names;
         try
@@ -212,7 +237,7 @@ final class RelayCommand implements Callable<Integer>
         catch (final PerigeeException ex)
         {
             throw new CommandException(ex.code(), ex.getMessage(),
-                ex.code().hint() + " With " + option + " NAME the relay waits for that broker.", ex);
+                hint.apply(ex.code()) + " With " + option + " NAME the relay waits for that broker.", ex);
         }
         if (1 != names.size())
         {

@@ -32,18 +32,21 @@ final class RelayRun
     private final Terminal terminal;
     private final Relay relay;
     private final RelayStatus status;
+    private final OtherSources otherSources;
     private long healthyNs = System.nanoTime();
     private RelayStatus.Role loggedRole = RelayStatus.Role.WAITING;
     private RelayFault loggedFault;
+    private RelayFault loggedSource;
 
-    RelayRun(final Terminal terminal, final Relay relay)
+    RelayRun(final Terminal terminal, final Relay relay, final OtherSources otherSources)
     {
+        this.otherSources = otherSources;
         this.terminal = terminal;
         this.relay = relay;
         status = relay.status();
     }
 
-    /** Copy until the process is told to stop. */
+    /** Copy until a signal requests the shutdown, or the options turn out to be wrong. */
     void copy()
     {
         while (!terminal.shutdownSignal().isRequested())
@@ -51,6 +54,11 @@ final class RelayRun
             idleStrategy.idle(relay.poll());
             final RelayFault fault = status.fault();
             final RelayStatus.Role role = status.role();
+            logOtherSource();
+            if (null != fault && ErrorCode.CONFIGURATION_INVALID == fault.code())
+            {
+                throw new CommandException(fault.code(), fault.cause(), fault.fix());
+            }
             if (null != fault && faultNs() >= LASTING_NS && !fault.equals(loggedFault))
             {
                 log("waiting: " + fault);
@@ -96,7 +104,27 @@ final class RelayRun
         {
             return "waiting: " + fault;
         }
+        final RelayFault otherSource = otherSources.fault();
+        if (null != otherSource)
+        {
+            return "incomplete: " + otherSource;
+        }
         return RelayStatus.Role.WAITING == status.role() ? "starting" : null;
+    }
+
+    boolean hasFault()
+    {
+        return null != status.fault() || null != otherSources.fault();
+    }
+
+    private void logOtherSource()
+    {
+        final RelayFault fault = otherSources.fault();
+        if (null != fault && !fault.equals(loggedSource))
+        {
+            log("incomplete: " + fault);
+        }
+        loggedSource = fault;
     }
 
     private long faultNs()

@@ -134,6 +134,7 @@ final class ServerOptions
                     {"http", describe(PerigeeServerContext.HTTP_ADDRESS)},
                     {"gateway.bind", describe(GatewayContext.HOST)},
                     {"gateway.advertise", describe(GatewayContext.ADVERTISED_HOST)},
+                    {"relay.http", "Address of /metrics and /health, such as :9890. Default: off."},
                     {"gateway.http", "Address of /metrics and /health, or off. Default: 127.0.0.1, --port plus 1."},
                 };
             }

@@ -17,12 +17,17 @@ public final class RelayMetrics
     {
     }
 
-    public static void write(final MetricsWriter out, final String relay, final RelayStatus status, final long nowMs)
+    public static void write(
+        final MetricsWriter out,
+        final String relay,
+        final RelayStatus status,
+        final boolean hasFault,
+        final long nowMs)
     {
         write(out.metric("perigee_relay_active", "1 at the instance that copies."),
             relay, RelayStatus.Role.ACTIVE == status.role() ? 1 : 0);
-        write(out.metric("perigee_relay_fault", "1 while the instance waits for a reason that /health names."),
-            relay, null == status.fault() ? 0 : 1);
+        write(out.metric("perigee_relay_fault", "1 while /health names a fault."),
+            relay, hasFault ? 1 : 0);
         write(out.metric("perigee_relay_copied_total", "Messages that this instance has copied."),
             relay, status.copiedCount());
         write(out.metric("perigee_relay_returned_total", "Messages left out because they have come from the target."),

@@ -39,6 +39,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs the recipes of the page on relays with its commands and files, at real brokers. */
@@ -152,13 +153,37 @@ class RelaySystemTest
             "orders=copy --name a/b", "name of a relay",
             "orders=copy --reset soon", "not earliest, latest",
             "orders=copy --takeover 1ms", "100ms",
+            "ord*=copy", "only letters",
+            "orders=copy --reset +1h", "in the future",
             "orders=other --name other --reset current", "no current bookmark",
             "orders=copy --reset 1:1:64:0", "another log",
-            "orders=orders --name self --reset earliest", "also the target").forEach((arguments, text) ->
+            "orders=orders --name self", "also the target").forEach((arguments, text) ->
             {
                 final Commands.Result result = Commands.runAt(trading, ("relay " + arguments).split(" "));
                 assertTrue(0 != result.exitCode() && result.err().contains(text), arguments + ": " + result);
             });
+        assertFalse(run(trading, "topics list").out().contains("other"));
+        assertTrue(run(trading, "clients").out().contains("relay-relay-"));
+        assertTrue(Commands.run("relay", "--help").out().contains("Default: off"));
+    }
+
+    @Test
+    void shouldReportASecondBrokerThatGetsATopic() throws IOException
+    {
+        final String trading = launch("trading", context("trading").topic("orders", 1));
+        final String archive = launch("archive", context("archive"));
+        final String http = "127.0.0.1:" + FreePorts.find("127.0.0.1", 1);
+        final ChildCommand relay = start("relay", "relay orders -n " + trading + " --to-nameserver " + archive +
+            " --http " + http).awaitLine("ready");
+        await(() -> relay.errors().contains(" active"));
+
+        start("second", "broker --name b9 --idle backoff --http off -n " + trading + " --port " +
+            FreePorts.find("127.0.0.1", 3) + " --data " + directory.resolve("second")).awaitLine("ready");
+        run(trading, "topics create orders --queues 1");
+
+        await(() -> relay.errors().contains("broker b9 has topic orders too"));
+        assertEquals(503, HttpAnswer.get(http, "/health").status());
+        assertEquals(1, metrics(http).value("perigee_relay_fault{relay=\"relay\"}"));
     }
 
     private PerigeeServerContext context(final String name)

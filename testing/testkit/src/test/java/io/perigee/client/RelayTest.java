@@ -2,6 +2,7 @@ package io.perigee.client;
 
 import com.sun.management.ThreadMXBean;
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.everything.fault.Restore;
 import io.perigee.broker.request.Server;
 import io.perigee.client.internal.lowlatency.relay.OriginMark;
 import io.perigee.client.internal.lowlatency.relay.Relay;
@@ -10,12 +11,16 @@ import io.perigee.client.internal.lowlatency.relay.RelaySetup;
 import io.perigee.client.internal.lowlatency.relay.RelayStatus;
 import io.perigee.client.internal.lowlatency.relay.Reset;
 import io.perigee.journal.JournalContext;
+import io.perigee.journal.inspect.InspectionListener;
+import io.perigee.journal.inspect.JournalBackup;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.sim.server.SimulatedServer;
 import io.perigee.testkit.ServiceReplay;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.management.ManagementFactory;
@@ -136,6 +141,24 @@ class RelayTest extends ClientFixture
         assertWaits(start("orders"), ErrorCode.RELAY_RESET_NEEDED, "or options");
     }
 
+    @ParameterizedTest
+    @CsvSource({ "b0, fills", "b2, orders" })
+    void shouldNotResetTheBookmarkOfAnotherRunningRelay(final String source, final String topic)
+    {
+        new Server(2);
+        broker.admin().createTopic("fills", 1);
+        final Relay running = start("orders");
+        final Relay reset = new Relay(new RelaySetup("b0", client.context(), source, client.context(), "b1",
+            List.of(RelaySetup.Topic.parse(topic)), false, MILLISECONDS.toNanos(TAKEOVER_MS)), Reset.EARLIEST);
+        relays.add(reset);
+
+        assertWaits(reset, ErrorCode.RELAY_RESET_NEEDED, "of a running relay");
+        broker.store(0, "a");
+        run(100);
+        assertNull(running.status().fault());
+        assertCopies("a");
+    }
+
     @Test
     void shouldWaitForARequiredSlaveOfTheTargetAndRefuseAReset()
     {
@@ -170,6 +193,48 @@ class RelayTest extends ClientFixture
         assertEquals(List.of("a", "b", "c"), bodies(target, "orders").stream().sorted().toList());
         assertEquals(List.of("c", "a", "b"), bodies(third, "orders"));
         assertEquals(List.of(0L, 1L, 2L), all.stream().map((relay) -> relay.status().returnedCount()).toList());
+    }
+
+    @Test
+    void shouldKnowTheMessagesOfALogIdThatTheTargetHadWhileTheRelayWasDown()
+    {
+        final Relay forth = start("orders");
+        final Relay first = new Relay(setup("b1", "b0", "orders"), null);
+        try (Relay reset = new Relay(setup("b1", "b0", "orders"), Reset.LATEST))
+        {
+            relays.addAll(List.of(reset, first));
+            run(4 * TAKEOVER_MS);
+        }
+        first.close();
+
+        for (final String body : List.of("a", "b"))
+        {
+            continueFromBackup(broker);
+            broker.store(0, body);
+            run(5_000);
+        }
+        final Relay back = new Relay(setup("b1", "b0", "orders"), null);
+        relays.add(back);
+        run(5_000);
+
+        assertCopies("a", "b");
+        assertEquals(List.of("a", "b"), bodies(broker, "orders"));
+        assertEquals(2, back.status().returnedCount());
+        assertNull(forth.status().fault());
+    }
+
+    @Test
+    void shouldCopyTheLastValuesAgainIntoARecreatedTopic()
+    {
+        broker.admin().createTopic("prices", 1);
+        broker.admin().keepLastValues("prices", 10, 16);
+        broker.store("prices", value("a", "1"), value("b", "2"), value("a", "3"));
+        final Relay relay = start("prices");
+        target.admin().deleteTopic("prices");
+
+        assertWaits(relay, ErrorCode.RELAY_RESET_NEEDED, "was deleted");
+        follow(relay, "prices");
+        assertEquals(List.of("2", "3"), bodies(target, "prices"));
     }
 
     @Test
@@ -482,6 +547,14 @@ class RelayTest extends ClientFixture
             server.store("noise", message("x".repeat(MAX_MESSAGE_LENGTH)));
             run(TAKEOVER_MS);
         }
+    }
+
+    /** The log keeps its messages, and gets a new id. */
+    private static void continueFromBackup(final Server server)
+    {
+        final SimulatedStorageIo disk = server.disk.copy();
+        new JournalBackup(disk, SimulatedServer.DIRECTORY, Restore.BACKUP, InspectionListener.NONE).run();
+        server.restartFrom(Restore.diskWithBackup(disk));
     }
 
     private void assertWaits(final Relay relay, final ErrorCode code, final String text)

@@ -14,7 +14,9 @@ import io.perigee.transport.Lane;
 import org.agrona.DirectBuffer;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The client asks with Connect, the broker grants with ConnectReply. The grants stay readable after the session has
@@ -33,6 +35,7 @@ public final class SessionHandshake
     private long sessionId;
     private long previousSessionId;
     private long logId;
+    private String ancestors = "";
     private long term;
     private int protocolVersion;
     private int schemaVersion;
@@ -279,11 +282,19 @@ public final class SessionHandshake
         return leaderId;
     }
 
+    /** The ids of the last logs that the broker's log continues, the newest last. Brokers before 0.5 name none. */
+    public List<Long> ancestorIds()
+    {
+        return Stream.of(ancestors.split(",")).filter((id) -> id.matches("\\d{1,19}"))
+            .map(Long::parseUnsignedLong).toList();
+    }
+
     /** Take over the grants of another session. */
     void adopt(final SessionHandshake other)
     {
         sessionId = other.sessionId;
         logId = other.logId;
+        ancestors = other.ancestors;
         term = other.term;
         protocolVersion = other.protocolVersion;
         brokerId = other.brokerId;
@@ -318,6 +329,8 @@ public final class SessionHandshake
         previousEnd = ErrorCode.of(replyDecoder.previousStatus());
         maxAttributesLengthBytes = replyDecoder.maxAttributesLengthBytes();
         brokerName = replyDecoder.brokerName();
+        replyDecoder.skipExplanation();
+        ancestors = replyDecoder.ancestors();
         previousSessionId = 0;
     }
 

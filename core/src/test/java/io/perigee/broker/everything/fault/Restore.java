@@ -15,9 +15,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /** A backup of a running broker later replaces its directory. */
-final class Restore extends Fault
+public final class Restore extends Fault
 {
-    private static final Path BACKUP = Path.of("/sim/backup");
+    public static final Path BACKUP = Path.of("/sim/backup");
 
     private boolean isPending;
     private boolean hasRestored;
@@ -77,7 +77,8 @@ final class Restore extends Fault
         }
     }
 
-    private static SimulatedStorageIo diskWithBackup(final SimulatedStorageIo source)
+    /** A new disk whose data directory is the {@link #BACKUP} of another. */
+    public static SimulatedStorageIo diskWithBackup(final SimulatedStorageIo source)
     {
         final SimulatedStorageIo disk = new SimulatedStorageIo();
         for (final Path file : source.files().stream().filter((each) -> each.startsWith(BACKUP)).toList())

@@ -7,8 +7,10 @@ import io.perigee.client.Step;
 import io.perigee.journal.record.RecordView;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.US_ASCII;
@@ -121,10 +123,17 @@ public final class BookmarkMessage
             .mapToLong((i) -> body.getLong(LOG_IDS_OFFSET + i * Long.BYTES, LITTLE_ENDIAN)).toArray();
     }
 
-    /** A promotion or a restore gives the target a new id, and its messages at the source still name an older one. */
-    void addTargetLogId(final long id)
+    /**
+     * A promotion or a restore gives the target a new id, and its messages at the source still name an older one. The
+     * ancestors after a known id are those that the relay has missed. Earlier ones can belong to another broker, whose
+     * backup has become the target.
+     */
+    void addTargetLogIds(final TargetState target)
     {
-        final long[] ids = LongStream.concat(LongStream.of(targetLogIds()), LongStream.of(id)).distinct().toArray();
+        final List<Long> known = LongStream.of(targetLogIds()).boxed().toList();
+        final Stream<Long> missed = target.ancestorIds().stream().dropWhile((id) -> !known.contains(id));
+        final long[] ids = Stream.of(known.stream(), missed, Stream.of(target.logId()))
+            .flatMap((part) -> part).distinct().mapToLong(Long::longValue).toArray();
         length = LOG_IDS_OFFSET;
         for (int i = Math.max(0, ids.length - MAX_LOG_IDS); i < ids.length; i++)
         {

@@ -234,7 +234,7 @@ final class CopySender implements AckHandler, AutoCloseable
             if (0 != bookmark.lastTargetTopicId && isReplaced)
             {
                 fail(RelayFault.atTarget(setup, ErrorCode.RELAY_RESET_NEEDED, "topic " + topic.name() + " was deleted")
-                    .orReset("Its copies are gone.", "continue without them", Reset.CURRENT));
+                    .orReset("Its copies are gone.", "continue with the newer messages", Reset.CURRENT));
             }
             else if (0 == id && ErrorCode.OK != topic.fault())
             {

@@ -19,6 +19,7 @@ final class Placement implements Phase
     private final RelaySetup setup;
     private final Reset order;
     private final boolean hasValueTopics;
+    private final boolean lacksAllValues;
     /** Null for a new relay. */
     private final Bookmark before;
     private final BookmarkMessage bookmark;
@@ -42,12 +43,13 @@ final class Placement implements Phase
         this.setup = setup;
         this.order = order;
         hasValueTopics = !startup.valueTopics().isEmpty();
+        lacksAllValues = startup.lacksAllValues();
         before = null == target.bookmark() ? null : target.bookmark().bookmark();
         bookmark = null == before ? new BookmarkMessage() : target.bookmark();
         bookmark.instance = instance;
         bookmark.lastTargetTopicId = 0;
         bookmark.topicsHash = setup.topicsHash();
-        bookmark.addTargetLogId(target.logId());
+        bookmark.addTargetLogIds(target);
         final Subscription subscription = switch (order.kind())
         {
             case EARLIEST, TIME -> setup.subscription();
@@ -163,7 +165,7 @@ final class Placement implements Phase
         return switch (order.kind())
         {
             case BOOKMARK -> BookmarkMessage.NO_VALUES;
-            case CURRENT -> bookmark.valuesPosition;
+            case CURRENT -> lacksAllValues ? 0 : bookmark.valuesPosition;
             default -> null == before || before.logId() != place.logId() ? 0 :
                 Math.min(bookmark.nextPosition(), bookmark.valuesPosition);
         };

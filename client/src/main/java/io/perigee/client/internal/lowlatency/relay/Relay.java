@@ -153,8 +153,10 @@ public final class Relay implements AutoCloseable
     {
         pauseNs = status.hasFailed() ? Math.min(2 * pauseNs, Math.min(MAX_PAUSE_NS, setup.takeoverNs())) : MIN_PAUSE_NS;
         resumeNs = nowNs + pauseNs;
-        status.onFailure(failure);
+        final boolean hasLostRace = null != reset && ErrorCode.CONDITION_FAILED == failure.code();
+        status.onFailure(hasLostRace ?
+            failure.withFix("Stop the running instances, and repeat the reset. " + failure.fix()) : failure);
         // A reset with any other failure may be stored, and a second one would skip or repeat further messages.
-        isEnded = null != reset && (ErrorCode.CONDITION_FAILED != failure.code() || RESET_ATTEMPTS == ++failureCount);
+        isEnded = null != reset && (!hasLostRace || RESET_ATTEMPTS == ++failureCount);
     }
 }

@@ -15,12 +15,18 @@ public record RelayFault(ErrorCode code, String cause, String fix, Reset reset)
 {
     static RelayFault atSource(final RelaySetup setup, final ErrorCode code, final String detail)
     {
-        return of("source " + setup.sourceBroker(), code, detail);
+        return of("source " + setup.sourceBroker(), code, detail, hint(code));
     }
 
     static RelayFault atTarget(final RelaySetup setup, final ErrorCode code, final String detail)
     {
-        return of("target " + setup.targetBroker(), code, detail);
+        return of("target " + setup.targetBroker(), code, detail, hintAtTarget(code));
+    }
+
+    /** The hint of a code, for a relay whose target has reported it. */
+    public static String hintAtTarget(final ErrorCode code)
+    {
+        return hint(code).replace("name it with --credentials", "name it with --to-credentials");
     }
 
     /**
@@ -39,8 +45,8 @@ public record RelayFault(ErrorCode code, String cause, String fix, Reset reset)
                 "continue with the newer messages", afterLastCopy);
             case BOOKMARK_OF_OTHER_LOG -> fault.orReset("Name the right source, or another --name for a second one.",
                 "copy this log's messages that are newer than the last copy", afterLastCopy);
-            case TOPIC_DELETED ->
-                fault.orReset("Create the topic if it is missing.", "copy the new topic", Reset.CURRENT);
+            case TOPIC_DELETED -> fault.orReset("Create the topic if it is missing.",
+                "copy the new topic, without the messages of the old one that are not copied yet", Reset.CURRENT);
             case LOG_DAMAGED -> fault.orReset("Restore the named file, or find a bookmark after the damage as in " +
                 "docs/log-order.md#after-damage.", "skip all stored messages instead", Reset.LATEST);
             default -> fault;
@@ -66,10 +72,17 @@ public record RelayFault(ErrorCode code, String cause, String fix, Reset reset)
         return code.label() + ": " + cause + ". " + fix;
     }
 
+    /** The usual hints for a lost session are meant for the author of a program. */
+    private static String hint(final ErrorCode code)
+    {
+        return ErrorCode.OUTCOME_UNKNOWN == code || ErrorCode.SESSION_EXPIRED == code ?
+            "Check that the broker runs. The relay connects again, and continues at its bookmark." : code.hint();
+    }
+
     /** Null for OK. */
-    private static RelayFault of(final String side, final ErrorCode code, final String detail)
+    private static RelayFault of(final String side, final ErrorCode code, final String detail, final String fix)
     {
         return ErrorCode.OK == code ? null :
-            new RelayFault(code, side + ": " + new PerigeeException(code, detail).getMessage(), code.hint(), null);
+            new RelayFault(code, side + ": " + new PerigeeException(code, detail).getMessage(), fix, null);
     }
 }

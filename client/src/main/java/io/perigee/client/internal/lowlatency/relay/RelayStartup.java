@@ -7,6 +7,7 @@ import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.PendingCall;
 import io.perigee.client.internal.lowlatency.session.Retry;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.session.SessionHandshake;
 
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,6 +37,7 @@ final class RelayStartup implements Phase
     private TargetState state;
     private TopicSetup topics;
     private RelayFault failure;
+    private boolean mayHaveValues;
     private boolean isDone;
 
     /** @param lastState that this instance has read; null if it has read none. */
@@ -84,6 +86,12 @@ final class RelayStartup implements Phase
         return null == topics ? List.of() : topics.valueTopics;
     }
 
+    /** Whether none of these topics has messages at the target, so that their old values would double nothing. */
+    boolean lacksAllValues()
+    {
+        return null != topics && !topics.hasUsedValueTopic && !mayHaveValues;
+    }
+
     @Override
     public RelayFault failure()
     {
@@ -112,19 +120,22 @@ final class RelayStartup implements Phase
     {
         final long nowNs = setup.target().nanoClock().nanoTime();
         final BookmarkMessage bookmark = read.bookmark();
-        if (null == reset && null != bookmark && setup.topicsHash() != bookmark.topicsHash)
+        final boolean isOfOthers =
+            null != bookmark && (setup.topicsHash() != bookmark.topicsHash || isOfOtherSource(bookmark));
+        failure = isOfOthers ? checkOtherRelay(read) : checkReset(read);
+        if (null != failure)
         {
-            failure = resetNeeded("the bookmark in " + setup.bookmarkTopic() + " is for other topics or options")
-                .orReset("Copy further topics with another --name.", "continue with these from there", Reset.CURRENT);
             return;
         }
         if (null == state || state.end() != read.end())
         {
             onChange(read, nowNs);
+            // Copies may have arrived since the setup has looked at the topics.
+            mayHaveValues |= null != topics;
         }
         state = read;
 
-        if (null == reset && nowNs - copyNs < 0)
+        if ((null == reset || isOfOthers) && nowNs - copyNs < 0)
         {
             nextReadNs = nowNs + setup.takeoverNs() / READS;
         }
@@ -137,7 +148,7 @@ final class RelayStartup implements Phase
         }
         else
         {
-            failure = null == reset ? checkBookmark() : checkReset();
+            failure = null == reset ? checkBookmark() : null;
             isDone = null == failure;
         }
     }
@@ -155,7 +166,8 @@ final class RelayStartup implements Phase
         if (instance != bookmark.instance && !bookmark.isReset())
         {
             // Only the age of the first bookmark counts as silence, so a wrong clock costs one takeover at most.
-            final long ageMs = null != state ? 0 : Math.max(0, setup.target().epochClock().time() - read.storeTimeMs());
+            final long ageMs = null != state || null != reset ?
+                0 : Math.max(0, setup.target().epochClock().time() - read.storeTimeMs());
             copyNs += Math.max(0, setup.takeoverNs() - MILLISECONDS.toNanos(ageMs));
             if (copyNs != nowNs && null == reset)
             {
@@ -173,7 +185,8 @@ final class RelayStartup implements Phase
         if (isOneBroker && setup.topics().stream().anyMatch((topic) -> topic.source().equals(topic.target())))
         {
             failure = RelayFault.atSource(setup, ErrorCode.CONFIGURATION_INVALID, "it is also the target")
-                .withFix("Name another target, or give each copy another name, as in orders=copy.");
+                .withFix("Name another target, or give each copy another name, as in orders=copy. " +
+                "A target that starts from the source's data needs 'perigee journal backup', not a copy of files.");
         }
         else if (null != reset || null == state.bookmark())
         {
@@ -195,12 +208,34 @@ final class RelayStartup implements Phase
         }
         return null == topics.usedTopic ? null :
             resetNeeded("topic " + topics.usedTopic + " has messages, and " + topic + " has no bookmark").orReset(
-            "If they are copies, use the --name that has made them.", "add the source's messages", Reset.EARLIEST);
+            "If this relay had another --name, use that one.",
+            "add all messages of the source, even those that the target has", Reset.EARLIEST);
     }
 
-    private RelayFault checkReset()
+    /** A reset finds that out once it has reached the source. For any other instance, its subscriber does. */
+    private boolean isOfOtherSource(final BookmarkMessage bookmark)
     {
-        return Reset.Kind.CURRENT != reset.kind() || null != state.bookmark() ? null :
+        final SessionHandshake log = null == reset || null == topics ? null : source.connection().session().handshake();
+        return null != log && bookmark.logId != log.logId() && !log.ancestorIds().contains(bookmark.logId);
+    }
+
+    /** A reset takes the bookmark of another relay only when that has stopped. */
+    private RelayFault checkOtherRelay(final TargetState read)
+    {
+        final String cause = "the bookmark in " + setup.bookmarkTopic() + " is ";
+        if (null == reset)
+        {
+            return resetNeeded(cause + "for other topics or options").orReset("Give this relay another --name.",
+                "replace that relay, and skip all earlier messages of added topics", Reset.CURRENT);
+        }
+        return null == state || state.end() == read.end() ? null :
+            resetNeeded(cause + "that of a running relay with other topics or another source")
+            .withFix("Use another --name, or stop that relay first.");
+    }
+
+    private RelayFault checkReset(final TargetState read)
+    {
+        return !Reset.CURRENT.equals(reset) || null != read.bookmark() ? null :
             resetNeeded(setup.bookmarkTopic() + " has no current bookmark")
             .withFix("Reset to earliest, latest, a time or a bookmark.");
     }

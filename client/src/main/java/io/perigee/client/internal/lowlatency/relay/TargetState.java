@@ -20,13 +20,15 @@ import java.util.function.Function;
  * The bookmark of a relay, as the target's master or leader has reported it in one term.
  *
  * @param logId       of the target.
+ * @param ancestorIds of that log, the newest last.
  * @param term        of the target.
  * @param end         the queue offset after the bookmark; 0 if there is none.
  * @param queueEnd    of the bookmark's queue; higher if that has a later message which is no bookmark.
  * @param storeTimeMs of the bookmark, at the target.
  * @param bookmark    null if there is none, or if it cannot be read.
  */
-record TargetState(long logId, long term, long end, long queueEnd, long storeTimeMs, BookmarkMessage bookmark)
+record TargetState(
+    long logId, List<Long> ancestorIds, long term, long end, long queueEnd, long storeTimeMs, BookmarkMessage bookmark)
 {
     /** A call starts again in each session, so all its answers belong to the term of the handshake. */
     static Call<TargetState> read(final RelaySetup setup, final Connection target)
@@ -47,11 +49,11 @@ record TargetState(long logId, long term, long end, long queueEnd, long storeTim
     {
         if (rows.isEmpty())
         {
-            return new TargetState(broker.logId(), broker.term(), 0, queueEnd, 0, null);
+            return new TargetState(broker.logId(), broker.ancestorIds(), broker.term(), 0, queueEnd, 0, null);
         }
         final RecordView record = rows.get(0).message().record();
         final long end = record.queueOffset() + 1;
-        return new TargetState(broker.logId(), broker.term(), end, Math.max(end, queueEnd), record.storeTimestampMs(),
-            BookmarkMessage.decode(record));
+        return new TargetState(broker.logId(), broker.ancestorIds(), broker.term(), end, Math.max(end, queueEnd),
+            record.storeTimestampMs(), BookmarkMessage.decode(record));
     }
 }

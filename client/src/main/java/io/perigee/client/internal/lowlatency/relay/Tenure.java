@@ -60,7 +60,7 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
         valueTopics = startup.valueTopics();
         bookmark = target.bookmark();
         bookmark.instance = instance;
-        bookmark.addTargetLogId(target.logId());
+        bookmark.addTargetLogIds(target);
         marks = new OriginMark[setup.topics().size()];
         beatNs = nowNs + setup.takeoverNs() / BEATS;
         answeredNs = nowNs;

@@ -29,6 +29,8 @@ final class TopicSetup
     final List<String> valueTopics = new ArrayList<>();
     /** A topic at the target that has had messages; null if there is none. */
     String usedTopic;
+    /** Whether a copy of one of the {@link #valueTopics} has had messages. */
+    boolean hasUsedValueTopic;
 
     private final List<Wanted> wanted = new ArrayList<>();
     private final RelaySetup setup;
@@ -83,6 +85,7 @@ final class TopicSetup
                 usedTopic = isUsed && null == usedTopic ? topic.name : usedTopic;
                 // The operator decides for a topic that is in use, but the bookmark needs its value.
                 final boolean isOwn = !isUsed || topic.name.equals(setup.bookmarkTopic());
+                hasUsedValueTopic |= !isOwn && topic.maxKeys > 0;
                 return isOwn && topic.maxKeys > 0 ? keepLastValues(topic) : Call.<LastValueInfo>value(null);
             })
             .about(topic.name);
