@@ -27,7 +27,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * @param user           the owner of its credentials, such as {@code user risk}; empty without any.
  * @param version        of its library.
  * @param addresses      from which it has connected; none for shared memory.
- * @param transports     {@code ipc}, {@code udp}, {@code tls} or {@code gateway}.
+ * @param transports     {@code ipc}, {@code udp}, {@code tls} or {@code gateway}; {@code silent} for a reader whose
+ *                       session has expired in the last ten minutes.
  * @param connections    its sessions, or its connections to a gateway.
  * @param connectedMs    when the oldest of them was opened, in milliseconds since the epoch.
  * @param writes         the topics to which they have sent.

@@ -37,6 +37,8 @@ public record ClientRow(long key, ClientName client, Link link, int connections,
 
     /** The transport of a gateway's clients. */
     public static final String GATEWAY = "gateway";
+    /** In the place of the transport: the session of a reader has expired. */
+    public static final String SILENT = "silent";
 
     private static final int MAX_FRAME_LENGTH = 1024;
     private static final int ROWS_LENGTH = MAX_FRAME_LENGTH - MessageHeaderEncoder.ENCODED_LENGTH -

@@ -7,6 +7,7 @@ import io.perigee.broker.request.RequestTable;
 import io.perigee.broker.session.Activity;
 import io.perigee.broker.session.OpenSessions;
 import io.perigee.broker.session.Session;
+import io.perigee.broker.session.SilentReaders;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.protocol.ClientName;
@@ -16,21 +17,24 @@ import io.perigee.protocol.ServiceNames;
 import org.agrona.collections.IntHashSet;
 
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 import static io.perigee.protocol.ClientRow.MAX_NAMES;
 
 /**
  * Lists and disconnects the connections of clients. The receivers of the lanes keep {@link #sessions()} current;
  * everything else belongs to the sequencer. Keys order the list: first those of sessions, then those of the
- * {@link GatewayRows}.
+ * {@link SilentReaders} and the {@link GatewayRows}.
  */
 public final class ConnectionTable implements Feature
 {
     /** A page ends after so many rows, or after so many connections that do not match, to bound its duty cycle. */
     private static final int PAGE_ROWS = 64;
     private static final int PAGE_VISITS = 1024;
+    /** Added to the keys of silent readers. */
+    private static final long SILENT_KEYS = 1L << 61;
 
     final GatewayRows gateways;
 
@@ -56,6 +60,12 @@ public final class ConnectionTable implements Feature
         requests.add(() -> new ClientQueryRequest(this));
         requests.add(() -> new ClientDisconnectRequest(this));
         requests.add(() -> new ClientReportRequest(gateways));
+    }
+
+    /** Called before the first page of a listing. */
+    void prune(final long nowNs)
+    {
+        sessions.silent.prune(sessions.after(0), nowNs);
     }
 
     /**
@@ -84,10 +94,28 @@ public final class ConnectionTable implements Feature
                 return session.listKey;
             }
         }
+        for (final SilentReaders.Entry entry : sessions.silent.after(afterKey - SILENT_KEYS))
+        {
+            if (null == topic || entry.activity().hasTopic(topic.id()))
+            {
+                rows.addAll(rowsOf(entry));
+            }
+            if (isPageFull(rows, ++visits))
+            {
+                return SILENT_KEYS + entry.key();
+            }
+        }
+        return addGatewayRows(afterKey, topicName, visits, rows);
+    }
+
+    private long addGatewayRows(
+        final long afterKey, final String topicName, final int earlierVisits, final List<ClientRow> rows)
+    {
+        int visits = earlierVisits;
         for (final GatewayRows.Entry entry : gateways.after(afterKey))
         {
             final List<ClientRow> connection = gateways.connection(entry);
-            if (null == topic || connection.stream().anyMatch((row) -> uses(row, topicName)))
+            if (topicName.isEmpty() || connection.stream().anyMatch((row) -> uses(row, topicName)))
             {
                 rows.addAll(connection);
             }
@@ -103,6 +131,7 @@ public final class ConnectionTable implements Feature
     boolean disconnect(final ClientName client)
     {
         boolean isFound = gateways.disconnect(client);
+        isFound |= sessions.silent.remove(client);
         for (final Session session : sessions.after(0))
         {
             if (client.equals(session.info.client()) && !isReplica(session))
@@ -137,18 +166,11 @@ public final class ConnectionTable implements Feature
         final Activity activity = session.activity;
         final boolean isWriter = session instanceof ClientSession;
         final List<String> names = new ArrayList<>();
-        final BitSet topicIds = activity.topicIds();
-        int count = 0;
-        for (int id = topicIds.nextSetBit(0); id >= 0 && count < MAX_NAMES; id = topicIds.nextSetBit(id + 1))
+        topicsOf(activity).forEach((topic) ->
         {
-            final Topic topic = topics.byId(id);
-            if (null != topic)
-            {
-                count++;
-                names.add((isWriter ? ClientRow.WRITES : ClientRow.READS).concat(topic.name()));
-                addService(session, topic, names);
-            }
-        }
+            names.add((isWriter ? ClientRow.WRITES : ClientRow.READS).concat(topic.name()));
+            addService(session, topic, names);
+        });
         if (session instanceof final ClientSession member)
         {
             addGroups(member, names);
@@ -156,7 +178,22 @@ public final class ConnectionTable implements Feature
 
         return ClientRow.of(0, session.info.client(), session.info.link(), isWriter ?
             new ClientTraffic(activity.messages, activity.perSecond(), 0, 0, 0, 0) :
-            new ClientTraffic(0, 0, activity.messages, activity.perSecond(), activity.lag, activity.lagBytes), names);
+            new ClientTraffic(0, 0, activity.handled(), activity.perSecond(), activity.lag, activity.lagBytes), names);
+    }
+
+    private List<ClientRow> rowsOf(final SilentReaders.Entry reader)
+    {
+        final Activity activity = reader.activity();
+        final ClientRow.Link link = reader.info().link();
+        return ClientRow.of(0, reader.info().client(),
+            new ClientRow.Link(link.address(), link.version(), ClientRow.SILENT, link.connectedMs()),
+            new ClientTraffic(0, 0, activity.handled(), 0, activity.lag, activity.lagBytes),
+            topicsOf(activity).map((topic) -> ClientRow.READS.concat(topic.name())).toList());
+    }
+
+    private Stream<Topic> topicsOf(final Activity activity)
+    {
+        return activity.topicIds().stream().mapToObj(topics::byId).filter(Objects::nonNull).limit(MAX_NAMES);
     }
 
     /** The active instance of a service is the one that has stored its last step. */

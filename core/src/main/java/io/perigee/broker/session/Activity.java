@@ -23,6 +23,9 @@ public final class Activity
     public volatile long lag;
     public volatile long lagBytes;
 
+    /** The sent messages that the client of a delivery session has not handled, as it has last reported. */
+    public volatile long unhandled;
+
     long sampledNs;
 
     private long sampledMessages;
@@ -55,6 +58,12 @@ public final class Activity
         return BitSet.valueOf(topics);
     }
 
+    /** The messages that were written, or that the reader has handled. */
+    public long handled()
+    {
+        return Math.max(0, messages - unhandled);
+    }
+
     public long perSecond()
     {
         return perSecond;
@@ -62,8 +71,9 @@ public final class Activity
 
     void sample(final long nowNs)
     {
-        final long count = messages;
-        perSecond = Math.round((count - sampledMessages) * (double)SAMPLE_INTERVAL_NS / (nowNs - sampledNs));
+        final long count = handled();
+        perSecond = Math.round(
+            Math.max(0, count - sampledMessages) * (double)SAMPLE_INTERVAL_NS / (nowNs - sampledNs));
         sampledMessages = count;
         sampledNs = nowNs;
     }

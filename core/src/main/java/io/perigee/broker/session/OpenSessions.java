@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The open sessions of clients on all lanes, in the order of their connects. Thread-safe. */
 public final class OpenSessions
 {
+    public final SilentReaders silent = new SilentReaders();
+
     private final NavigableMap<Long, Session> byKey = new ConcurrentSkipListMap<>();
     private final AtomicLong lastKey = new AtomicLong();
 

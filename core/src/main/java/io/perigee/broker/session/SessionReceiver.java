@@ -190,7 +190,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
             if (session.isConnected)
             {
                 count(session, -1);
-                unlist(session);
+                unlist(session, status);
             }
             session.isClosing = true;
             onEnd(session, status);
@@ -236,8 +236,8 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
             else if (session.isOpen() && sampleCount < SAMPLES_PER_CHECK &&
                 nowNs - session.activity.sampledNs >= Activity.SAMPLE_INTERVAL_NS)
             {
-                session.activity.sample(nowNs);
                 sampleCount += session.sampleLag(nowNs, nowNs - session.lastReceivedNs);
+                session.activity.sample(nowNs);
             }
         }
     }
@@ -296,11 +296,15 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
         }
     }
 
-    private void unlist(final S session)
+    private void unlist(final S session, final ErrorCode status)
     {
         if (null != listed)
         {
             listed.remove(session);
+            if (Lane.DELIVERY == lane && ErrorCode.SESSION_EXPIRED == status && !session.activity.topicIds().isEmpty())
+            {
+                listed.silent.add(session, nowNs);
+            }
         }
     }
 

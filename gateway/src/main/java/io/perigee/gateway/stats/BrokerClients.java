@@ -57,7 +57,7 @@ final class BrokerClients
         if (isRead(code) || RequestCode.UPDATE_CONSUMER_OFFSET == code)
         {
             final QueueProgress.Key key = QueueProgress.Key.of(request);
-            final QueueProgress progress = meter.queues.computeIfAbsent(key, (absent) -> newProgress(code));
+            final QueueProgress progress = meter.queues.computeIfAbsent(key, (absent) -> newProgress());
             if (null != progress && isRead(code))
             {
                 progress.onStart(request, loop.nowNs());
@@ -118,15 +118,15 @@ final class BrokerClients
             RequestCode.POP_MESSAGE == code;
     }
 
-    /** Null for a commit, and without room. */
-    private QueueProgress newProgress(final int code)
+    /** Null without room. A consumer with a full cache only commits, also on a new connection. */
+    private QueueProgress newProgress()
     {
-        if (!isRead(code) || entryCount >= MAX_ENTRIES)
+        if (entryCount >= MAX_ENTRIES)
         {
             return null;
         }
         entryCount++;
-        return new QueueProgress();
+        return new QueueProgress(loop.nowNs() - IDLE_NS);
     }
 
     private void readMembers()

@@ -32,7 +32,7 @@ public final class ClientReporter
 
     /** The rows that the broker may have, by their keys. */
     private final Map<Long, ClientRow> reported = new HashMap<>();
-    /** The keys of rows for which the broker may have had no room. Only a frame of them is repeated each second. */
+    /** The keys of rows for which the broker may have had no room. Each report repeats one frame of them. */
     private final Set<Long> unlisted = new LinkedHashSet<>();
     private final Loop loop;
     private final String brokerName;

@@ -41,6 +41,13 @@ final class QueueProgress
         }
     }
 
+    /** @param idleNs a time before the pulls of a member that is reading the queue. */
+    QueueProgress(final long idleNs)
+    {
+        activeNs = idleNs;
+        endNs = idleNs;
+    }
+
     void onStart(final Request request, final long nowNs)
     {
         final Command command = request.command();
@@ -75,6 +82,7 @@ final class QueueProgress
     void onCommit(final long committedOffset)
     {
         handledOffset = Math.max(handledOffset, committedOffset);
+        offset = Math.max(offset, committedOffset);
     }
 
     void onEnd(final long maxOffset)

@@ -56,7 +56,7 @@ final class ConsoleCommand implements Callable<Integer>
         try (ConsoleServer console =
             options.listen(bindHost, port, "--port", hostNames, credentials, terminal.err()::println))
         {
-            console.connect(ClientOptions.context(client.nameServers(), credentials));
+            console.connect(ClientOptions.named(ClientOptions.context(client.nameServers(), credentials), "console"));
             final JsonText json = new JsonText().beginObject().field("console", console.link());
             if (null != credentials)
             {

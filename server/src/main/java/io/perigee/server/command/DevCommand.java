@@ -147,7 +147,7 @@ final class DevCommand implements Callable<Integer>
             return null;
         }
 
-        console.connect(ClientOptions.context(server.nameServer()));
+        console.connect(ClientOptions.named(ClientOptions.context(server.nameServer()), "console"));
         terminal.out().println("Console:  " + console.describe());
         terminal.out().flush();
 

@@ -15,7 +15,7 @@ public final class Table
     private static final String GAP = "  ";
     private static final String NONE = "-";
     private static final Pattern UNPRINTABLE =
-        Pattern.compile("[\\p{Cc}\\u061c\\u200e\\u200f\\u2028-\\u202e\\u2066-\\u2069&&[^\\t]]");
+        Pattern.compile("[\\p{Cc}\\u061c\\u200e\\u200f\\u2028-\\u202e\\u2066-\\u2069]");
 
     private final List<Object[]> rows = new ArrayList<>();
     private final String[] heads;

@@ -74,11 +74,12 @@ class ClientsCommandSystemTest
             new Subscription().topic("orders"));
         Commands.runWithInput("a\nb\nc\n", "pub", "orders", "-n", server.nameServer()).expect(0);
 
-        final List<String> rows = await(() -> run("clients").lines(), (lines) -> lines.get(1).endsWith(" 3"));
-        assertEquals("ID NAME HOST PROCESS USER VERSION TRANSPORT WRITES READS WRITTEN/S READ/S LAG",
+        final List<String> rows =
+            await(() -> run("clients").lines(), (lines) -> lines.get(1).matches("\\w+ +slow +3 .*"));
+        assertEquals("ID NAME LAG READ/S WRITTEN/S READS WRITES HOST PROCESS USER TRANSPORT VERSION",
             rows.get(0).strip().replaceAll(" +", " "));
-        assertTrue(rows.get(1).matches("[0-9a-f]{10} +slow +\\S+ +" + ProcessHandle.current().pid() +
-            " +- +perigee-java\\S* +udp +- +orders +0 +\\d +3"), rows.toString());
+        assertTrue(rows.get(1).matches("[0-9a-f]{10} +slow +3 +\\d +0 +orders +- +\\S+ +" +
+            ProcessHandle.current().pid() + " +- +udp +perigee-java\\S*"), rows.toString());
         final String json = run("clients", "list", "--topic", "quotes", "-o", "json").expect(0).out();
         assertTrue(json.contains("\"name\":\"idle\"") && json.contains("[\"ipc\"]") && !json.contains("slow"), json);
 
@@ -100,7 +101,7 @@ class ClientsCommandSystemTest
         opened.add(older);
 
         final String row = run("clients", "--topic", "orders").expect(0).lines().get(1);
-        assertTrue(row.matches("\\w+ +old +localhost +- +- .* orders .*"), row);
+        assertTrue(row.matches("\\w+ +old .* orders +- +localhost +- +- .*"), row);
         run("clients", "disconnect", "old").expect(0);
         await(old::lastSessionEnd, ErrorCode.SESSION_UNKNOWN::equals);
         await(old::isConnected, Boolean::booleanValue);

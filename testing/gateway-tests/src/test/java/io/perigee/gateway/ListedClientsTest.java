@@ -75,6 +75,7 @@ class ListedClientsTest
         {
             push.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
             push.setPersistConsumerOffsetInterval(200);
+            push.setPullThresholdForQueue(1);
             push.subscribe(source.topic, "*");
             push.registerMessageListener((MessageListenerConcurrently)(messages, context) ->
             {
@@ -86,6 +87,8 @@ class ListedClientsTest
 
             final ClientInfo slow = await(source.topic, (client) -> 3 == client.traffic().lag());
             assertEquals(push.buildMQClientId(), slow.name());
+            assertTrue(fixture.admin((admin) -> admin.disconnectClient(slow)).booleanValue());
+            await(source.topic, (client) -> client.connectedMs() > slow.connectedMs() && 3 == client.traffic().lag());
             release.countDown();
             await(source.topic, (client) -> slow.id().equals(client.id()) && 0 == client.traffic().lag());
         }

@@ -130,6 +130,28 @@ class ClientListTest
         assertTrue(find("slow-in-log-order").traffic().lagBytes() > 25 * 100);
     }
 
+    @PerigeeSimulation(topics = "orders:1", replicas = 1)
+    void shouldShowTheRateAtWhichASlowReaderHandlesItsMessages()
+    {
+        final Subscriber slow = subscribe("slow", new Subscription().topic("orders"), () -> 0);
+        final ClientCounters counters = clients.get(1).counters();
+        send(500);
+        for (int i = 0; i < 100; i++)
+        {
+            cluster.await(TIMEOUT, () -> 1 == slow.poll(IGNORE, 1));
+            cluster.advance(Duration.ofMillis(50));
+        }
+        assertEquals(20, find("slow").traffic().readPerSecond(), 5);
+        assertEquals(100, find("slow").traffic().read(), 50);
+
+        operator.admin().disconnectClient(find("slow"));
+        for (int i = 0; i < 100; i++)
+        {
+            cluster.advance(Duration.ofMillis(50));
+            assertEquals(400, counters.lag());
+        }
+    }
+
     @PerigeeSimulation(topics = "orders:1")
     void shouldCountTheLagBehindAnInputThatAlwaysFails()
     {
@@ -184,6 +206,29 @@ class ClientListTest
         cluster.advance(Duration.ofMillis(2500));
 
         assertEquals(30, find("hung").traffic().lag());
+    }
+
+    @PerigeeSimulation(topics = "orders:1", replicas = 1)
+    void shouldListAReaderWhoseSessionHasExpiredUntilItReturnsOrIsForgotten()
+    {
+        final Subscriber returning = connect("returning").addSubscriber(new Subscription().topic("orders"));
+        returning.awaitConnected(TIMEOUT);
+        connect("stuck").addSubscriber(new Subscription().topic("orders")).awaitConnected(TIMEOUT);
+        cluster.advance(Duration.ofMillis(200));
+        send(30);
+        cluster.advance(TIMEOUT);
+
+        assertEquals(List.of("returning", "stuck"), names(list("orders")));
+        assertEquals(List.of("silent"), find("stuck").transports());
+        assertEquals(30, find("stuck").traffic().lag());
+
+        cluster.poll(clients.get(1), () -> returning.poll(IGNORE, 100));
+        cluster.advance(SAMPLES);
+        assertFalse(find("returning").transports().contains("silent"));
+        assertEquals(0, find("returning").traffic().lag());
+
+        cluster.advance(Duration.ofMinutes(10));
+        assertEquals(List.of("returning"), names(list("orders")));
     }
 
     @PerigeeSimulation(topics = "orders:1", replicas = 1)

@@ -82,14 +82,17 @@ public final class DeliverySession extends Session
     {
         long lag = PullLag.isCurrent(stoppedReportNs, nowNs, silenceNs) ? stoppedLag : 0;
         long lagBytes = 0;
+        long unhandled = 0;
         for (final PullSession pull : pulls.values())
         {
             final long ofPull = pull.isOver() ? 0 : pull.lag.sample(pull, nowNs, silenceNs);
             lag += pull.source().isInLogOrder() ? 0 : ofPull;
             lagBytes += pull.source().isInLogOrder() ? ofPull : 0;
+            unhandled += pull.isOver() ? 0 : pull.lag.unhandledMessages(pull);
         }
         activity.lag = lag;
         activity.lagBytes = lagBytes;
+        activity.unhandled = unhandled;
 
         return pulls.size();
     }

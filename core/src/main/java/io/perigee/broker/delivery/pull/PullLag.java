@@ -46,6 +46,12 @@ public final class PullLag
         return unhandled > 0;
     }
 
+    /** The part of the sent messages that the client has not handled. A direct reader reports only handled ones. */
+    long unhandledMessages(final PullSession pull)
+    {
+        return pull.source().sendsEachMessage() && PullSession.State.DIRECT != pull.state() ? unhandled : 0;
+    }
+
     /** Whether a report of that time still holds. */
     static boolean isCurrent(final long reportNs, final long nowNs, final long silenceNs)
     {

@@ -37,6 +37,12 @@ public interface PullSource
         return false;
     }
 
+    /** Whether it sends each message of one queue, so that offsets count the sent messages. */
+    default boolean sendsEachMessage()
+    {
+        return false;
+    }
+
     /** Why the client may not read; OK if it may. */
     ErrorCode readStatus();
 

@@ -1,5 +1,7 @@
 package io.perigee.broker.delivery.queue;
 
+import io.perigee.broker.watch.Selection;
+
 /**
  * The messages of a queue. The pull starts with the catch-up reader, continues with the tail reader, and is handed to a
  * client that reads the tail window itself. It returns to the catch-up reader when it falls behind.
@@ -15,6 +17,12 @@ public final class QueueSource extends CursorSource
     public AddedValues addedValues()
     {
         return AddedValues.ON_REQUEST;
+    }
+
+    @Override
+    public boolean sendsEachMessage()
+    {
+        return Selection.ALL == cursor.selection;
     }
 
     @Override

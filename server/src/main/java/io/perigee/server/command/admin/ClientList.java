@@ -116,15 +116,15 @@ public final class ClientList
 
     private String table()
     {
-        final Table table = new Table("ID", "NAME", "HOST", "PROCESS", "USER", "VERSION", "TRANSPORT", "WRITES",
-            "READS", "WRITTEN/S", "READ/S", "LAG",
+        final Table table = new Table("ID", "NAME", "LAG", "READ/S", "WRITTEN/S", "READS", "WRITES",
+            "HOST", "PROCESS", "USER", "TRANSPORT", "VERSION",
             clients.stream().anyMatch(ClientList::isActive) ? "ACTIVE FOR" : "=");
         for (final ClientInfo client : clients)
         {
             final ClientTraffic traffic = client.traffic();
-            table.row(client.id(), client.name(), client.host(), processId(client), orNull(client.user()),
-                orNull(client.version()), shown(client.transports()), shown(client.writes()), shown(client.reads()),
-                traffic.writtenPerSecond(), traffic.readPerSecond(), lagText(traffic), shown(client.activeServices()));
+            table.row(client.id(), client.name(), lagText(traffic), traffic.readPerSecond(), traffic.writtenPerSecond(),
+                shown(client.reads()), shown(client.writes()), client.host(), processId(client), orNull(client.user()),
+                shown(client.transports()), orNull(client.version()), shown(client.activeServices()));
         }
         return table.toString().stripTrailing();
     }

@@ -8,7 +8,8 @@ import * as format from './format.js';
 
 const SHOWN_NAMES = 3;
 
-const text = (value) => value ? format.printable(value).replaceAll('\n', '\\u000a') : format.text(null);
+const text = (value) =>
+  value ? format.printable(value).replaceAll('\n', '\\u000a').replaceAll('\t', '\\u0009') : format.text(null);
 const joined = (items) => items.length === 0 ? format.text(null) : items.map((item, i) => [i > 0 && ', ', item]);
 const links = (view) => (names) => joined(names.map((name) => link(href(view, {name}), text(name))));
 const firstTopics = (names) =>
@@ -20,11 +21,12 @@ const activeBadges = (services) => services.map((name) => [' ', badge('good', 'a
 export const clientLink = (name, id) => h('a.clipped', {href: href('client', {id})}, text(name));
 
 const COLUMNS = [
-  column('Client', 'name', (name, {id, activeServices}) => [clientLink(name, id), activeBadges(activeServices)]),
-  wide(column('Host', 'host', text)), wide(column('User', 'user', text)),
-  wide(column('Transport', 'transports', joined)), wide(column('Writes', 'writes', firstTopics)),
-  column('Reads', 'reads', firstTopics), wide(numbers('Written/s', 'writtenPerSecond')),
-  wide(numbers('Read/s', 'readPerSecond')), numbers('Lag', 'backlog', (_, row) => lagText(row)),
+  column('Client', 'name', (name, {id, activeServices, transports}) =>
+    [clientLink(name, id), activeBadges(activeServices), transports.includes('silent') && badge('bad', 'silent')]),
+  numbers('Lag', 'backlog', (_, row) => lagText(row)), wide(numbers('Read/s', 'readPerSecond')),
+  wide(numbers('Written/s', 'writtenPerSecond')), column('Reads', 'reads', firstTopics),
+  wide(column('Writes', 'writes', firstTopics)), wide(column('Host', 'host', text)), wide(column('User', 'user', text)),
+  wide(column('Transport', 'transports', joined)),
 ];
 
 export async function clients({search = '', sort = '-backlog', skip, topic}) {

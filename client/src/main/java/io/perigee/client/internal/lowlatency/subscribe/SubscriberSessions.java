@@ -252,8 +252,7 @@ final class SubscriberSessions extends SessionPair
     {
         for (final QueueSubscription queue : topics.queues())
         {
-            if (queue.isStopped() ||
-                counters.isWatched() && 0 != queue.pull().id() && (isBehind || queue.pull().keptBytes() > 0))
+            if (queue.isStopped() || counters.isWatched() && 0 != queue.pull().id() && (isBehind || queue.lag() > 0))
             {
                 endQueries.add(queue, connection.calls().requests()
                     .offsetQuery(queue.topic().topicId(), queue.queueId(), 0, RequestProxy.OFFSET_MAX));

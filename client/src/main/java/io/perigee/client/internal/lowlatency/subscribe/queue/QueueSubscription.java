@@ -197,7 +197,6 @@ public final class QueueSubscription extends PullCursor
         pull.end();
         isLocating = false;
         groupOffset = UNKNOWN;
-        queriedEnd = 0;
         isPaused = false;
         wasPulled = false;
         if (null != watch)
