@@ -60,7 +60,8 @@ class RelayFormatsTest
             final BookmarkMessage written = new BookmarkMessage();
             written.moveTo(new Bookmark(1 + random.nextInt(9), random.nextInt(9), random.nextInt(99), 3));
             written.valuesPosition = random.nextLong();
-            random.longs(1 + random.nextInt(20)).forEach(written::addTargetLogId);
+            random.longs(1 + random.nextInt(20)).forEach(
+                (id) -> written.addTargetLogIds(new TargetState(id, List.of(), 1, 0, 0, 0, null)));
             final OutgoingMessage message = written.encode();
             final byte[] body = bodyOf(message);
             final BookmarkMessage read = BookmarkMessage.decode(record(message.userFlag(), new byte[0], body));
