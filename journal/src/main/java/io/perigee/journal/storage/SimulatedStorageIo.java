@@ -124,6 +124,24 @@ public class SimulatedStorageIo implements StorageIo
         return copy;
     }
 
+    /** A new disk with only the files of one directory, such as a backup, in another place. */
+    public SimulatedStorageIo copyDirectory(final Path from, final Path to)
+    {
+        final SimulatedStorageIo disk = new SimulatedStorageIo();
+        for (final Path file : files().stream().filter((each) -> each.startsWith(from)).toList())
+        {
+            final Path target = to.resolve(from.relativize(file));
+            disk.createDirectories(target.getParent(), true);
+            try (StorageFile copy = disk.create(target))
+            {
+                copy.write(0, ByteBuffer.wrap(content(file)));
+                copy.force(0, copy.lengthBytes());
+            }
+            disk.forceDirectory(target.getParent());
+        }
+        return disk;
+    }
+
     /** All files, sorted. */
     public List<Path> files()
     {

@@ -2,7 +2,6 @@ package io.perigee.client;
 
 import com.sun.management.ThreadMXBean;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.everything.fault.Restore;
 import io.perigee.broker.request.Server;
 import io.perigee.client.internal.lowlatency.relay.OriginMark;
 import io.perigee.client.internal.lowlatency.relay.Relay;
@@ -24,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -553,8 +553,9 @@ class RelayTest extends ClientFixture
     private static void continueFromBackup(final Server server)
     {
         final SimulatedStorageIo disk = server.disk.copy();
-        new JournalBackup(disk, SimulatedServer.DIRECTORY, Restore.BACKUP, InspectionListener.NONE).run();
-        server.restartFrom(Restore.diskWithBackup(disk));
+        final Path backup = Path.of("/sim/backup");
+        new JournalBackup(disk, SimulatedServer.DIRECTORY, backup, InspectionListener.NONE).run();
+        server.restartFrom(disk.copyDirectory(backup, SimulatedServer.DIRECTORY));
     }
 
     private void assertWaits(final Relay relay, final ErrorCode code, final String text)

@@ -7,17 +7,15 @@ import io.perigee.journal.inspect.BackupReport;
 import io.perigee.journal.inspect.InspectionListener;
 import io.perigee.journal.inspect.JournalBackup;
 import io.perigee.journal.storage.SimulatedStorageIo;
-import io.perigee.journal.storage.StorageFile;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.server.SimulatedServer;
 
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /** A backup of a running broker later replaces its directory. */
-public final class Restore extends Fault
+final class Restore extends Fault
 {
-    public static final Path BACKUP = Path.of("/sim/backup");
+    private static final Path BACKUP = Path.of("/sim/backup");
 
     private boolean isPending;
     private boolean hasRestored;
@@ -58,7 +56,7 @@ public final class Restore extends Fault
             isPending = false;
             hasRestored = true;
             replica.die(false, drawDurationNs());
-            replica.storage = diskWithBackup(source);
+            replica.storage = source.copyDirectory(BACKUP, SimulatedServer.DIRECTORY);
             cluster.observer(replica).mayLoseFrom(forcedPosition);
         };
         scene.later(random.nextBoolean() ? restore : () -> scene.later(restore));
@@ -75,23 +73,5 @@ public final class Restore extends Fault
             slave.storage = new SimulatedStorageIo();
             slave.refusal = null;
         }
-    }
-
-    /** A new disk whose data directory is the {@link #BACKUP} of another. */
-    public static SimulatedStorageIo diskWithBackup(final SimulatedStorageIo source)
-    {
-        final SimulatedStorageIo disk = new SimulatedStorageIo();
-        for (final Path file : source.files().stream().filter((each) -> each.startsWith(BACKUP)).toList())
-        {
-            final Path target = SimulatedServer.DIRECTORY.resolve(BACKUP.relativize(file));
-            disk.createDirectories(target.getParent(), true);
-            try (StorageFile copy = disk.create(target))
-            {
-                copy.write(0, ByteBuffer.wrap(source.content(file)));
-                copy.force(0, copy.lengthBytes());
-            }
-            disk.forceDirectory(target.getParent());
-        }
-        return disk;
     }
 }
