@@ -82,7 +82,7 @@ final class Features
         transactions = new TransactionCoordinator(ctx, log, writer, tables.transactions, tables.topics, topics, loader);
         final DelayCoordinator delays = new DelayCoordinator(ctx, writer, tables.topics, tables.delayed, loader);
         Stream.of(delays, timers, transactions).forEach(writer.waiting()::add);
-        connections = new ConnectionTable(tables.groups);
+        connections = new ConnectionTable(tables.groups, ctx.epochClock());
         all = List.of(groups, topics, retries, delays, searches, timers, transactions, connections);
     }
 

@@ -53,10 +53,6 @@ final class ClientQueryRequest extends Request
 
         hasPage = true;
         session.hasClientPage = true;
-        if (0 == afterKey)
-        {
-            table.prune(nowNs);
-        }
         nextKey = table.addPage(afterKey, topic, rows);
         return true;
     }

@@ -15,6 +15,7 @@ import io.perigee.protocol.ClientRow;
 import io.perigee.protocol.ClientTraffic;
 import io.perigee.protocol.ServiceNames;
 import org.agrona.collections.IntHashSet;
+import org.agrona.concurrent.EpochClock;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -41,9 +42,11 @@ public final class ConnectionTable implements Feature
     private final OpenSessions sessions = new OpenSessions();
     private final TopicTable topics;
     private final GroupTable groups;
+    private final EpochClock clock;
 
-    public ConnectionTable(final GroupTable groups)
+    public ConnectionTable(final GroupTable groups, final EpochClock clock)
     {
+        this.clock = clock;
         this.groups = groups;
         topics = groups.topics();
         gateways = new GatewayRows(sessions::contains);
@@ -62,12 +65,6 @@ public final class ConnectionTable implements Feature
         requests.add(() -> new ClientReportRequest(gateways));
     }
 
-    /** Called before the first page of a listing. */
-    void prune(final long nowNs)
-    {
-        sessions.silent.prune(sessions.after(0), nowNs);
-    }
-
     /**
      * Add the rows of one page to a list.
      *
@@ -82,6 +79,10 @@ public final class ConnectionTable implements Feature
             return 0;
         }
 
+        if (0 == afterKey)
+        {
+            sessions.silent.prune(sessions.after(0), clock.time());
+        }
         int visits = 0;
         for (final Session session : sessions.after(afterKey))
         {
@@ -94,6 +95,13 @@ public final class ConnectionTable implements Feature
                 return session.listKey;
             }
         }
+        return addSilentRows(afterKey, topic, visits, rows);
+    }
+
+    private long addSilentRows(
+        final long afterKey, final Topic topic, final int earlierVisits, final List<ClientRow> rows)
+    {
+        int visits = earlierVisits;
         for (final SilentReaders.Entry entry : sessions.silent.after(afterKey - SILENT_KEYS))
         {
             if (null == topic || entry.activity().hasTopic(topic.id()))
@@ -105,7 +113,7 @@ public final class ConnectionTable implements Feature
                 return SILENT_KEYS + entry.key();
             }
         }
-        return addGatewayRows(afterKey, topicName, visits, rows);
+        return addGatewayRows(afterKey, null == topic ? "" : topic.name(), visits, rows);
     }
 
     private long addGatewayRows(

@@ -303,7 +303,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
             listed.remove(session);
             if (Lane.DELIVERY == lane && ErrorCode.SESSION_EXPIRED == status && !session.activity.topicIds().isEmpty())
             {
-                listed.silent.add(session, nowNs);
+                listed.silent.add(session, ctx.epochClock().time());
             }
         }
     }

@@ -20,7 +20,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 public final class SilentReaders
 {
     private static final int MAX_COUNT = 256;
-    private static final long LIFE_NS = MINUTES.toNanos(10);
+    private static final long LIFE_MS = MINUTES.toMillis(10);
 
     private final NavigableMap<Long, Entry> byKey = new ConcurrentSkipListMap<>();
     private long lastKey;
@@ -32,9 +32,9 @@ public final class SilentReaders
      * @param listKey   of the session.
      * @param info      of the client.
      * @param activity  as of the last sample.
-     * @param endNs     when the session has expired.
+     * @param endMs     when the session has expired, since the epoch.
      */
-    public record Entry(long key, long listKey, ConnectInfo info, Activity activity, long endNs)
+    public record Entry(long key, long listKey, ConnectInfo info, Activity activity, long endMs)
     {
         private boolean isReplacedBy(final Session session)
         {
@@ -54,17 +54,17 @@ public final class SilentReaders
         return byKey.values().removeIf((entry) -> client.equals(entry.info.client()));
     }
 
-    void add(final Session session, final long nowNs)
+    void add(final Session session, final long nowMs)
     {
         lastKey++;
-        byKey.put(lastKey, new Entry(lastKey, session.listKey, session.info, session.activity, nowNs));
+        byKey.put(lastKey, new Entry(lastKey, session.listKey, session.info, session.activity, nowMs));
         byKey.headMap(lastKey - MAX_COUNT, true).clear();
     }
 
     /** Remove the entries whose time is over, and those that the client has replaced with a newer session. */
-    public void prune(final Collection<Session> open, final long nowNs)
+    public void prune(final Collection<Session> open, final long nowMs)
     {
-        byKey.values().removeIf((entry) -> nowNs - entry.endNs > LIFE_NS);
+        byKey.values().removeIf((entry) -> nowMs - entry.endMs > LIFE_MS);
         final Map<ClientName, List<Entry>> byClient =
             byKey.values().stream().collect(Collectors.groupingBy((entry) -> entry.info.client()));
         if (!byClient.isEmpty())

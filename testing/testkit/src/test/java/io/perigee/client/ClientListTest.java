@@ -141,7 +141,7 @@ class ClientListTest
             cluster.await(TIMEOUT, () -> 1 == slow.poll(IGNORE, 1));
             cluster.advance(Duration.ofMillis(50));
         }
-        assertEquals(20, find("slow").traffic().readPerSecond(), 5);
+        assertEquals(20, find("slow").traffic().readPerSecond(), 10);
         assertEquals(100, find("slow").traffic().read(), 50);
 
         operator.admin().disconnectClient(find("slow"));

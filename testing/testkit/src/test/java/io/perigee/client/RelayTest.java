@@ -231,10 +231,11 @@ class RelayTest extends ClientFixture
         broker.store("prices", value("a", "1"), value("b", "2"), value("a", "3"));
         final Relay relay = start("prices");
         target.admin().deleteTopic("prices");
+        broker.store("prices", value("c", "4"));
 
         assertWaits(relay, ErrorCode.RELAY_RESET_NEEDED, "was deleted");
         follow(relay, "prices");
-        assertEquals(List.of("2", "3"), bodies(target, "prices"));
+        assertEquals(List.of("2", "3", "4"), bodies(target, "prices"));
     }
 
     @Test
