@@ -475,10 +475,10 @@ public final class Broker implements AutoCloseable
         final Delivery delivery = new Delivery(
             ctx, deliveryAcceptor, tables.groups, commitLog, consumeQueues, dispatcher, damaged, shipper);
         final DeferredReporter<String> slowClients = new DeferredReporter<>(ctx.counters().slowClients());
+        final SessionPublisher sessions = new SessionPublisher(
+            ctx, logId(), commitLog.identity().ancestorIds(), new WindowGrant(ctx, tables.producers));
         final Duty ack = new AckStage(ctx, stages[1], ring, role.ackPolicy(),
-            new SessionPublisher(
-            ctx, logId(), commitLog.identity().ancestorIds(), new WindowGrant(ctx, tables.producers)),
-            replyPool, slowClients);
+            sessions, replyPool, slowClients);
         final ThreadAllocations allocations = new ThreadAllocations(ctx.counters());
         final Housekeeping housekeeping = new Housekeeping(
             ctx, commitLog, consumeQueues, ring, allocations, slowClients, damaged);

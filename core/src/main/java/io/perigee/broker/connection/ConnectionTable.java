@@ -81,7 +81,8 @@ public final class ConnectionTable implements Feature
 
         if (0 == afterKey)
         {
-            sessions.silent.prune(sessions.after(0), clock.time());
+            sessions.silent.prune(
+                sessions.after(0).stream().filter((session) -> !(session instanceof ClientSession)), clock.time());
         }
         int visits = 0;
         for (final Session session : sessions.after(afterKey))

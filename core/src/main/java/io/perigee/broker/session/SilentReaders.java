@@ -1,6 +1,5 @@
 package io.perigee.broker.session;
 
-import io.perigee.broker.request.ClientSession;
 import io.perigee.protocol.ClientName;
 
 import java.util.Collection;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 
@@ -38,8 +38,7 @@ public final class SilentReaders
     {
         private boolean isReplacedBy(final Session session)
         {
-            return session.listKey > listKey && !(session instanceof ClientSession) &&
-                session.activity.topicIds().intersects(activity.topicIds());
+            return session.listKey > listKey && session.activity.topicIds().intersects(activity.topicIds());
         }
     }
 
@@ -61,8 +60,8 @@ public final class SilentReaders
         byKey.headMap(lastKey - MAX_COUNT, true).clear();
     }
 
-    /** Remove the entries whose time is over, and those that the client has replaced with a newer session. */
-    public void prune(final Collection<Session> open, final long nowMs)
+    /** Remove the entries whose time is over, and those that one of the open sessions of readers has replaced. */
+    public void prune(final Stream<Session> open, final long nowMs)
     {
         byKey.values().removeIf((entry) -> nowMs - entry.endMs > LIFE_MS);
         final Map<ClientName, List<Entry>> byClient =

@@ -68,8 +68,7 @@ record PopReceipt(String group, QueueName queue, long offset, long popTimeMs)
             {
                 throw Refusal.invalid("it acknowledges more than " + MAX_IN_BATCH + " messages");
             }
-            bits.stream().forEach(
-                (bit) -> receipts.add(
+            bits.stream().forEach((bit) -> receipts.add(
                 new PopReceipt(group, queue, entry.longValue("so") + bit, entry.longValue("pt"))));
         }
         if (receipts.isEmpty())

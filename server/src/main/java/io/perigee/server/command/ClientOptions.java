@@ -157,7 +157,7 @@ final class ClientOptions
     /** Call it after {@link #loadSettings()}. */
     ClientContext context()
     {
-        return named(context(nameServers(), credentials), "perigee");
+        return context(nameServers(), credentials);
     }
 
     /** The file of the option, or else of the loaded setting; null if there is none. */
@@ -192,7 +192,7 @@ final class ClientOptions
         return NAMESERVER_TIMEOUT.isConfigured() ? context : context.set(NAMESERVER_TIMEOUT, NAMESERVER_TIMEOUT_NS);
     }
 
-    /** Name a tool in the list of clients, unless the settings do. Members of a group need names that differ. */
+    /** Name a tool in the list of clients, unless the settings do. */
     static ClientContext named(final ClientContext context, final String tool)
     {
         return null != context.clientId() ? context : context.clientId(tool + "-" + ProcessHandle.current().pid());
