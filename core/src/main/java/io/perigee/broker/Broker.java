@@ -477,8 +477,7 @@ public final class Broker implements AutoCloseable
         final DeferredReporter<String> slowClients = new DeferredReporter<>(ctx.counters().slowClients());
         final SessionPublisher sessions = new SessionPublisher(
             ctx, logId(), commitLog.identity().ancestorIds(), new WindowGrant(ctx, tables.producers));
-        final Duty ack = new AckStage(ctx, stages[1], ring, role.ackPolicy(),
-            sessions, replyPool, slowClients);
+        final Duty ack = new AckStage(ctx, stages[1], ring, role.ackPolicy(), sessions, replyPool, slowClients);
         final ThreadAllocations allocations = new ThreadAllocations(ctx.counters());
         final Housekeeping housekeeping = new Housekeeping(
             ctx, commitLog, consumeQueues, ring, allocations, slowClients, damaged);
