@@ -211,11 +211,11 @@ class StepTest
     }
 
     @ParameterizedTest
-    @CsvSource({"1, false", "400, false", "400, true", MANY + ", false", MANY + ", true"})
-    void shouldAnswerARepeatedStepAsTheFirstTime(final int count, final boolean isFromSnapshot)
+    @CsvSource({"1, 12, false", "400, 48, false", "400, 48, true", MANY + ", 12, false", MANY + ", 12, true"})
+    void shouldAnswerARepeatedStepAsTheFirstTime(final int count, final int stepCount, final boolean isFromSnapshot)
     {
-        // They have more messages than a producer has remembered sends.
-        final Answer[] answers = new Answer[12];
+        // The steps of 400 have more messages than the widest window of a producer has sends.
+        final Answer[] answers = new Answer[stepCount];
         for (int i = 0; i < answers.length; i++)
         {
             answers[i] = sendAsProducer(count, i * count, i * count);
