@@ -4,6 +4,7 @@ import io.perigee.perf.compare.Row;
 import io.perigee.perf.compare.Rows;
 import io.perigee.perf.process.PeerJars;
 import io.perigee.perf.scenario.LoadKey;
+import io.perigee.perf.scenario.Peer;
 import io.perigee.testkit.process.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 @Command(
     name = "compare",
     mixinStandardHelpOptions = true,
-    description = "Measure a table of loads beside Aeron, RocketMQ or a release.",
-    footer = {"", "All rows take about seven hours with the defaults."})
+    description = "Measure a table of loads beside other brokers or a release.",
+    footer = {"", "All rows take about seven hours with the defaults, and those of --peers five."})
 final class CompareCommand implements Callable<Integer>
 {
     @Option(names = "--rows", paramLabel = "NAME", split = ",",
@@ -31,6 +32,12 @@ final class CompareCommand implements Callable<Integer>
         "sync, classic-async, classic-sync, raft, raft-throughput, raft-large, raft-durable, raft-cold, raft-burst, " +
         "raft-merged, slave, loss, mirror (default: all of these); also gateway, gateway-sync")
     private List<String> names;
+
+    @Option(names = "--peers",
+        description = "measure the same loads beside Aeron, Kafka, RocketMQ and NATS instead; --rows then takes " +
+        "sync-latency, async-latency, durable, topics, fan-out and replay, each also with -udp; " +
+        "sync-latency-classic, durable-classic, fan-out-classic, raft and cold")
+    private boolean isPeers;
 
     @Option(names = "--baseline", paramLabel = "DIR",
         description = "distribution or built checkout of version 0.2 or later")
@@ -54,20 +61,24 @@ final class CompareCommand implements Callable<Integer>
         runs.checkJar("--rocketmq-lib", rocketMqLib, PeerJars.ROCKETMQ);
         runs.checkTime("--silence", silenceNs, TimeUnit.SECONDS.toMillis(1));
 
-        final List<Row> table = Rows.read("compare", (side) -> PairedRuns.withJars(
+        final List<Row> table = Rows.read(isPeers ? "peers" : "compare", (side) -> PairedRuns.withJars(
             side.get(LoadKey.SILENCE_NS) > 0 ? side.with(LoadKey.SILENCE_NS, silenceNs) : side, rocketMqLib));
-        final List<Row> chosen = null != names ? runs.named(table, names) :
+        final List<Row> chosen = null != names || isPeers ? runs.named(table, names) :
             table.stream().filter((row) -> row.subject().settings().isRocketMq() != rocketMqLib.isEmpty()).toList();
         if (chosen.stream().anyMatch((row) -> row.subject().settings().isRocketMq()))
         {
             runs.defaultWarmup(RigOptions.ROCKETMQ_WARMUP_NS);
         }
-        return runs.print(table, chosen, this::needs, "table.md", baseline);
+        return runs.print(table, chosen, this::needs, isPeers ? "peers.md" : "table.md", baseline);
     }
 
-    /** A row that the user has named is tried, and fails with the reason. */
+    /** A row for root that the user has named is tried, and fails with the reason. */
     private String needs(final Row row)
     {
+        if (null != row.reference() && Peer.NATS == row.reference().settings().get(LoadKey.PEER))
+        {
+            return PeerRig.hasSyncingNats() ? "" : PeerRig.NATS_SERVER + " 2.10 or later on the PATH for NATS";
+        }
         return null == names && row.subject().settings().isImpaired() && !Shell.isRoot() ? "root" : "";
     }
 }

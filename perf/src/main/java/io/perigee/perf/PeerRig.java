@@ -100,13 +100,19 @@ final class PeerRig
         }
     }
 
+    /** Whether there is a server of NATS that can sync each write. */
+    static boolean hasSyncingNats()
+    {
+        return Shell.has(NATS_SERVER) && !Shell.run(List.of(NATS_SERVER, "-v")).matches("(?s).*v2\\.\\d\\..*");
+    }
+
     private void checkNats()
     {
         if (!Shell.has(NATS_SERVER))
         {
             throw new RunException(NATS_SERVER + " is not on the PATH: install it, as with 'apt install nats-server'");
         }
-        if (isSync() && Shell.run(List.of(NATS_SERVER, "-v")).matches("(?s).*v2\\.\\d\\..*"))
+        if (isSync() && !hasSyncingNats())
         {
             throw new RunException(NATS_SERVER + " syncs each write only from version 2.10 on: install a newer one, " +
                 "or use --flush async");

@@ -41,8 +41,8 @@ final class RunCommand extends RigCommand
 
     @Parameters(paramLabel = "FILE|e2e|ack",
         description = "a workload file, or one of the shipped ones: orders, prices, reads, applications, compare, " +
-            "steps, watch. e2e and ack need no file: they measure latency until the subscriber has the message, or " +
-            "the publisher its acknowledgement")
+            "peers, steps, watch. e2e and ack need no file: they measure latency until the subscriber has the " +
+            "message, or the publisher its acknowledgement")
     private Path file;
 
     @Mixin

@@ -15,7 +15,8 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 
 /**
- * Measures rows. Rows with the same sides are a group, and each round of the {@link Runner} gives each of them a pair.
+ * Measures rows. Rows with the same subject are a group, and each round of the {@link Runner} gives each of them a
+ * pair.
  */
 public final class Comparison
 {
@@ -60,17 +61,19 @@ public final class Comparison
     public void measure(final List<Row> rows, final Method method, final int pairs)
     {
         save(List.of());
-        for (final List<Side> sides : rows.stream().map(Row::sides).distinct().toList())
+        for (final Side subject : rows.stream().map(Row::subject).distinct().toList())
         {
             final List<RowResult> group =
-                rows.stream().filter((row) -> sides.equals(row.sides())).map((row) -> resume(row, method)).toList();
+                rows.stream().filter((row) -> subject.equals(row.subject())).map((row) -> resume(row, method)).toList();
+            final List<Side> sides =
+                group.stream().flatMap((result) -> result.row().sides().stream()).distinct().toList();
             final List<LoadStep> steps =
                 group.stream().map((result) -> result.row().step()).distinct().sorted(HEAVIEST_FIRST).toList();
             Runner.run(sides, group.stream().mapToInt(RowResult::pairCount).min().orElseThrow(), pairs,
                 (side) -> runner.apply(side, LoadStep.combine(method.applyTo(side.settings()), steps)), (runs) ->
                 {
-                    group.stream().filter((result) -> result.pairCount() < pairs).forEach((result) ->
-                        result.add(runs.stream().map((run) -> run.step(steps.indexOf(result.row().step()))).toList()));
+                    addRound(group.stream().filter((result) -> result.pairCount() < pairs).toList(),
+                        (row, side) -> runs.get(sides.indexOf(side)).step(steps.indexOf(row.step())));
                     save(group);
                     return group.stream().noneMatch(RowResult::isFailed);
                 });
@@ -94,6 +97,19 @@ public final class Comparison
     {
         return table.stream().map(results::get).filter(Objects::nonNull)
             .filter((result) -> result.isFailed() || result.pairCount() > 0).toList();
+    }
+
+    /** A round with a failed run counts for no row, so that all references meet the same runs of the subject. */
+    private static void addRound(final List<RowResult> group, final BiFunction<Row, Side, LoadResult> runs)
+    {
+        final Map<RowResult, List<LoadResult>> round = new HashMap<>();
+        group.forEach((result) ->
+            round.put(result, result.row().sides().stream().map((side) -> runs.apply(result.row(), side)).toList()));
+        round.forEach(RowResult::check);
+        if (group.stream().noneMatch(RowResult::isFailed))
+        {
+            round.forEach(RowResult::add);
+        }
     }
 
     private RowResult resume(final Row row, final Method method)

@@ -15,13 +15,15 @@ import java.util.Locale;
  * @param figure    that is compared.
  * @param subject   whose figure it is.
  * @param reference that it is divided by; null without one.
+ * @param index     of the reference among those of the subject.
  */
-public record Row(String name, String load, LoadStep step, Figure figure, Side subject, Side reference)
+public record Row(String name, String load, LoadStep step, Figure figure, Side subject, Side reference, int index)
 {
     /** Unique, and fit for a file name. */
     String id()
     {
-        return (name + "-" + step.rate() + "-" + step.window() + "-" + figure).toLowerCase(Locale.ROOT);
+        return (name + "-" + step.rate() + "-" + step.window() + "-" + figure + (0 == index ? "" : "-" + index))
+            .toLowerCase(Locale.ROOT);
     }
 
     List<Side> sides()

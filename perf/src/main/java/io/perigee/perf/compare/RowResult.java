@@ -26,6 +26,7 @@ import java.util.stream.DoubleStream;
 final class RowResult
 {
     private static final int MAX_FILE_LENGTH = 16 * 1024 * 1024;
+    private static final int MIN_RUNS = 3;
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     private final Row row;
@@ -94,7 +95,7 @@ final class RowResult
     }
 
     /** A run that has only missed its rate counts: its latencies include the lateness, and hide no slow side. */
-    void add(final List<LoadResult> pair)
+    void check(final List<LoadResult> pair)
     {
         for (int i = 0; i < pair.size(); i++)
         {
@@ -105,6 +106,10 @@ final class RowResult
                 return;
             }
         }
+    }
+
+    void add(final List<LoadResult> pair)
+    {
         pairs.add(pair);
     }
 
@@ -154,11 +159,16 @@ final class RowResult
         return Spread.of(runs(side).stream().mapToDouble(LoadResult::highestRate).toArray());
     }
 
-    /** A pair in which both figures are 0 has no ratio. */
+    /**
+     * A pair in which both figures are 0 has no ratio. Three or four pairs have an interval only if each run is
+     * compared with all runs of the other side.
+     */
     MedianInterval ratio()
     {
-        return MedianInterval.of(DoubleStream.of(values((pair) -> figure(pair, 0) / figure(pair, 1)))
-            .filter((ratio) -> !Double.isNaN(ratio)).toArray());
+        final MedianInterval paired = MedianInterval.of(DoubleStream.of(
+            values((pair) -> figure(pair, 0) / figure(pair, 1))).filter((ratio) -> !Double.isNaN(ratio)).toArray());
+        return paired.hasInterval() || pairs.size() < MIN_RUNS ? paired :
+            MedianInterval.ofRatio(values((pair) -> figure(pair, 0)), values((pair) -> figure(pair, 1)));
     }
 
     private double figure(final List<LoadResult> pair, final int side)

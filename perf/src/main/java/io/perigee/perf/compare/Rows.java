@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Makes the rows of a table from a shipped workload file. A workload gives a row for each of its rates and figures.
+ * Makes the rows of a table from a shipped workload file. A workload gives a row for each of its rates, figures and
+ * references.
  */
 public final class Rows
 {
@@ -60,13 +61,17 @@ public final class Rows
         for (final LoadSettings load : workload.loads("").stream().map(options).toList())
         {
             final List<Side> sides = sidesByKind.computeIfAbsent(load.isOpenLoop() && !load.isRocketMq(), (kind) ->
-                Stream.of(workload, workload.reference()).filter(Objects::nonNull)
+                Stream.concat(Stream.of(workload), workload.references().stream())
                     .map((side) -> new Side(options.apply(side.loads("").get(0)), side.isSet("baseline"))).toList());
+            final LoadStep step = new LoadStep(load.get(LoadKey.RATE), load.get(LoadKey.WINDOW));
             for (final Figure figure : figures(workload, load))
             {
-                rows.add(new Row(workload.name(), text(workload, load, sides),
-                    new LoadStep(load.get(LoadKey.RATE), load.get(LoadKey.WINDOW)),
-                    figure, sides.get(0), sides.size() > 1 ? sides.get(1) : null));
+                for (int i = 0; i < Math.max(1, workload.references().size()); i++)
+                {
+                    final Side reference = sides.size() > 1 ? sides.get(1 + i) : null;
+                    rows.add(new Row(workload.name(), text(workload, load, Stream.of(sides.get(0), reference)),
+                        step, figure, sides.get(0), reference, i));
+                }
             }
         }
         return rows;
@@ -84,7 +89,7 @@ public final class Rows
     }
 
     /** It names all that an option can change, because saved pairs count only for the same text. */
-    private static String text(final Definition workload, final LoadSettings load, final List<Side> sides)
+    private static String text(final Definition workload, final LoadSettings load, final Stream<Side> sides)
     {
         final List<String> parts = new ArrayList<>(List.of(workload.text("description", "")));
         final RateSearch search = RateSearch.of(load);
@@ -102,7 +107,7 @@ public final class Rows
             parts.add(load.isOpenLoop() ? String.format(Locale.ROOT, "%,d/s", load.get(LoadKey.RATE)) :
                 String.format(Locale.ROOT, "window %,d", load.get(LoadKey.WINDOW)));
         }
-        sides.stream().filter((side) -> side.settings().get(LoadKey.WARMUP_NS) > 0).forEach((side) ->
+        sides.filter((side) -> null != side && side.settings().get(LoadKey.WARMUP_NS) > 0).forEach((side) ->
             parts.add(side.title() + " warms up for " +
             ComparisonTable.exactTime(side.settings().get(LoadKey.WARMUP_NS) / 1e3)));
         return parts.stream().filter((part) -> !part.isEmpty()).collect(Collectors.joining(", "));

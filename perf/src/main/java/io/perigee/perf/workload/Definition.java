@@ -40,7 +40,7 @@ public final class Definition
 
     private final Path file;
     private final Map<String, Value> values;
-    private final Definition reference;
+    private final List<Definition> references;
 
     private record Value(String text, String place)
     {
@@ -49,14 +49,14 @@ public final class Definition
     /** A workload without keys, which has the name of its file. */
     public Definition(final Path file)
     {
-        this(file, Map.of(), null);
+        this(file, Map.of(), List.of());
     }
 
-    private Definition(final Path file, final Map<String, Value> values, final Definition reference)
+    private Definition(final Path file, final Map<String, Value> values, final List<Definition> references)
     {
         this.file = file;
         this.values = values;
-        this.reference = reference;
+        this.references = references;
     }
 
     /** @param place of the key, for messages. */
@@ -66,7 +66,7 @@ public final class Definition
         final Map<String, Value> changed = new LinkedHashMap<>(values);
         changed.keySet().removeIf((other) -> WorkloadKeys.meaning(other).equals(WorkloadKeys.meaning(name)));
         changed.put(name, new Value(text, place));
-        return new Definition(file, changed, reference);
+        return new Definition(file, changed, references);
     }
 
     /** Change keys as in {@code flush=sync,window=256}. */
@@ -82,15 +82,15 @@ public final class Definition
         return changed;
     }
 
-    Definition against(final Definition other)
+    Definition against(final List<Definition> others)
     {
-        return new Definition(file, values, other);
+        return new Definition(file, values, others);
     }
 
-    /** The side that a comparison measures in turn with this one; null without one. */
-    public Definition reference()
+    /** The sides that a comparison measures in turn with this one. */
+    public List<Definition> references()
     {
-        return reference;
+        return references;
     }
 
     public boolean has(final String key)

@@ -31,7 +31,7 @@ public final class WorkloadFile
 {
     /** The files in the jar. */
     public static final List<String> SHIPPED =
-        List.of("orders", "prices", "reads", "applications", "compare", "steps", "watch", "sweep");
+        List.of("orders", "prices", "reads", "applications", "compare", "peers", "steps", "watch", "sweep");
 
     private static final int MAX_LENGTH = 256 * 1024;
     private static final String AGAINST = "against";
@@ -127,7 +127,7 @@ public final class WorkloadFile
         }
         final Set<String> seen = new HashSet<>();
         Definition definition = base;
-        Node against = null;
+        List<Node> against = List.of();
         for (final NodeTuple entry : mapping.getValue())
         {
             final String place = place(entry.getKeyNode());
@@ -138,10 +138,16 @@ public final class WorkloadFile
             {
                 throw new IllegalArgumentException(place + ": " + key + " sets " + meaning + " again: keep one line");
             }
-            against = isAgainst ? entry.getValueNode() : against;
+            against = isAgainst ? entries(entry.getValueNode()) : against;
             definition = isAgainst ? definition : definition.with(key, text(entry.getValueNode()), place);
         }
-        return null == against ? definition : definition.against(apply(against, definition, false));
+        final Definition subject = definition;
+        return subject.against(against.stream().map((side) -> apply(side, subject, false)).toList());
+    }
+
+    private static List<Node> entries(final Node node)
+    {
+        return node instanceof SequenceNode list ? list.getValue() : List.of(node);
     }
 
     /** A list or a table becomes entries between semicolons, as an option has it. */

@@ -5,6 +5,7 @@ import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
+import io.perigee.perf.scenario.Peer;
 import io.perigee.testkit.process.RunException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,9 +31,9 @@ class ComparisonTest
 {
     private static final Method METHOD = new Method(20_000_000_000L, 1_500_000_000L, "a");
 
-    private final List<Row> table = Rows.read("compare", UnaryOperator.identity());
+    private List<Row> table = Rows.read("compare", UnaryOperator.identity());
     private final List<String> runs = new ArrayList<>();
-    private String archiveFailure = "";
+    private String peerFailure = "";
 
     @TempDir
     private Path directory;
@@ -46,6 +47,14 @@ class ComparisonTest
         assertHas(markdown, "| throughput | window 4,096 | million messages/s | 5.00 (1.00-9.00) | Archive | 2.00 | " +
             "2.50 (0.500-4.50) | no clear difference |");
         assertHas(markdown, "5 runs of each side, 1.5 s after 20 s of warm-up.");
+    }
+
+    @Test
+    void shouldDecideOnThreePairsOnlyIfTheRangesDoNotOverlap()
+    {
+        assertHas(measure(METHOD, 3, "throughput").markdown(), "| 2.00 (0.500-2.50) | no clear difference |");
+        assertHas(measure(METHOD, 3, "large").markdown(), "| 5.00 (3.50-5.50) | Perigee is ahead |");
+        assertHas(measure(METHOD, 2, "forces").markdown(), "| 7.25 | too few runs |");
     }
 
     @Test
@@ -93,7 +102,7 @@ class ComparisonTest
     @Test
     void shouldGiveUpOnlyTheRowsOfAFailedSide()
     {
-        archiveFailure = "3 of 9 messages did not arrive";
+        peerFailure = "3 of 9 messages did not arrive";
         final Comparison comparison = measure(METHOD, 3, "large", "mixed");
 
         assertTrue(comparison.isFailed());
@@ -102,9 +111,34 @@ class ComparisonTest
     }
 
     @Test
+    void shouldRunAllPeersInOneRoundAndSaveThePairsOfEach()
+    {
+        table = Rows.read("peers", UnaryOperator.identity());
+        measure(METHOD, 1, "topics-udp");
+        final String markdown = measure(METHOD, 2, "topics-udp").markdown();
+
+        assertEquals(List.of("Perigee", "Kafka", "RocketMQ", "NATS JetStream",
+            "NATS JetStream", "RocketMQ", "Kafka", "Perigee"), runs);
+        List.of("Kafka", "RocketMQ", "NATS JetStream")
+            .forEach((peer) -> assertHas(markdown, "| 4,500 (1,000-8,000) | " + peer + " | 2,000 |"));
+        assertEquals(table.size(), table.stream().map(Row::id).distinct().count());
+    }
+
+    @Test
+    void shouldCountARoundWithAFailedPeerForNoOtherPeer()
+    {
+        table = Rows.read("peers", UnaryOperator.identity());
+        peerFailure = "3 of 9 messages did not arrive";
+        assertTrue(measure(METHOD, 1, "durable-udp").isFailed());
+
+        peerFailure = "";
+        assertHas(measure(METHOD, 1, "durable-udp").markdown(), "| 5,000 | Kafka | 2,000 |");
+    }
+
+    @Test
     void shouldCountARunThatWasOnlyLate()
     {
-        archiveFailure = "the rate was 9000.0/s instead of 10000/s";
+        peerFailure = "the rate was 9000.0/s instead of 10000/s";
 
         assertFalse(measure(METHOD, 2, "sync").isFailed());
         assertEquals(4, runs.size());
@@ -144,12 +178,12 @@ class ComparisonTest
     private LoadResult run(final Side side, final LoadSettings settings)
     {
         runs.add(side.title());
-        final boolean isArchive = null != settings.get(LoadKey.PEER);
+        final boolean isPeer = null != settings.get(LoadKey.PEER);
         final List<LoadResult> steps = LoadStep.split(settings).stream().map((step) -> new LoadResult("e2e")
-            .throughput(1e6 * (isArchive ? 2 : runs.size()))
-            .latency(new LatencySummary(Map.of("p50", step.get(LoadKey.RATE) / (isArchive ? 500.0 : 1000.0),
-            "p99", isArchive ? 1000.0 : 2000.0, "p999", 3000.0, "max", 4000.0)))
-            .judge(isArchive ? archiveFailure : "")).toList();
+            .throughput(1e6 * (isPeer ? 2 : runs.size()))
+            .latency(new LatencySummary(Map.of("p50", step.get(LoadKey.RATE) / (isPeer ? 500.0 : 1000.0),
+            "p99", isPeer ? 1000.0 : 2000.0, "p999", 3000.0, "max", 4000.0)))
+            .judge(isPeer && Peer.KAFKA != settings.get(LoadKey.PEER) ? peerFailure : "")).toList();
         steps.forEach((step) -> step.json().put("idleCpuPercent", 6));
         steps.stream().skip(1).forEach(steps.get(0)::addStep);
         return steps.get(0);

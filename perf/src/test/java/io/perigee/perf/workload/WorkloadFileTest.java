@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -149,7 +148,7 @@ class WorkloadFileTest
     void shouldShipOnlyValidWorkloadsAndDocumentEveryKey() throws IOException
     {
         WorkloadFile.SHIPPED.stream().flatMap((name) -> WorkloadFile.read(Path.of(name)).stream())
-            .flatMap((workload) -> Stream.of(workload, workload.reference())).filter(Objects::nonNull)
+            .flatMap((workload) -> Stream.concat(Stream.of(workload), workload.references().stream()))
             .forEach((workload) -> assertFalse(workload.loads("").isEmpty()));
 
         final String page = Files.readString(Path.of("..", "docs", "reference", "workloads.md"));

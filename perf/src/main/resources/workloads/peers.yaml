@@ -1,0 +1,156 @@
+# The rows of "perigee perf compare --peers". "perigee perf run peers --row NAME --target kafka" runs one side.
+# Each load meets Aeron Archive over shared memory, and the other peers over loopback.
+# On two cores Kafka and RocketMQ compile for about a minute. The server of NATS compiles nothing.
+# Kafka needs a wide window at full load. RocketMQ refuses one, and NATS empties one slowly, so maxLag narrows theirs.
+window: 4096
+producerRate: max
+figures: [thousands, cores]
+allocation: false
+---
+name: sync-latency
+description: sync
+producerRate: 1k
+against: {target: archive}
+---
+name: sync-latency-udp
+description: UDP, sync
+transport: udp
+producerRate: 1k
+against:
+  - {target: kafka, warmup: 65s}
+  - {target: rocketmq, warmup: 45s}
+  - {target: nats, warmup: 6s}
+---
+name: sync-latency-classic
+description: classic API, UDP, sync
+target: classic
+transport: udp
+producerRate: 1k
+warmup: 20s
+---
+name: async-latency
+flush: async
+producerRate: 10k
+against: {target: archive}
+---
+name: async-latency-udp
+description: UDP
+flush: async
+transport: udp
+producerRate: 10k
+against:
+  - {target: kafka, warmup: 65s}
+  - {target: rocketmq, warmup: 45s}
+  - {target: nats, warmup: 10s}
+---
+name: durable
+description: sync, 16 queues, keys
+partitionsPerTopic: 16
+keys: 10k
+window: 65536
+against: {target: archive}
+---
+name: durable-udp
+description: UDP, sync, 16 queues, keys
+transport: udp
+partitionsPerTopic: 16
+keys: 10k
+window: 65536
+against:
+  - {target: kafka, warmup: 45s}
+  - {target: rocketmq, warmup: 45s, maxLag: 8k}
+  - {target: nats, warmup: 2s, maxLag: 2k}
+---
+name: durable-classic
+description: classic API, UDP, sync, 16 queues, keys
+target: classic
+transport: udp
+partitionsPerTopic: 16
+keys: 10k
+window: 65536
+warmup: 20s
+---
+name: topics
+description: sync, 100 topics
+topics: 100
+window: 65536
+---
+name: topics-udp
+description: UDP, sync, 100 topics
+transport: udp
+topics: 100
+window: 65536
+against:
+  - {target: kafka, warmup: 45s}
+  - {target: rocketmq, warmup: 45s, maxLag: 8k}
+  - {target: nats, warmup: 3s, maxLag: 4k}
+---
+name: fan-out
+description: 50 subscriptions, keys
+flush: async
+subscriptionsPerTopic: 50
+keys: 10k
+window: 65536
+against: {target: archive}
+---
+name: fan-out-udp
+description: UDP, 50 subscriptions, keys
+flush: async
+transport: udp
+subscriptionsPerTopic: 50
+keys: 10k
+window: 65536
+against:
+  - {target: kafka, warmup: 35s}
+  - {target: rocketmq, warmup: 45s, maxLag: 8k}
+  - {target: nats, warmup: 5s, maxLag: 4k}
+---
+name: fan-out-classic
+description: classic API, UDP, 50 subscriptions, keys
+target: classic
+flush: async
+transport: udp
+subscriptionsPerTopic: 50
+keys: 10k
+window: 65536
+maxLag: 16k
+warmup: 15s
+---
+# Writing the backlog is the warm-up. RocketMQ and NATS would take many minutes to write the whole one.
+name: replay
+description: a late subscription
+flush: async
+backlog: 10m
+warmup: 0
+producerRate: 1k
+figures: [catch-up]
+against: {target: archive}
+---
+name: replay-udp
+description: UDP, a late subscription
+flush: async
+transport: udp
+backlog: 10m
+warmup: 0
+producerRate: 1k
+figures: [catch-up]
+against:
+  - {target: kafka}
+  - {target: rocketmq, backlog: 500k}
+  - {target: nats, backlog: 1m}
+---
+name: raft
+description: durable, until the ack
+subscriptionsPerTopic: 0
+transport: udp
+replicas: 3
+producerRate: [1k, max]
+against: {target: cluster}
+---
+name: cold
+description: the first 3 s
+flush: async
+producerRate: 10k
+warmup: 0
+duration: 3s
+against: {target: archive}
