@@ -1,8 +1,7 @@
 # The rows of "perigee perf compare --peers". "perigee perf run peers --row NAME --target kafka" runs one side.
 # Each load meets Aeron Archive over shared memory, and the other peers over loopback.
 # On two cores Kafka and RocketMQ compile for about a minute. The server of NATS compiles nothing.
-# Kafka needs a wide window at full load. RocketMQ refuses one, and NATS empties one slowly, so maxLag narrows theirs.
-window: 4096
+# Kafka is faster with a wider window than Perigee grants. RocketMQ refuses a wide one, and NATS empties it slowly.
 producerRate: max
 figures: [thousands, cores]
 allocation: false
@@ -18,7 +17,7 @@ transport: udp
 producerRate: 1k
 against:
   - {target: kafka, warmup: 65s}
-  - {target: rocketmq, warmup: 45s}
+  - {target: rocketmq, warmup: 45s, window: 4096}
   - {target: nats, warmup: 6s}
 ---
 name: sync-latency-classic
@@ -40,14 +39,13 @@ transport: udp
 producerRate: 10k
 against:
   - {target: kafka, warmup: 65s}
-  - {target: rocketmq, warmup: 45s}
+  - {target: rocketmq, warmup: 45s, window: 4096}
   - {target: nats, warmup: 10s}
 ---
 name: durable
 description: sync, 16 queues, keys
 partitionsPerTopic: 16
 keys: 10k
-window: 65536
 against: {target: archive}
 ---
 name: durable-udp
@@ -55,11 +53,10 @@ description: UDP, sync, 16 queues, keys
 transport: udp
 partitionsPerTopic: 16
 keys: 10k
-window: 65536
 against:
-  - {target: kafka, warmup: 45s}
-  - {target: rocketmq, warmup: 45s, maxLag: 8k}
-  - {target: nats, warmup: 2s, maxLag: 2k}
+  - {target: kafka, warmup: 45s, window: 65536}
+  - {target: rocketmq, warmup: 45s, window: 4096}
+  - {target: nats, warmup: 2s, window: 2048}
 ---
 name: durable-classic
 description: classic API, UDP, sync, 16 queues, keys
@@ -67,42 +64,38 @@ target: classic
 transport: udp
 partitionsPerTopic: 16
 keys: 10k
-window: 65536
 warmup: 20s
 ---
 name: topics
 description: sync, 100 topics
 topics: 100
-window: 65536
 ---
 name: topics-udp
 description: UDP, sync, 100 topics
 transport: udp
 topics: 100
-window: 65536
 against:
-  - {target: kafka, warmup: 45s}
-  - {target: rocketmq, warmup: 45s, maxLag: 8k}
-  - {target: nats, warmup: 3s, maxLag: 4k}
+  - {target: kafka, warmup: 45s, window: 65536}
+  - {target: rocketmq, warmup: 45s, window: 4096}
+  - {target: nats, warmup: 3s, window: 4096}
 ---
 name: fan-out
 description: 50 subscriptions, keys
 flush: async
 subscriptionsPerTopic: 50
 keys: 10k
-window: 65536
 against: {target: archive}
 ---
+# The usual lag would prolong the runs of the slower clients by half a minute.
 name: fan-out-udp
 description: UDP, 50 subscriptions, keys
 flush: async
 transport: udp
 subscriptionsPerTopic: 50
 keys: 10k
-window: 65536
 against:
-  - {target: kafka, warmup: 35s}
-  - {target: rocketmq, warmup: 45s, maxLag: 8k}
+  - {target: kafka, warmup: 35s, window: 65536}
+  - {target: rocketmq, warmup: 45s, window: 4096, maxLag: 8k}
   - {target: nats, warmup: 5s, maxLag: 4k}
 ---
 name: fan-out-classic
@@ -112,7 +105,6 @@ flush: async
 transport: udp
 subscriptionsPerTopic: 50
 keys: 10k
-window: 65536
 maxLag: 16k
 warmup: 15s
 ---
@@ -135,8 +127,8 @@ warmup: 0
 producerRate: 1k
 figures: [catch-up]
 against:
-  - {target: kafka}
-  - {target: rocketmq, backlog: 500k}
+  - {target: kafka, window: 65536}
+  - {target: rocketmq, backlog: 400k, window: 4096}
   - {target: nats, backlog: 1m}
 ---
 name: raft
@@ -145,6 +137,7 @@ subscriptionsPerTopic: 0
 transport: udp
 replicas: 3
 producerRate: [1k, max]
+window: 4096
 against: {target: cluster}
 ---
 name: cold

@@ -70,7 +70,8 @@ public final class Comparison
             final List<LoadStep> steps =
                 group.stream().map((result) -> result.row().step()).distinct().sorted(HEAVIEST_FIRST).toList();
             Runner.run(sides, group.stream().mapToInt(RowResult::pairCount).min().orElseThrow(), pairs,
-                (side) -> runner.apply(side, LoadStep.combine(method.applyTo(side.settings()), steps)), (runs) ->
+                (side) -> runner.apply(side,
+                LoadStep.combine(method.applyTo(side.settings()), steps.stream().map(side::adapt).toList())), (runs) ->
                 {
                     addRound(group.stream().filter((result) -> result.pairCount() < pairs).toList(),
                         (row, side) -> runs.get(sides.indexOf(side)).step(steps.indexOf(row.step())));

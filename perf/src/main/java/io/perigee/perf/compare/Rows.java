@@ -62,19 +62,26 @@ public final class Rows
         {
             final List<Side> sides = sidesByKind.computeIfAbsent(load.isOpenLoop() && !load.isRocketMq(), (kind) ->
                 Stream.concat(Stream.of(workload), workload.references().stream())
-                    .map((side) -> new Side(options.apply(side.loads("").get(0)), side.isSet("baseline"))).toList());
+                    .map((side) -> side(side, workload, options)).toList());
             final LoadStep step = new LoadStep(load.get(LoadKey.RATE), load.get(LoadKey.WINDOW));
             for (final Figure figure : figures(workload, load))
             {
                 for (int i = 0; i < Math.max(1, workload.references().size()); i++)
                 {
                     final Side reference = sides.size() > 1 ? sides.get(1 + i) : null;
-                    rows.add(new Row(workload.name(), text(workload, load, Stream.of(sides.get(0), reference)),
+                    rows.add(new Row(workload.name(), text(workload, load, sides.get(0), reference),
                         step, figure, sides.get(0), reference, i));
                 }
             }
         }
         return rows;
+    }
+
+    private static Side side(final Definition side, final Definition subject, final UnaryOperator<LoadSettings> options)
+    {
+        final LoadSettings settings = options.apply(side.loads("").get(0));
+        final boolean hasOwnWindow = !side.text("window", "").equals(subject.text("window", ""));
+        return new Side(settings, side.isSet("baseline"), hasOwnWindow ? settings.get(LoadKey.WINDOW) : 0);
     }
 
     /** With a wide window at full load, a latency is only that of the queue which the rig allows. */
@@ -89,7 +96,8 @@ public final class Rows
     }
 
     /** It names all that an option can change, because saved pairs count only for the same text. */
-    private static String text(final Definition workload, final LoadSettings load, final Stream<Side> sides)
+    private static String text(
+        final Definition workload, final LoadSettings load, final Side subject, final Side reference)
     {
         final List<String> parts = new ArrayList<>(List.of(workload.text("description", "")));
         final RateSearch search = RateSearch.of(load);
@@ -107,8 +115,12 @@ public final class Rows
             parts.add(load.isOpenLoop() ? String.format(Locale.ROOT, "%,d/s", load.get(LoadKey.RATE)) :
                 String.format(Locale.ROOT, "window %,d", load.get(LoadKey.WINDOW)));
         }
-        sides.filter((side) -> null != side && side.settings().get(LoadKey.WARMUP_NS) > 0).forEach((side) ->
-            parts.add(side.title() + " warms up for " +
+        if (null != reference && reference.ownWindow() > 0 && !load.isOpenLoop())
+        {
+            parts.add(String.format(Locale.ROOT, "%,d for %s", reference.ownWindow(), reference.title()));
+        }
+        Stream.of(subject, reference).filter((side) -> null != side && side.settings().get(LoadKey.WARMUP_NS) > 0)
+            .forEach((side) -> parts.add(side.title() + " warms up for " +
             ComparisonTable.exactTime(side.settings().get(LoadKey.WARMUP_NS) / 1e3)));
         return parts.stream().filter((part) -> !part.isEmpty()).collect(Collectors.joining(", "));
     }

@@ -33,6 +33,7 @@ class ComparisonTest
 
     private List<Row> table = Rows.read("compare", UnaryOperator.identity());
     private final List<String> runs = new ArrayList<>();
+    private final List<Integer> windows = new ArrayList<>();
     private String peerFailure = "";
 
     @TempDir
@@ -119,6 +120,8 @@ class ComparisonTest
 
         assertEquals(List.of("Perigee", "Kafka", "RocketMQ", "NATS JetStream",
             "NATS JetStream", "RocketMQ", "Kafka", "Perigee"), runs);
+        assertEquals(List.of(16_384, 65_536, 4096, 4096), windows.subList(0, 4));
+        assertHas(markdown, "window 16,384, 65,536 for Kafka, Kafka warms up for 45 s");
         List.of("Kafka", "RocketMQ", "NATS JetStream")
             .forEach((peer) -> assertHas(markdown, "| 4,500 (1,000-8,000) | " + peer + " | 2,000 |"));
         assertEquals(table.size(), table.stream().map(Row::id).distinct().count());
@@ -178,6 +181,7 @@ class ComparisonTest
     private LoadResult run(final Side side, final LoadSettings settings)
     {
         runs.add(side.title());
+        windows.add(settings.get(LoadKey.WINDOW));
         final boolean isPeer = null != settings.get(LoadKey.PEER);
         final List<LoadResult> steps = LoadStep.split(settings).stream().map((step) -> new LoadResult("e2e")
             .throughput(1e6 * (isPeer ? 2 : runs.size()))
