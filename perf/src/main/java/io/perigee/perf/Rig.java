@@ -96,14 +96,21 @@ final class Rig implements AutoCloseable
     {
         makeOutDirectory();
 
-        // A run that has failed before its measurement would fail again, and so ends all.
-        Runner.run(all, 0, runs, (series) ->
+        for (int i = 0; i < runs; i++)
         {
-            final LoadResult result = run(series);
-            System.err.println(series.name() + " " + series.results().size() + "/" + runs + "  " +
-                RunLine.of(result).lines().findFirst().orElse("").replace("; it printed:", ""));
-            return result;
-        }, (round) -> round.stream().noneMatch((result) -> result.isFailed() && !result.hasBegun()));
+            final List<LoadResult> round = Runner.round(all, i, (series) ->
+            {
+                final LoadResult result = run(series);
+                System.err.println(series.name() + " " + series.results().size() + "/" + runs + "  " +
+                    RunLine.of(result).lines().findFirst().orElse("").replace("; it printed:", ""));
+                return result;
+            });
+            // A run that has failed before its measurement would fail again, and so ends all.
+            if (round.stream().anyMatch((result) -> result.isFailed() && !result.hasBegun()))
+            {
+                break;
+            }
+        }
 
         for (final RunSeries series : all)
         {

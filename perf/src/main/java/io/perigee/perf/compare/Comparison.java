@@ -65,19 +65,12 @@ public final class Comparison
         {
             final List<RowResult> group =
                 rows.stream().filter((row) -> subject.equals(row.subject())).map((row) -> resume(row, method)).toList();
-            final List<Side> sides =
-                group.stream().flatMap((result) -> result.row().sides().stream()).distinct().toList();
             final List<LoadStep> steps =
                 group.stream().map((result) -> result.row().step()).distinct().sorted(HEAVIEST_FIRST).toList();
-            Runner.run(sides, group.stream().mapToInt(RowResult::pairCount).min().orElseThrow(), pairs,
-                (side) -> runner.apply(side,
-                LoadStep.combine(method.applyTo(side.settings()), steps.stream().map(side::adapt).toList())), (runs) ->
-                {
-                    addRound(group.stream().filter((result) -> result.pairCount() < pairs).toList(),
-                        (row, side) -> runs.get(sides.indexOf(side)).step(steps.indexOf(row.step())));
-                    save(group);
-                    return group.stream().noneMatch(RowResult::isFailed);
-                });
+            for (List<RowResult> open = open(group, pairs); !open.isEmpty(); open = open(group, pairs))
+            {
+                runRound(open, steps, method);
+            }
             group.forEach((result) -> progress.println(ComparisonTable.line(result)));
             progress.flush();
         }
@@ -100,17 +93,23 @@ public final class Comparison
             .filter((result) -> result.isFailed() || result.pairCount() > 0).toList();
     }
 
-    /** A round with a failed run counts for no row, so that all references meet the same runs of the subject. */
-    private static void addRound(final List<RowResult> group, final BiFunction<Row, Side, LoadResult> runs)
+    private static List<RowResult> open(final List<RowResult> group, final int pairs)
     {
-        final Map<RowResult, List<LoadResult>> round = new HashMap<>();
-        group.forEach((result) ->
-            round.put(result, result.row().sides().stream().map((side) -> runs.apply(result.row(), side)).toList()));
-        round.forEach(RowResult::check);
-        if (group.stream().noneMatch(RowResult::isFailed))
+        return group.stream().filter((result) -> !result.isFailed() && result.pairCount() < pairs).toList();
+    }
+
+    private void runRound(final List<RowResult> open, final List<LoadStep> steps, final Method method)
+    {
+        final List<Side> sides = open.stream().flatMap((result) -> result.row().sides().stream()).distinct().toList();
+        final int round = open.stream().mapToInt(RowResult::pairCount).min().orElseThrow();
+        final List<LoadResult> runs = Runner.round(sides, round, (side) -> runner.apply(
+            side, LoadStep.combine(method.applyTo(side.settings()), steps.stream().map(side::adapt).toList())));
+        for (final RowResult result : open)
         {
-            round.forEach(RowResult::add);
+            final int step = steps.indexOf(result.row().step());
+            result.add(result.row().sides().stream().map((side) -> runs.get(sides.indexOf(side)).step(step)).toList());
         }
+        save(open);
     }
 
     private RowResult resume(final Row row, final Method method)

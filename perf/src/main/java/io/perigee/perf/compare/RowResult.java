@@ -95,7 +95,7 @@ final class RowResult
     }
 
     /** A run that has only missed its rate counts: its latencies include the lateness, and hide no slow side. */
-    void check(final List<LoadResult> pair)
+    void add(final List<LoadResult> pair)
     {
         for (int i = 0; i < pair.size(); i++)
         {
@@ -106,10 +106,6 @@ final class RowResult
                 return;
             }
         }
-    }
-
-    void add(final List<LoadResult> pair)
-    {
         pairs.add(pair);
     }
 
@@ -167,7 +163,7 @@ final class RowResult
     {
         final MedianInterval paired = MedianInterval.of(DoubleStream.of(
             values((pair) -> figure(pair, 0) / figure(pair, 1))).filter((ratio) -> !Double.isNaN(ratio)).toArray());
-        return paired.hasInterval() || pairs.size() < MIN_RUNS ? paired :
+        return paired.hasInterval() || Double.isNaN(paired.median()) || pairs.size() < MIN_RUNS ? paired :
             MedianInterval.ofRatio(values((pair) -> figure(pair, 0)), values((pair) -> figure(pair, 1)));
     }
 

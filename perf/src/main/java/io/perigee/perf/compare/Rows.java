@@ -3,16 +3,19 @@ package io.perigee.perf.compare;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
+import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.RateSearch;
 import io.perigee.perf.workload.Definition;
 import io.perigee.perf.workload.WorkloadFile;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -25,6 +28,7 @@ import java.util.stream.Stream;
 public final class Rows
 {
     private static final List<Figure> PERCENTILES = List.of(Figure.P50, Figure.P99, Figure.P999);
+    private static final Set<Peer> KEYLESS = EnumSet.of(Peer.ARCHIVE, Peer.NATS);
     private static final long BROKER_P99_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long GROUP_P99_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
@@ -84,11 +88,12 @@ public final class Rows
         return new Side(settings, side.isSet("baseline"), hasOwnWindow ? settings.get(LoadKey.WINDOW) : 0);
     }
 
-    /** With a wide window at full load, a latency is only that of the queue which the rig allows. */
+    /** With a backlog, or a wide window at full load, a latency is only that of the queue which the rig allows. */
     private static List<Figure> figures(final Definition workload, final LoadSettings load)
     {
         final boolean isFullLoad = !load.isOpenLoop() && load.get(LoadKey.WINDOW) > 1;
-        final boolean hasPercentiles = !isFullLoad && 0 == load.get(LoadKey.SILENCE_NS) && null == RateSearch.of(load);
+        final boolean hasPercentiles = !isFullLoad && 0 == load.get(LoadKey.SILENCE_NS) &&
+            0 == load.get(LoadKey.BACKLOG) && null == RateSearch.of(load);
         return Stream.concat(hasPercentiles ? PERCENTILES.stream() : Stream.of(),
             Stream.of(workload.text("figures", "throughput").split(";"))
                 .map((name) -> Figure.valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_')))
@@ -119,9 +124,25 @@ public final class Rows
         {
             parts.add(String.format(Locale.ROOT, "%,d for %s", reference.ownWindow(), reference.title()));
         }
+        parts.addAll(counts("a backlog of", LoadKey.BACKLOG, subject, reference));
+        parts.addAll(counts("a lag of", LoadKey.MAX_LAG, subject, reference));
+        if (null != reference && KEYLESS.contains(reference.settings().get(LoadKey.PEER)) && workload.has("keys"))
+        {
+            parts.add(reference.title() + " has one stream without keys");
+        }
         Stream.of(subject, reference).filter((side) -> null != side && side.settings().get(LoadKey.WARMUP_NS) > 0)
             .forEach((side) -> parts.add(side.title() + " warms up for " +
             ComparisonTable.exactTime(side.settings().get(LoadKey.WARMUP_NS) / 1e3)));
         return parts.stream().filter((part) -> !part.isEmpty()).collect(Collectors.joining(", "));
+    }
+
+    /** The count of the subject unless it is 0, and that of the reference if it differs. */
+    private static List<String> counts(
+        final String noun, final LoadKey<Integer> key, final Side subject, final Side reference)
+    {
+        final int own = subject.settings().get(key);
+        final int other = null == reference ? own : reference.settings().get(key);
+        return List.of(0 == own ? "" : String.format(Locale.ROOT, "%s %,d", noun, own),
+            own == other ? "" : String.format(Locale.ROOT, "%s %,d for %s", noun, other, reference.title()));
     }
 }

@@ -4,7 +4,6 @@ import io.perigee.perf.scenario.LoadResult;
 
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Repeats the runs of all commands except the gate. It runs the sides in turn, so that changes of the machine affect
@@ -17,28 +16,20 @@ public final class Runner
     }
 
     /**
-     * Run the rounds from one index to before another.
+     * Run each side once.
      *
-     * @param rig     does one run of a side.
-     * @param onRound gets the results of each round in the order of the sides, and returns whether to go on.
+     * @param index of the round.
+     * @param rig   does one run of a side.
+     * @return the results in the order of the sides.
      */
-    public static <S> void run(
-        final List<S> sides,
-        final int firstRound,
-        final int rounds,
-        final Function<S, LoadResult> rig,
-        final Predicate<List<LoadResult>> onRound)
+    public static <S> List<LoadResult> round(final List<S> sides, final int index, final Function<S, LoadResult> rig)
     {
-        boolean isGoingOn = true;
-        for (int round = firstRound; round < rounds && isGoingOn; round++)
+        final LoadResult[] results = new LoadResult[sides.size()];
+        for (int i = 0; i < results.length; i++)
         {
-            final LoadResult[] results = new LoadResult[sides.size()];
-            for (int i = 0; i < results.length; i++)
-            {
-                final int side = 0 == round % 2 ? i : results.length - 1 - i;
-                results[side] = rig.apply(sides.get(side));
-            }
-            isGoingOn = onRound.test(List.of(results));
+            final int side = 0 == index % 2 ? i : results.length - 1 - i;
+            results[side] = rig.apply(sides.get(side));
         }
+        return List.of(results);
     }
 }

@@ -84,6 +84,6 @@ public record MedianInterval(double median, double low, double high)
 
     public boolean hasInterval()
     {
-        return !Double.isNaN(low);
+        return !Double.isNaN(low) && !Double.isNaN(high);
     }
 }

@@ -128,14 +128,30 @@ class ComparisonTest
     }
 
     @Test
-    void shouldCountARoundWithAFailedPeerForNoOtherPeer()
+    void shouldGoOnWithoutAFailedPeerAndLaterRunOnlyThatOne()
     {
         table = Rows.read("peers", UnaryOperator.identity());
         peerFailure = "3 of 9 messages did not arrive";
-        assertTrue(measure(METHOD, 1, "durable-udp").isFailed());
+        assertTrue(measure(METHOD, 2, "durable-udp").isFailed());
+        assertEquals(List.of("Kafka", "Perigee"), runs.subList(4, runs.size()));
 
         peerFailure = "";
-        assertHas(measure(METHOD, 1, "durable-udp").markdown(), "| 5,000 | Kafka | 2,000 |");
+        runs.clear();
+        assertFalse(measure(METHOD, 2, "durable-udp").isFailed());
+        assertEquals(2 * 3, runs.size());
+        assertFalse(runs.contains("Kafka"));
+    }
+
+    @Test
+    void shouldNameEachWayInWhichTheLoadOfAPeerDiffers()
+    {
+        table = Rows.read("peers", UnaryOperator.identity());
+        final String markdown = measure(METHOD, 1, "durable", "fan-out-udp", "replay-udp").markdown();
+
+        assertHas(markdown, "a backlog of 10,000,000, a backlog of 400,000 for RocketMQ |");
+        assertHas(markdown, "a lag of 4,000 for NATS JetStream");
+        assertHas(markdown, "Archive has one stream without keys");
+        assertFalse(markdown.contains("p50"), markdown);
     }
 
     @Test

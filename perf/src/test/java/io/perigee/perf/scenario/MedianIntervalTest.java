@@ -33,4 +33,10 @@ class MedianIntervalTest
         assertFalse(MedianInterval.of(4, 1, 3, 2).hasInterval());
         assertFalse(MedianInterval.of().hasInterval());
     }
+
+    @Test
+    void shouldHaveNoIntervalIfAMissingFigureIsItsEnd()
+    {
+        assertFalse(MedianInterval.ofRatio(new double[]{ 4, 5, Double.NaN }, new double[]{ 1, 2, 3 }).hasInterval());
+    }
 }
