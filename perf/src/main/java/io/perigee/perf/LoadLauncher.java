@@ -10,6 +10,7 @@ import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
 import io.perigee.testkit.process.ChildProcess;
 import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shutdown;
 import org.agrona.collections.MutableInteger;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -43,18 +44,22 @@ final class LoadLauncher
         try (ChildProcess load = start("the load", LoadProcess.class, isEpsilon, settings, "load"))
         {
             final MutableInteger shown = new MutableInteger();
-            final int exitCode = load.awaitExit(Duration.ofNanos(timeoutNs(settings)), () -> load.lines().stream()
-                .filter((line) -> line.startsWith(RunWatch.PROGRESS)).skip(shown.get())
-                .forEach((line) ->
-                {
-                    shown.increment();
-                    System.err.println("  " + line.substring(RunWatch.PROGRESS.length()));
-                }));
+            final int exitCode = load.awaitExit(Duration.ofNanos(timeoutNs(settings)), () ->
+            {
+                load.lines().stream().filter((line) -> line.startsWith(RunWatch.PROGRESS)).skip(shown.get())
+                    .forEach((line) ->
+                    {
+                        shown.increment();
+                        System.err.println("  " + line.substring(RunWatch.PROGRESS.length()));
+                    });
+                // Ctrl-C ends the servers too.
+                Shutdown.check();
+                servers.forEach(ChildProcess::checkAlive);
+            });
             if (0 != exitCode)
             {
                 throw new RunException("the load failed with exit code " + exitCode + load.tail());
             }
-            servers.forEach(ChildProcess::checkAlive);
 
             return new LoadResult(MAPPER.readTree(
                 settings.get(LoadKey.RESULT_DIRECTORY).resolve(LoadProcess.RESULT_FILE).toFile()));

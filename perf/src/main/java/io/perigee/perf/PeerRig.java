@@ -73,7 +73,8 @@ final class PeerRig
     {
         final boolean isKafka = Peer.KAFKA == settings.get(LoadKey.PEER);
         final ChildProcess server = new ChildProcess(settings.get(LoadKey.PEER).title(),
-            isKafka ? prepareKafka() : natsCommand(), settings.get(LoadKey.RESULT_DIRECTORY).resolve("server.log"));
+            isKafka ? prepareKafka() : natsCommand(), settings.get(LoadKey.RESULT_DIRECTORY).resolve("server.log"))
+            .guarded();
         try
         {
             server.await(() -> !server.isAlive() || isListening(), ProcessCluster.READY_TIMEOUT);

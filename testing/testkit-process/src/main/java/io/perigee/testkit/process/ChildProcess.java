@@ -69,6 +69,22 @@ public class ChildProcess implements AutoCloseable
         RUNNING.add(this);
     }
 
+    /** For a program that does not watch its standard input: kill it when this process ends, even by SIGKILL. */
+    public ChildProcess guarded()
+    {
+        try
+        {
+            final Process guard = new ProcessBuilder("sh", "-c", "read -r line; kill -KILL " + pid()).start();
+            process.onExit().thenRun(guard::destroyForcibly);
+            return this;
+        }
+        catch (final IOException exception)
+        {
+            kill();
+            throw new RunException("the shell that guards " + name + " cannot be started", exception);
+        }
+    }
+
     public long pid()
     {
         return process.pid();

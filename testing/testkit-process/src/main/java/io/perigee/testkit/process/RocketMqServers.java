@@ -138,7 +138,7 @@ public final class RocketMqServers implements AutoCloseable
             "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED");
         return new ChildProcess("RocketMQ's " + name,
             launcher.command(isBroker, jars, flags, "org.apache.rocketmq." + mainClass, List.of("-c", file.toString())),
-            home.resolve(name + ".log"));
+            home.resolve(name + ".log")).guarded();
     }
 
     private static void write(final Path file, final Stream<String> lines)
