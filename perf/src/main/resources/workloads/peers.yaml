@@ -110,7 +110,7 @@ warmup: 15s
 ---
 # Writing the backlog is the warm-up. RocketMQ and NATS would take many minutes to write the whole one.
 name: replay
-description: a late subscription, no warm-up
+description: a late subscription
 flush: async
 backlog: 10m
 warmup: 0
@@ -119,7 +119,7 @@ figures: [catch-up]
 against: {target: archive}
 ---
 name: replay-udp
-description: UDP, a late subscription, no warm-up
+description: UDP, a late subscription
 flush: async
 transport: udp
 backlog: 10m

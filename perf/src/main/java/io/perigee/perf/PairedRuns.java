@@ -79,7 +79,8 @@ final class PairedRuns
     }
 
     /**
-     * Measure rows, and print their table. A row that lacks something is left out, or refused if the user has named it.
+     * Measure rows, and print their table. A row that lacks something is left out. A name in {@code --rows} is refused
+     * if none of its rows remains.
      *
      * @param rows      of the table to measure.
      * @param needs     gives what a row lacks besides the baseline; empty for nothing.
@@ -99,11 +100,12 @@ final class PairedRuns
             null == baseline && row.needsBaseline() ? "--baseline DIR, an earlier release" : needs.apply(row)));
         final List<String> notes = rowsByNeed.keySet().stream().filter((need) -> !need.isEmpty()).sorted()
             .map((need) -> "the rows " + names(rowsByNeed.get(need)) + " need " + need).toList();
-        if (spec.commandLine().getParseResult().hasMatchedOption("--rows") && !notes.isEmpty())
+        final List<Row> ready = rowsByNeed.getOrDefault("", List.of());
+        if (spec.commandLine().getParseResult().hasMatchedOption("--rows") && !names(ready).equals(names(rows)))
         {
             throw invalid(notes.get(0));
         }
-        final Comparison comparison = measure(table, rowsByNeed.getOrDefault("", List.of()), tableFile, baselineFlags);
+        final Comparison comparison = measure(table, ready, tableFile, baselineFlags);
 
         final PrintWriter out = spec.commandLine().getOut();
         out.println(comparison.markdown());

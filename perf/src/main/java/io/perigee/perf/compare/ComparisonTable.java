@@ -68,7 +68,7 @@ public final class ComparisonTable
         for (final RowResult result : results)
         {
             final String method = result.pairCount() + (1 == result.pairCount() ? " run" : " runs") +
-                " of each side, " + result.method().text();
+                " of each side, " + result.method().text(result.row().subject().settings());
             namesByMethod.computeIfAbsent(method, (unused) -> new LinkedHashSet<>()).add(result.row().name());
         }
 

@@ -24,10 +24,12 @@ public record Method(long warmupNs, long durationNs, String build)
             .with(LoadKey.DURATION_NS, ownDurationNs > 0 ? ownDurationNs : durationNs);
     }
 
-    /** For example "2 s after 20 s of warm-up". */
-    String text()
+    /** How a side with these settings is measured, for example "2 s after 20 s of warm-up". */
+    String text(final LoadSettings settings)
     {
-        return seconds(durationNs) + " s after " + seconds(warmupNs) + " s of warm-up";
+        final LoadSettings run = applyTo(settings);
+        return seconds(run.get(LoadKey.DURATION_NS)) + " s after " + seconds(run.get(LoadKey.WARMUP_NS)) +
+            " s of warm-up";
     }
 
     private static String seconds(final long timeNs)

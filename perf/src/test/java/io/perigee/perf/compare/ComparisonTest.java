@@ -151,6 +151,7 @@ class ComparisonTest
         assertHas(markdown, "a backlog of 10,000,000, a backlog of 400,000 for RocketMQ |");
         assertHas(markdown, "a lag of 4,000 for NATS JetStream");
         assertHas(markdown, "Archive has one stream without keys");
+        assertHas(markdown, "1.5 s after 0 s of warm-up: replay-udp.");
         assertFalse(markdown.contains("p50"), markdown);
     }
 
