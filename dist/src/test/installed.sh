@@ -158,6 +158,7 @@ expect "it stops the services" $'^inactive\ninactive' systemctl is-active "${uni
 expect "it keeps the authority" $'^access\nexit 0$' ls -A /etc/perigee
 expect "the package installs again" 'Perigee is running.*exit 0$' apt-get install -y ./perigee.deb
 expect "former credentials still work" 'first.*exit 0$' as alice perigee sub demo --until end --credentials alice.pem
+expect "demo runs for any user beside the service" 'exit 0$' as alice perigee demo
 apt-get purge -y perigee > /dev/null
 rm -r /etc/perigee
 expect "it leaves no other files" $'^/var/lib/perigee\nexit 0$' find /etc /usr /var/lib -name '*perigee*' -prune
