@@ -57,9 +57,10 @@ class PageProgramsSystemTest
         try (ReleasedPrograms programs = ReleasedPrograms.compile(writeSources(broker.nameServer()), directory);
             PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(broker.nameServer())))
         {
-            assertEquals(List.of("10843"), programs.run("Readme"));
             final List<String> hello = programs.run("Hello");
             assertTrue(hello.containsAll(List.of("SEND_OK", "received hello")), hello::toString);
+            // The README's reader must pass over the message that the topic now has.
+            assertEquals(List.of("10843"), programs.run("Readme"));
             assertEquals(List.of("all answered: true"), programs.run("SendTicks"));
             assertEquals(List.of("last tick: 9999"), programs.run("ReadTicks"));
 
