@@ -1,7 +1,8 @@
 # The rows of "perigee perf compare --peers". "perigee perf run peers --row NAME --target kafka" runs one side.
 # Each load meets Aeron Archive over shared memory, and the other peers over loopback.
 # On two cores Kafka and RocketMQ compile for about a minute. The server of NATS compiles nothing.
-# Kafka is faster with a wider window than Perigee grants. RocketMQ refuses a wide one, and NATS empties it slowly.
+# Kafka is faster with a wider window than Perigee grants. NATS empties a wide one slowly.
+# Kafka syncs each partition by itself, so many topics need a long linger. RocketMQ batches only with one.
 producerRate: max
 figures: [thousands, cores]
 allocation: false
@@ -55,7 +56,7 @@ partitionsPerTopic: 16
 keys: 10k
 against:
   - {target: kafka, warmup: 45s, window: 65536}
-  - {target: rocketmq, warmup: 45s, window: 4096}
+  - {target: rocketmq, warmup: 45s, linger: 10ms}
   - {target: nats, warmup: 2s, window: 2048}
 ---
 name: durable-classic
@@ -75,8 +76,8 @@ description: UDP, sync, 100 topics
 transport: udp
 topics: 100
 against:
-  - {target: kafka, warmup: 45s, window: 65536}
-  - {target: rocketmq, warmup: 45s, window: 4096}
+  - {target: kafka, warmup: 45s, window: 65536, linger: 100ms}
+  - {target: rocketmq, warmup: 45s, linger: 10ms}
   - {target: nats, warmup: 3s, window: 4096}
 ---
 name: fan-out
@@ -95,7 +96,7 @@ subscriptionsPerTopic: 50
 keys: 10k
 against:
   - {target: kafka, warmup: 35s, window: 65536}
-  - {target: rocketmq, warmup: 45s, window: 4096, maxLag: 8k}
+  - {target: rocketmq, warmup: 45s, window: 4096, maxLag: 8k, linger: 10ms}
   - {target: nats, warmup: 5s, maxLag: 4k}
 ---
 name: fan-out-classic
@@ -128,7 +129,7 @@ producerRate: 1k
 figures: [catch-up]
 against:
   - {target: kafka, window: 65536}
-  - {target: rocketmq, backlog: 400k, window: 4096}
+  - {target: rocketmq, backlog: 1m, linger: 10ms}
   - {target: nats, backlog: 1m}
 ---
 name: raft

@@ -95,6 +95,9 @@ final class RocketMqRig
         final List<String> brokerSettings = List.of("brokerName=b0", "brokerClusterName=" + ClusterName.DEFAULT,
             "flushDiskType=" + settings.get(LoadKey.FLUSH).toUpperCase(Locale.ROOT) + "_FLUSH",
             "useEpollNativeSelector=true", "serverNettyWorkerGroupEnable=false",
+            // By default a pull gets at most 32 messages, whatever it asks for.
+            "maxTransferCountOnMessageInMemory=1024", "maxTransferBytesOnMessageInMemory=1048576",
+            "maxTransferCountOnMessageInDisk=1024", "maxTransferBytesOnMessageInDisk=1048576",
             // By default a send fails when it has waited for 200 ms, as in a full window.
             "brokerFastFailureEnable=false", "osPageCacheBusyTimeOutMills=10000");
         return new RocketMqServers(Path.of(settings.get(LoadKey.ROCKETMQ_LIB)), settings.get(LoadKey.DATA_DIRECTORY),

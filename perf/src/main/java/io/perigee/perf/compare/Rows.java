@@ -126,6 +126,11 @@ public final class Rows
         }
         parts.addAll(counts("a backlog of", LoadKey.BACKLOG, subject, reference));
         parts.addAll(counts("a lag of", LoadKey.MAX_LAG, subject, reference));
+        if (null != reference && reference.settings().get(LoadKey.LINGER_NS) > 0)
+        {
+            parts.add(reference.title() + " lingers for " +
+                ComparisonTable.exactTime(reference.settings().get(LoadKey.LINGER_NS) / 1e3));
+        }
         if (null != reference && KEYLESS.contains(reference.settings().get(LoadKey.PEER)) && workload.has("keys"))
         {
             parts.add(reference.title() + " has one stream without keys");

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -48,7 +49,13 @@ class KafkaTarget extends LoadTarget
     public LoadPublisher newPublisher(final AckListener ackListener)
     {
         final boolean isBatching = !settings.isOpenLoop() && !settings.has(LoadKey.SYNCHRONOUS);
-        final Map<String, Object> config = new HashMap<>(isBatching ? AT_FULL_LOAD : AT_RATE);
+        final long lingerMs = TimeUnit.NANOSECONDS.toMillis(settings.get(LoadKey.LINGER_NS));
+        // A batch that lingers for long is sent when it is full, so it must be short.
+        final Map<String, Object> config = new HashMap<>(isBatching && 0 == lingerMs ? AT_FULL_LOAD : AT_RATE);
+        if (lingerMs > 0)
+        {
+            config.put("linger.ms", lingerMs);
+        }
         // Each partition can have an open batch, and one in flight.
         final int bufferLength = Math.max(MAX_RECORD_LENGTH, BUFFER_LENGTH / settings.get(LoadKey.PRODUCERS));
         config.merge("batch.size", bufferLength / 2 / topics.length / traffic.queues(),

@@ -22,6 +22,7 @@ import org.apache.rocketmq.common.message.MessageQueue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,11 +35,15 @@ final class RocketMqTarget extends LoadTarget
 {
     private static final MessageQueueSelector BY_INDEX = (queues, message, index) -> queues.get((Integer)index);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int LONG_PULL = 1024;
+    private static final int LONG_PULL_BYTES = 1024 * 1024;
+    private static final int MAX_PULLED = 10_000;
 
     private final AtomicInteger producerCount = new AtomicInteger();
     private final String[] topics;
     private final boolean isTuned;
     private final boolean isSynchronous;
+    private final int lingerMs;
 
     @SuppressWarnings("deprecation")
     RocketMqTarget(final LoadSettings settings)
@@ -47,6 +52,7 @@ final class RocketMqTarget extends LoadTarget
         topics = IntStream.range(0, traffic.topics()).mapToObj((i) -> "perf-" + i).toArray(String[]::new);
         isTuned = !settings.has(LoadKey.CLIENT_DEFAULTS);
         isSynchronous = settings.has(LoadKey.SYNCHRONOUS);
+        lingerMs = (int)TimeUnit.NANOSECONDS.toMillis(settings.get(LoadKey.LINGER_NS));
         final DefaultMQProducer admin = startProducer(ClusterName.DEFAULT);
         try
         {
@@ -86,6 +92,13 @@ final class RocketMqTarget extends LoadTarget
             consumer.setInstanceName("member-" + member);
             consumer.setAllocateMessageQueueStrategy(new FixedShare(member, members));
             consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+            if (lingerMs > 0)
+            {
+                consumer.setPullBatchSize(LONG_PULL);
+                consumer.setPullBatchSizeInBytes(LONG_PULL_BYTES);
+                consumer.setPullThresholdForQueue(MAX_PULLED);
+                consumer.setConsumeConcurrentlyMaxSpan(2 * MAX_PULLED);
+            }
             if (isTuned)
             {
                 consumer.setConsumeThreadMin(1);
@@ -117,6 +130,11 @@ final class RocketMqTarget extends LoadTarget
         {
             producer.setSendMsgTimeout((int)TIMEOUT.toMillis());
             producer.setRetryTimesWhenSendAsyncFailed(0);
+        }
+        if (lingerMs > 0)
+        {
+            producer.setAutoBatch(true);
+            producer.batchMaxDelayMs(lingerMs);
         }
         try
         {

@@ -137,6 +137,10 @@ public final class LoadDescription
         }
         Stream.of(LoadKey.SYNCHRONOUS, LoadKey.IDEMPOTENT, LoadKey.CLIENT_DEFAULTS, LoadKey.LIVE, LoadKey.MERGED,
             LoadKey.BURST, LoadKey.SHARED_LINKS).filter(settings::has).forEach((flag) -> node.put(key(flag), true));
+        if (settings.get(LoadKey.LINGER_NS) > 0)
+        {
+            node.put("lingerSeconds", settings.get(LoadKey.LINGER_NS) / NANOS_PER_SECOND);
+        }
         if (settings.get(LoadKey.SILENCE_NS) > 0)
         {
             node.put("silenceSeconds", settings.get(LoadKey.SILENCE_NS) / NANOS_PER_SECOND);

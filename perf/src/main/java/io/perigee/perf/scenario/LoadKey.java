@@ -117,6 +117,8 @@ public final class LoadKey<T>
     public static final LoadKey<String> ROCKETMQ_LIB = text("rocketmq-lib");
     /** Apache's client keeps its default headers, timeouts, retries, threads and batch sizes. */
     public static final LoadKey<Boolean> CLIENT_DEFAULTS = flag("CLIENT_DEFAULTS");
+    /** Time for which a producer of Kafka or of Apache's client collects a batch; 0 for the rig's usual batches. */
+    public static final LoadKey<Long> LINGER_NS = number("LINGER");
     /** Directory with the jars of Kafka or of the client of NATS. */
     public static final LoadKey<String> PEER_LIB = text("peer-lib");
     /** The Archive's subscribers read the stream that it records, instead of replays. */

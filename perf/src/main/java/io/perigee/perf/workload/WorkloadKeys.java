@@ -182,6 +182,7 @@ public final class WorkloadKeys
         addFlag("live", LoadKey.LIVE);
         addFlag("merged", LoadKey.MERGED);
         addFlag("clientDefaults", LoadKey.CLIENT_DEFAULTS);
+        add("linger", (settings, text) -> settings.with(LoadKey.LINGER_NS, timeNs(text)));
         add("allocation", (settings, text) -> settings.with(LoadKey.WITHOUT_ALLOCATION, !isTrue(text)));
     }
 

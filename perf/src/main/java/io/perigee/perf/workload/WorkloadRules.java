@@ -30,6 +30,7 @@ import static io.perigee.perf.scenario.LoadKey.WATCHED_KEYS;
  */
 final class WorkloadRules
 {
+    private static final long MAX_LINGER_MS = 1000;
     static final int MAX_PAYLOAD_BYTES = 128 << 20;
 
     /** A broker's default limits of sessions and queues. */
@@ -88,6 +89,9 @@ final class WorkloadRules
             "has a producerRate below the number of its publisher threads");
         require(load.isOpenLoop() ? 0 == load.get(LoadKey.MESSAGES) : 0 == load.get(LoadKey.SILENCE_NS),
             "cannot have messages at a rate, or a silence at full load: remove that key");
+        final long lingerMs = TimeUnit.NANOSECONDS.toMillis(load.get(LoadKey.LINGER_NS));
+        require(0 == load.get(LoadKey.LINGER_NS) || lingerMs >= 1 && lingerMs <= MAX_LINGER_MS,
+            "can linger for 1ms to " + MAX_LINGER_MS + "ms: change that key");
         require(0 == load.get(WATCHED_KEYS) || load.get(WATCHED_KEYS) <= load.get(KEYS) &&
             LoadKey.UNIQUE != load.get(KEYS), "needs a number of keys that is at least watchedKeys");
         final int late = load.get(LATE_SUBSCRIBERS);

@@ -120,8 +120,8 @@ class ComparisonTest
 
         assertEquals(List.of("Perigee", "Kafka", "RocketMQ", "NATS JetStream",
             "NATS JetStream", "RocketMQ", "Kafka", "Perigee"), runs);
-        assertEquals(List.of(16_384, 65_536, 4096, 4096), windows.subList(0, 4));
-        assertHas(markdown, "window 16,384, 65,536 for Kafka, Kafka warms up for 45 s");
+        assertEquals(List.of(16_384, 65_536, 16_384, 4096), windows.subList(0, 4));
+        assertHas(markdown, "window 16,384, 65,536 for Kafka, Kafka lingers for 100 ms, Kafka warms up for 45 s");
         List.of("Kafka", "RocketMQ", "NATS JetStream")
             .forEach((peer) -> assertHas(markdown, "| 4,500 (1,000-8,000) | " + peer + " | 2,000 |"));
         assertEquals(table.size(), table.stream().map(Row::id).distinct().count());
@@ -148,7 +148,7 @@ class ComparisonTest
         table = Rows.read("peers", UnaryOperator.identity());
         final String markdown = measure(METHOD, 1, "durable", "fan-out-udp", "replay-udp").markdown();
 
-        assertHas(markdown, "a backlog of 10,000,000, a backlog of 400,000 for RocketMQ |");
+        assertHas(markdown, "a backlog of 10,000,000, a backlog of 1,000,000 for NATS JetStream |");
         assertHas(markdown, "a lag of 4,000 for NATS JetStream");
         assertHas(markdown, "Archive has one stream without keys");
         assertHas(markdown, "1.5 s after 0 s of warm-up: replay-udp.");

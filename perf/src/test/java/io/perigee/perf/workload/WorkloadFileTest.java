@@ -92,6 +92,7 @@ class WorkloadFileTest
         driverClass: a.B                          | this is the file of a driver
         topics: 1\\ntopics: 2                      | line 2: topics sets topics again
         duration: 5s\\ntestDurationMinutes: 1      | sets duration again
+        linger: 2s                                | can linger for 1ms to 1000ms
         topics:2                                  | with a space after the colon
         topics: [1                                | is not valid YAML
         `# nothing`                               | has no keys
