@@ -75,7 +75,9 @@ final class RocketMqTarget extends LoadTarget
     @Override
     public LoadPublisher newPublisher(final AckListener ackListener)
     {
-        return new ApachePublisher(startProducer(topics), ackListener);
+        final DefaultMQProducer producer = startProducer(topics);
+        connect(producer);
+        return new ApachePublisher(producer, ackListener);
     }
 
     /** A tuned consumer has one thread, which takes all messages of a pull. By default 20 take one each. */
@@ -146,6 +148,24 @@ final class RocketMqTarget extends LoadTarget
         }
         awaitRoutes(producer, awaitedTopics);
         return producer;
+    }
+
+    /**
+     * One answered request precedes the sends. Without its worker group, RocketMQ's broker can decode a burst on a new
+     * connection out of order, and then closes the connection.
+     */
+    @SuppressWarnings("deprecation")
+    private void connect(final DefaultMQProducer producer)
+    {
+        try
+        {
+            producer.maxOffset(producer.fetchPublishMessageQueues(topics[0]).get(0));
+        }
+        catch (final MQClientException ex)
+        {
+            producer.shutdown();
+            throw new RunException("the producer did not reach the broker: " + ex.getMessage(), ex);
+        }
     }
 
     private void awaitRoutes(final DefaultMQProducer producer, final String... names)
