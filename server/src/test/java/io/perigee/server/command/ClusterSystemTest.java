@@ -82,8 +82,8 @@ class ClusterSystemTest
 
         final List<String> restarted = start();
         assertEquals(states(started), states(restarted));
-        assertEquals(started.get(4), restarted.get(4));
-        assertNotEquals(started.get(3), restarted.get(3));
+        assertEquals(cells(started.get(4)), cells(restarted.get(4)));
+        assertNotEquals(cells(started.get(3)), cells(restarted.get(3)));
         assertEquals("hello\n", run(ExitCode.OK, "sub", "orders", "--until", "end", "--raw", "-n", nameServers).out());
 
         run(ExitCode.OK, "cluster", "stop", "--dir", cluster());
@@ -171,6 +171,12 @@ class ClusterSystemTest
             }
             while (!rest.next().matches(Pattern.quote(line).replace("...", "\\E.*\\Q")));
         }
+    }
+
+    /** Without the padding, which depends on the process ids of the other rows. */
+    private static List<String> cells(final String row)
+    {
+        return List.of(row.split(" +"));
     }
 
     /** Names and states of the four servers. */
