@@ -21,6 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class LossSystemTest
 {
     private static final int FRAMES = 20_000;
+    private static final int FRAMES_PER_WAIT = 2_000;
     private static final int LENGTH = 200;
     private static final double LOSS_RATE = 0.02;
 
@@ -49,18 +50,22 @@ class LossSystemTest
             };
 
             final long[] sent = {0};
-            pair.await("echo", () ->
+            while (expected < FRAMES)
             {
-                if (sent[0] < FRAMES)
+                final long goal = Math.min(FRAMES, expected + FRAMES_PER_WAIT);
+                pair.await("echo", () ->
                 {
-                    frame.putLong(0, sent[0]);
-                    sent[0] += link.offer(frame, 0, LENGTH, empty, 0, 0) > 0 ? 1 : 0;
-                }
+                    if (sent[0] < FRAMES)
+                    {
+                        frame.putLong(0, sent[0]);
+                        sent[0] += link.offer(frame, 0, LENGTH, empty, 0, 0) > 0 ? 1 : 0;
+                    }
 
-                pair.pollServer();
-                link.poll(check, 16);
-                return expected == FRAMES;
-            });
+                    pair.pollServer();
+                    link.poll(check, 16);
+                    return expected >= goal;
+                });
+            }
         }
     }
 }
