@@ -3,6 +3,7 @@ package io.perigee.broker;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.journal.storage.FileStorageIo;
 import io.perigee.pipeline.ThreadingMode;
+import org.agrona.concurrent.AgentRunner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class BrokerCloseTest
 {
     private final List<Thread> threads = new ArrayList<>();
+    private final List<AgentRunner> runners = new ArrayList<>();
     private final List<String> interruptedNames = new ArrayList<>();
 
     @Test
@@ -29,6 +31,11 @@ class BrokerCloseTest
     {
         final BrokerFixture fixture = launch(directory);
         assertFalse(threads.isEmpty());
+        // A close does not wait for a thread that has not begun, which then ends without running its agent.
+        while (runners.stream().anyMatch((runner) -> null == runner.thread()))
+        {
+            Thread.yield();
+        }
 
         Thread.currentThread().interrupt();
         fixture.close();
@@ -76,6 +83,7 @@ class BrokerCloseTest
             }
         };
         threads.add(thread);
+        runners.add((AgentRunner)runnable);
         return thread;
     }
 }
