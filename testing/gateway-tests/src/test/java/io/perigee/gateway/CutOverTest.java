@@ -86,7 +86,9 @@ class CutOverTest
             launch("perigee dev --data data --credentials b0.pem --http off --flush async --port " + firstPort);
         rocketMq = RealRocketMq.start(directory.resolve("rocketmq"), "autoCreateTopicEnable=false");
         words.put("rocketmq:9876", rocketMq.address());
-        mqadmin("mqadmin updateTopic -c CLUSTER -t TOPIC -r " + QUEUES + " -w " + QUEUES);
+        // Until the broker has registered, the command creates nothing and throws nothing.
+        Await.until(() ->
+            mqadmin("mqadmin updateTopic -c CLUSTER -t TOPIC -r " + QUEUES + " -w " + QUEUES).contains("success"));
         mqadmin("mqadmin updateTopic -c CLUSTER -t archive -r 2 -w 1 -p 4 -a +message.type=FIFO");
         mqadmin("mqadmin updateSubGroup -c CLUSTER -g risk -r 5 -d true");
         // A consumer would find a new retry topic only after half a minute.
