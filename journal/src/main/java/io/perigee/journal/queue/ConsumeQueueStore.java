@@ -438,10 +438,11 @@ public final class ConsumeQueueStore implements AutoCloseable
 
     private int serveRequests()
     {
-        final int count = Math.min(REQUESTS_PER_CYCLE, requests.size());
-        for (int i = 0; i < count; i++)
+        // The size includes a slot that a reader has claimed but not filled, for which a poll returns null.
+        final int limit = Math.min(REQUESTS_PER_CYCLE, requests.size());
+        int count = 0;
+        for (ConsumeQueue queue; count < limit && null != (queue = requests.poll()); count++)
         {
-            final ConsumeQueue queue = requests.poll();
             final long queueOffset = queue.wantedOffset();
             if (queueOffset < queue.minOffset() || isReadable(queue, queueOffset))
             {

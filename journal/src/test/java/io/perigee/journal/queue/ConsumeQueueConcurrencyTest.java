@@ -30,6 +30,7 @@ class ConsumeQueueConcurrencyTest
     private static final int LAG = 500;
     private static final int FILE_ENTRIES = 2000;
     private static final int KEPT = 50_000;
+    private static final int REQUEST_CYCLES = 500_000;
 
     @TempDir
     Path directory;
@@ -60,6 +61,37 @@ class ConsumeQueueConcurrencyTest
             isDone.set(true);
             executor.shutdown();
             assertTrue(executor.awaitTermination(10, TimeUnit.SECONDS));
+        }
+    }
+
+    /** The files of the queue are missing, so that each read is a new request as soon as the last one is served. */
+    @Test
+    void shouldServeRequestsWhileAReaderAddsOne() throws Exception
+    {
+        final JournalContext context = LogFixture.context(new FileStorageIo(), 4096).set(DIRECTORY, directory);
+        final ExecutorService executor = Executors.newSingleThreadExecutor();
+        try (ConsumeQueueStore store = ConsumeQueueStore.open(context))
+        {
+            final ConsumeQueue queue = store.queue("T", 1, 0);
+            store.restore(queue, 0, 1);
+            final Future<?> housekeeping = executor.submit(() ->
+            {
+                for (int i = 0; i < REQUEST_CYCLES; i++)
+                {
+                    store.doWork();
+                }
+            });
+
+            final ConsumeQueueEntry entry = new ConsumeQueueEntry();
+            while (!housekeeping.isDone())
+            {
+                assertEquals(ConsumeQueue.NOT_READY, queue.read(0, entry));
+            }
+            housekeeping.get();
+        }
+        finally
+        {
+            executor.shutdown();
         }
     }
 
