@@ -35,6 +35,7 @@ final class RequestScenario implements Scenario
     private final String group;
     private final MessageQueue filled;
     private long count;
+    private boolean isNewTopic;
 
     RequestScenario(final Run run)
     {
@@ -50,7 +51,8 @@ final class RequestScenario implements Scenario
     @Override
     public void act() throws Exception
     {
-        if (0 == count)
+        isNewTopic = 0 == count;
+        if (isNewTopic)
         {
             run.newTopic("t", 2);
             // RocketMQ creates a group at its first pull.
@@ -98,12 +100,22 @@ final class RequestScenario implements Scenario
             case 1 -> run.observe("maxOffset." + target, "", () -> side.api().getMaxOffset(address, queue, TIMEOUT_MS));
             case 2 -> run.observe("offsetByTime." + target, timeMs + " " + isUpper, () -> side.api()
                 .searchOffset(address, queue, timeMs, isUpper ? BoundaryType.UPPER : BoundaryType.LOWER, TIMEOUT_MS));
-            case 3 -> run.perform("firstOffset." + target, "",
-                () -> assertEquals(0, side.committed(run.name("new"), queue.getTopic(), queue.getQueueId(), true)));
+            case 3 -> queryFirstOffset(target);
             case 4 -> commit(target, "empty".equals(target) ? 5 : run.random().nextLong(count + 1));
             case 5, 6 -> lock(queue);
             default -> run.observe("pullOnce." + target, tags + " at " + offset + " of " + count,
                 () -> pull(queue, offset, maxCount, tags));
+        }
+    }
+
+    /** The gateway's answer for a queue with messages changes after 10 minutes, which can pass between two acts. */
+    private void queryFirstOffset(final String target)
+    {
+        final MessageQueue queue = queues.get(target);
+        if (isNewTopic || !filled.equals(queue))
+        {
+            run.perform("firstOffset." + target, "",
+                () -> assertEquals(0, side.committed(run.name("new"), queue.getTopic(), queue.getQueueId(), true)));
         }
     }
 
