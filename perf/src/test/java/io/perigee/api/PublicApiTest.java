@@ -30,7 +30,7 @@ class PublicApiTest
     private static final Path LISTS = Path.of("src", "test", "resources", "api");
     /** The CRC-32 of the list of each released version. */
     private static final Map<String, Long> RELEASED =
-        Map.of("0.2", 3_141_247_882L, "0.3", 939_469_114L, "0.4", 2_544_735_852L);
+        Map.of("0.2", 3_141_247_882L, "0.3", 939_469_114L, "0.4", 2_544_735_852L, "0.5", 2_053_474_422L);
     private static final String APPEND =
         "mvn -q -pl perf -am test -Dtest=PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false -Dapi.append";
 
