@@ -13,7 +13,7 @@ import java.time.Duration;
 
 /**
  * Sends numbers as fast as the broker takes them, in this thread, without allocation and without waiting: back-pressure
- * is a negative result.
+ * is a negative result. Only back-pressure and a missing session are retried; other negative results are permanent.
  */
 public final class LowLatencyPublisher
 {
@@ -69,8 +69,13 @@ public final class LowLatencyPublisher
 
     private static void offer(final Publisher publisher, final UnsafeBuffer buffer)
     {
-        while (publisher.offer(buffer, 0, LENGTH_BYTES) < 0)
+        long result;
+        while ((result = publisher.offer(buffer, 0, LENGTH_BYTES)) < 0)
         {
+            if (Publisher.BACK_PRESSURED != result && Publisher.NOT_CONNECTED != result)
+            {
+                throw new IllegalStateException("offer returned " + result + ": " + publisher.fault());
+            }
             if (0 == publisher.poll())
             {
                 Thread.onSpinWait();

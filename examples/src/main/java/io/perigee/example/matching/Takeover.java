@@ -108,7 +108,18 @@ public final class Takeover
     private void send(final String text)
     {
         final UnsafeBuffer body = new UnsafeBuffer(text.getBytes(UTF_8));
-        await(() -> orders.offer(body, 0, body.capacity()) > 0);
+        await(() -> tryOffer(body));
+    }
+
+    /** Returns false if the offer should be repeated. */
+    private boolean tryOffer(final UnsafeBuffer body)
+    {
+        final long result = orders.offer(body, 0, body.capacity());
+        if (result < 0 && Publisher.BACK_PRESSURED != result && Publisher.NOT_CONNECTED != result)
+        {
+            throw new IllegalStateException("offer returned " + result + ": " + orders.fault());
+        }
+        return result > 0;
     }
 
     private void await(final BooleanSupplier isDone)

@@ -54,8 +54,13 @@ final class PriceFeed implements AutoCloseable
             price.cents(prices[instrument]).instrument(INSTRUMENTS.get(instrument));
             final int keyLength = key.putStringWithoutLengthAscii(0, INSTRUMENTS.get(instrument));
             message.clear().queueId(0).keys(key, 0, keyLength).body(body, 0, body.capacity());
-            while (publisher.offer(message) < 0)
+            long result;
+            while ((result = publisher.offer(message)) < 0)
             {
+                if (Publisher.BACK_PRESSURED != result && Publisher.NOT_CONNECTED != result)
+                {
+                    throw new IllegalStateException("offer returned " + result + ": " + publisher.fault());
+                }
                 publisher.awaitConnected(TIMEOUT);
                 publisher.poll();
             }

@@ -73,9 +73,14 @@ public final class Bridge
     {
         final Publication feed = aeron.addExclusivePublication(CHANNEL, STREAM_ID);
         final io.aeron.Subscription stream = aeron.addSubscription(CHANNEL, STREAM_ID);
-        // Under back-pressure from the broker, the tick stays in the stream.
+        // If the offer fails, the tick stays in the stream. The loop checks the result, because Aeron would catch an
+        // exception of the handler and skip the tick.
+        final MutableLong result = new MutableLong();
         final ControlledFragmentHandler toTopic = (buffer, offset, length, header) ->
-            publisher.offer(buffer, offset, length) < 0 ? Action.ABORT : Action.CONTINUE;
+        {
+            result.set(publisher.offer(buffer, offset, length));
+            return result.get() < 0 ? Action.ABORT : Action.CONTINUE;
+        };
         final MutableLong sum = new MutableLong();
         final MessageHandler toSum = (message) -> sum.addAndGet(message.buffer().getLong(message.bodyOffset()));
         final UnsafeBuffer tick = new UnsafeBuffer(new byte[Long.BYTES]);
@@ -93,8 +98,17 @@ public final class Bridge
             final int count = subscriber.poll(toSum, LIMIT);
             read += count;
             idle.idle(count + stream.controlledPoll(toTopic, LIMIT) + publisher.poll());
+            throwIfPermanent(result.get(), publisher);
         }
         publisher.awaitAnswers(TIMEOUT);
         return sum.get();
+    }
+
+    private static void throwIfPermanent(final long result, final Publisher publisher)
+    {
+        if (result < 0 && Publisher.BACK_PRESSURED != result && Publisher.NOT_CONNECTED != result)
+        {
+            throw new IllegalStateException("offer returned " + result + ": " + publisher.fault());
+        }
     }
 }
