@@ -70,7 +70,7 @@ public final class SampleCluster
             .nanoClock(() -> nowNs)
             .random(random)
             .set(NameServerContext.MAX_BROKERS, 4)
-            .set(NameServerContext.MAX_TOPICS, 64)
+            .set(NameServerContext.MAX_TOPICS, 128)
             .port(host.datagramTransport().bind(NAME_SERVER))
             .errorHandler(errors::add));
         client = PerigeeClient.connect(new ClientContext()

@@ -4,6 +4,7 @@ import io.perigee.broker.TestIdentities;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Admin;
 import io.perigee.client.Bookmark;
+import io.perigee.client.ClientContext;
 import io.perigee.client.LastValueInfo;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.OutgoingMessage;
@@ -12,6 +13,8 @@ import io.perigee.client.ServiceInstance;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.lowlatency.relay.Relay;
+import io.perigee.client.internal.lowlatency.relay.RelaySetup;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.inspect.InspectionListener;
 import io.perigee.journal.inspect.JournalInspector;
@@ -339,7 +342,7 @@ class StoredSamplesTest
     @ParameterizedTest
     @CsvSource({
         "0.3-alone, BATCH", "0.4-alone, BATCH", "0.4-alone, PACKED_BATCH", "0.4-slave, PACKED_BATCH",
-        "0.4-raft, PACKED_BATCH"})
+        "0.4-raft, PACKED_BATCH", "0.5-alone, PACKED_BATCH", "0.5-slave, PACKED_BATCH", "0.5-raft, PACKED_BATCH"})
     void shouldHaveBatchRecordsInSampleOfRelease(final String name, final String type) throws Exception
     {
         final Sample sample = new Sample("release-" + name);
@@ -351,7 +354,9 @@ class StoredSamplesTest
     }
 
     @ParameterizedTest
-    @CsvSource({"0.4-alone, false", "0.4-alone, true", "0.4-slave, false", "0.4-raft, false"})
+    @CsvSource({
+        "0.4-alone, false", "0.4-alone, true", "0.4-slave, false", "0.4-raft, false",
+        "0.5-alone, false", "0.5-alone, true", "0.5-slave, false", "0.5-raft, false"})
     void shouldContinueServiceAndBookmarkOfRelease(final String name, final boolean hasLostQueues)
     {
         final Sample sample = new Sample("release-" + name);
@@ -404,11 +409,33 @@ class StoredSamplesTest
         assertEquals(IntStream.rangeClosed(16, 25).boxed().toList(), numbers);
     }
 
+    /** Each relay has copied four of six messages. Its last bookmark is newer than the last snapshot. */
+    @ParameterizedTest
+    @CsvSource({"0.5-alone, false", "0.5-alone, true", "0.5-slave, false", "0.5-raft, false"})
+    void shouldContinueRelaysOfRelease(final String name, final boolean hasLostQueues)
+    {
+        final Sample sample = new Sample("release-" + name);
+        final SampleCluster cluster = starterOf(sample, name, hasLostQueues).apply(sample.endTimeMs() + 60_000);
+        final ClientContext context = cluster.client().context();
+        for (final String target : List.of("copies", "archive"))
+        {
+            assertTrue(sample.listing().contains("queue " + target + "/0 from 0 to 4"));
+            final RelaySetup setup = new RelaySetup(target, context, "b0", context, "b0",
+                List.of(new RelaySetup.Topic("quotes", target)), "archive".equals(target), TimeUnit.SECONDS.toNanos(1));
+            try (Relay relay = new Relay(setup, null))
+            {
+                cluster.await(() -> 0 == relay.poll() && relay.status().copiedCount() >= 2);
+            }
+            assertEquals(List.of("'1'", "'2'", "'3'", "'4'", "'5'", "'6'"), bodies(cluster, target + "/"));
+        }
+    }
+
     /** Half of each feature's state is older than the start of the log, and half is newer than the last snapshot. */
     @ParameterizedTest
     @CsvSource({
         "0.3-alone, false", "0.3-alone, true", "0.3-slave, false", "0.3-raft, false",
-        "0.4-alone, false", "0.4-alone, true", "0.4-slave, false", "0.4-raft, false"})
+        "0.4-alone, false", "0.4-alone, true", "0.4-slave, false", "0.4-raft, false",
+        "0.5-alone, false", "0.5-alone, true", "0.5-slave, false", "0.5-raft, false"})
     void shouldKeepAllFeaturesOfRelease(final String name, final boolean hasLostQueues)
     {
         final Sample sample = new Sample("release-" + name);
