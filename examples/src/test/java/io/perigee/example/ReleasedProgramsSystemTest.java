@@ -104,7 +104,7 @@ class ReleasedProgramsSystemTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.3", "0.4"})
+    @ValueSource(strings = {"0.3", "0.4", "0.5"})
     void shouldRunTradingExampleOfVersion(final String version) throws Exception
     {
         try (ReleasedPrograms programs = ReleasedPrograms.compile(version, server.nameServer(), directory))

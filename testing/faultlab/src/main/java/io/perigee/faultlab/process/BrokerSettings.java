@@ -30,7 +30,7 @@ public final class BrokerSettings
     private static final int MAX_ATTRIBUTES_LENGTH = 1024;
     private static final int MAX_IN_FLIGHT = 512;
     /** The highest record version of each release that supports more than the first. */
-    private static final Map<String, Integer> RECORD_VERSIONS = Map.of("0.3.0", 5, "0.4.0", 6);
+    private static final Map<String, Integer> RECORD_VERSIONS = Map.of("0.3.0", 5, "0.4.0", 6, "0.5.0", 6);
     private static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
 
     private final Map<String, String> properties = new TreeMap<>();

@@ -24,15 +24,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /**
- * Instances of a service with the client of 0.4 and with that of this build are each other's standby. In turn, each
- * loads a snapshot of the other, checks its outputs, and takes over after a kill. The service is the compiled matching
- * engine of the examples of 0.4.
+ * Instances of a service with the client of a release and with that of this build are each other's standby. In turn,
+ * each loads a snapshot of the other, checks its outputs, and takes over after a kill. The service is the compiled
+ * matching engine of the examples of that release.
  */
 @Tag("system")
 @Tag("long")
@@ -42,13 +43,14 @@ class OldServiceTest
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final String NAME = "matcher";
 
-    private static Release old;
+    private static Map<String, Release> releases;
 
     private final List<ChildProcess> instances = new ArrayList<>();
     private final List<String> expected = new ArrayList<>();
     private final List<String> received = new ArrayList<>();
     @TempDir
     private Path directory;
+    private Release old;
     private BrokerCluster cluster;
     private PerigeeClient client;
     private Admin admin;
@@ -56,10 +58,10 @@ class OldServiceTest
     private Subscriber fills;
 
     @BeforeAll
-    @Timeout(400)
+    @Timeout(800)
     static void build() throws IOException
     {
-        old = Release.fourth();
+        releases = Map.of("0.4", Release.fourth(), "0.5", Release.fifth());
     }
 
     @AfterEach
@@ -70,9 +72,13 @@ class OldServiceTest
     }
 
     @ParameterizedTest
-    @CsvSource({"true, false, ipc", "false, false, udp", "false, true, ipc"})
-    void shouldTakeOverFromOtherVersion(final boolean isFirstOld, final boolean isBrokerOld, final String transport)
+    @CsvSource({
+        "0.4, true, false, ipc", "0.4, false, false, udp", "0.4, false, true, ipc",
+        "0.5, true, false, udp", "0.5, false, true, udp"})
+    void shouldTakeOverFromOtherVersion(
+        final String version, final boolean isFirstOld, final boolean isBrokerOld, final String transport)
     {
+        old = releases.get(version);
         connect(isBrokerOld);
         // The second instance loads the initial snapshot, and the later ones load a book.
         ChildProcess active = start(isFirstOld, transport, "1h");

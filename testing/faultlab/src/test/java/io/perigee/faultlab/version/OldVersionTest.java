@@ -57,27 +57,29 @@ class OldVersionTest
     private static Release second;
     private static Release third;
     private static Release fourth;
+    private static Release fifth;
 
     @TempDir
     Path directory;
 
     @BeforeAll
-    @Timeout(1200)
+    @Timeout(1600)
     static void build() throws IOException
     {
         second = Release.build("0.2", "c258acd7");
         third = Release.build("0.3", "f742ee05");
         fourth = Release.fourth();
+        fifth = Release.fifth();
     }
 
     static List<Release> releases()
     {
-        return List.of(second, third, fourth);
+        return List.of(second, third, fourth, fifth);
     }
 
     static List<Release> releasesFromThird()
     {
-        return List.of(third, fourth);
+        return List.of(third, fourth, fifth);
     }
 
     @ParameterizedTest

@@ -29,6 +29,11 @@ record Release(Path checkout)
         return build("0.4", "2c0d6416");
     }
 
+    static Release fifth() throws IOException
+    {
+        return build("0.5", "5682352d");
+    }
+
     /** Skips the calling tests if the clone lacks the commit. */
     static Release build(final String name, final String commit) throws IOException
     {
