@@ -506,14 +506,12 @@ final class SendProxy
         return bornTimestampMs;
     }
 
-    /** The buffer that holds a payload until all its parts are written. It has room for the longest message. */
+    /** The buffer that holds a payload until all its parts are written. It grows with the messages. */
     private UnsafeBuffer payload(final int length)
     {
         if (payload.capacity() < length)
         {
-            final int bodyLength = Math.min(maxMessageLength, session.handshake().maxMessageLengthBytes());
-            payload = new UnsafeBuffer(
-                new byte[Math.max(length, bodyLength + session.handshake().maxAttributesLengthBytes())]);
+            payload = new UnsafeBuffer(new byte[Math.max(length, Math.min(maxMessageLength, length + length / 2))]);
         }
 
         return payload;
