@@ -445,8 +445,7 @@ public final class Broker implements AutoCloseable
         final EventRing<BrokerEvent> ring = new EventRing<>(BrokerEvent::new, ctx.get(BrokerContext.RING_CAPACITY));
         final RingStage[] stages = ring.chain(2);
         final PayloadSlab slab = new PayloadSlab(ctx.get(BrokerContext.SLAB_LENGTH), ctx.counters().slabReleased());
-        final LargePayloadPool largePayloads =
-            new LargePayloadPool(ctx.get(BrokerContext.LARGE_MESSAGES), ctx.maxPayloadLength());
+        final LargePayloadPool largePayloads = new LargePayloadPool(ctx);
         final WakeQueue wakeQueue = new WakeQueue(ctx.get(BrokerContext.MAX_QUEUES), topics);
         final AppendBudget space = new AppendBudget();
         final BrokerThreads threads = new BrokerThreads(ctx, scheduler);
@@ -465,9 +464,10 @@ public final class Broker implements AutoCloseable
         role = BrokerRole.of(ctx, commitLog, sequencer, flushGate, tables.members);
         monitor = new BrokerMonitor(ctx, role, tables, features, commitLog, space);
         final ReplyPool replyPool = new ReplyPool();
+        final DeferredReporter<String> stalledClients = new DeferredReporter<>(ctx.counters().slowClients());
         final Ingress ingress = new Ingress(ctx, requestAcceptor, ring,
             new SendAdapter(ctx, slab, largePayloads, features.sendKinds()), features.newRequests(role, sequencer),
-            replyPool);
+            replyPool, stalledClients);
         lastValues = new LastValueFeed(tables.lastValues.restoredValues());
         dispatcher = new Dispatcher(ctx, commitLog, topics, wakeQueue, lastValues, recovery.startPosition());
         final DamagedRecordReporter damaged = new DamagedRecordReporter(ctx.counters().corruptRecords(), role.repairs);
@@ -480,7 +480,7 @@ public final class Broker implements AutoCloseable
         final Duty ack = new AckStage(ctx, stages[1], ring, role.ackPolicy(), sessions, replyPool, slowClients);
         final ThreadAllocations allocations = new ThreadAllocations(ctx.counters());
         final Housekeeping housekeeping = new Housekeeping(
-            ctx, commitLog, consumeQueues, ring, allocations, slowClients, damaged);
+            ctx, commitLog, consumeQueues, ring, allocations, slowClients, stalledClients, damaged);
         final Duty preparer = new Preparer(
             ctx, commitLog.preparer(), space, commitLog.retention()::refusesMessages, housekeeping::isFull);
         keyIndex = new KeyIndex(commitLog);

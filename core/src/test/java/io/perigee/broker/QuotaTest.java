@@ -164,13 +164,28 @@ class QuotaTest extends AccessFixture
     }
 
     @Test
-    void shouldLeaveLargeBuffersSearchesAndFiltersToOthers()
+    void shouldLeaveMemoryForPartsToOtherUsersAndOtherProcesses()
     {
         allow(ORDINARY);
-        connect(ANN).sendInParts(new byte[3000], 1000, 1);
-        connect(ANN).sendInParts(new byte[3000], 1000, 1);
-        expect(OK, BOB, (bob) -> bob.sendInParts(new byte[3000], 1000, 3));
+        settings = (ctx) -> ctx.set(BrokerContext.LARGE_MESSAGES, 8);
+        restart(true);
+        use(ANN);
+        for (int i = 0; i < 20; i++)
+        {
+            final TestClient silent = new TestClient(fixture, Lane.REQUEST);
+            silent.processId = 1 + i;
+            silent.open(Lane.REQUEST);
+            silent.sendInParts(new byte[16_000], 1000, 15);
+        }
 
+        expect(OK, BOB, (bob) -> bob.sendInParts(new byte[16_000], 1000, 16));
+        expect(OK, ANN, (ann) -> ann.sendInParts(new byte[3000], 1000, 3));
+    }
+
+    @Test
+    void shouldLeaveSearchesAndFiltersToOthers()
+    {
+        allow(ORDINARY);
         expect(ErrorCode.SEARCH_BUSY, ANN, (ann) -> IntStream.range(0, 9).forEach((i) -> ann.search(4, 0, "", 0, 0)));
 
         settings = (ctx) -> ctx.set(BrokerContext.MAX_FILTERS_LENGTH, 512);

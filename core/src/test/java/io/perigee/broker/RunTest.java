@@ -2,6 +2,7 @@ package io.perigee.broker;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
@@ -15,7 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -56,6 +59,41 @@ class RunTest
 
             assertTrue(runs.length() < alone.length(), "batch records are shorter");
             assertEquals(alone.length(), gated.length());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 40, 99, 150})
+    void shouldJoinMessagesThatComeInParts(final int partLength)
+    {
+        final List<Send> sends = sends(new Random(partLength), partLength % 2 * 77);
+        try (Side alone = new Side(0); Side runs = new Side(0); Side gated = new Side(WITHOUT_BATCH_RECORDS))
+        {
+            final List<Ack> expected = alone.send(sends, () -> 1);
+            for (final Side side : List.of(runs, gated))
+            {
+                side.partLength = partLength;
+                final List<Ack> acks = side.send(sends, () -> 30);
+                assertEquals(outcomes(expected), outcomes(acks));
+                assertEquals(alone.read(0, expected), side.read(0, acks));
+                assertEquals(alone.read(1, expected), side.read(1, acks));
+            }
+
+            assertTrue(runs.length() < alone.length(), "batch records are shorter");
+        }
+    }
+
+    @Test
+    void shouldStoreMessagesOfTwoFramesInOneRecord()
+    {
+        try (Side side = new Side(0))
+        {
+            side.partLength = 1200;
+            final Send send = new Send(1, 0, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[2048]);
+            side.send(List.of(send, send), () -> 2);
+
+            final List<Ack> acks = side.send(List.of(send, send, send), () -> 3);
+            assertEquals(BatchLayout.entryLength(false, 2048), acks.get(2).position - acks.get(1).position);
         }
     }
 
@@ -186,7 +224,9 @@ class RunTest
     private static final class Side implements AutoCloseable
     {
         final BrokerFixture fixture;
+        final ArrayDeque<Long> unanswered = new ArrayDeque<>();
         TestClient producer;
+        int partLength = Integer.MAX_VALUE;
 
         Side(final int maxVersion)
         {
@@ -223,16 +263,23 @@ class RunTest
 
         void write(final Send send, final Consumer<SendEncoder> change)
         {
+            final int length = send.payload.length;
+            unanswered.add(producer.nextSequence);
             final SendEncoder encoder = new SendEncoder().wrapAndApplyHeader(producer.buffer, 0, producer.header)
                 .sessionId(producer.sessionId).sequence(producer.nextSequence++)
                 .topicId(send.topicId).queueId(send.queueId).tagHash(send.tagHash).userFlag(send.userFlag)
                 .bornTimestampMs(send.bornMs)
                 .producerId(send.producerId).producerSequence(send.producerSequence).producerEpoch(0)
-                .payloadLengthBytes(send.payload.length)
+                .payloadLengthBytes(length)
                 .keysLengthBytes(send.keysLength).propertiesLengthBytes(send.propertiesLength)
-                .putPayload(send.payload, 0, send.payload.length);
+                .putPayload(send.payload, 0, Math.min(length, partLength));
             change.accept(encoder);
             producer.deliver(encoder.encodedLength());
+            for (int offset = partLength; offset < length; offset += partLength)
+            {
+                producer.sendPart(
+                    offset, Arrays.copyOfRange(send.payload, offset, Math.min(length, offset + partLength)));
+            }
         }
 
         List<Ack> acks(final int count)
@@ -246,6 +293,7 @@ class RunTest
                     assertTrue(OK == row.status() || 1 == row.runLength());
                     for (int i = 0; i < row.runLength(); i++)
                     {
+                        assertEquals(unanswered.remove(), row.requestSequence() + i);
                         acks.add(new Ack(row.status(), row.queueId(), row.queueOffset() + i,
                             row.position() + (long)i * row.recordLengthBytes()));
                     }

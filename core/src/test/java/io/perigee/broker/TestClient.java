@@ -55,6 +55,7 @@ class TestClient
     final UnsafeBuffer buffer = new UnsafeBuffer(new byte[64 * 1024]);
     long sessionId;
     long previousSessionId;
+    long processId;
     int sessionTimeoutMs = 5_000;
     long nextSequence = 1;
     int maxCount;
@@ -140,7 +141,7 @@ class TestClient
     {
         final ConnectEncoder connect = new ConnectEncoder().wrapAndApplyHeader(buffer, 0, header);
         connect.incarnation(42).protocolVersion(version).lane(lane.code()).maxInFlight(maxInFlight)
-            .sessionTimeoutMs(sessionTimeoutMs).previousSessionId(previousSessionId)
+            .sessionTimeoutMs(sessionTimeoutMs).previousSessionId(previousSessionId).processId(processId)
             .clientId("test").clientVersion("1").hostName("");
         deliver(connect.encodedLength());
     }

@@ -206,7 +206,8 @@ public enum ErrorCode
     /** The session reads too slowly. */
     SESSION_TOO_SLOW(2009, "the client did not read its answers for too long", "Connect again."),
     /** A large message was not finished. */
-    MESSAGE_UNFINISHED(2010, "a large message was not finished in time", "Send it again."),
+    MESSAGE_UNFINISHED(2010, "the parts of a large message stopped arriving, or came too slowly",
+        "Poll the publisher until the message is answered, check its network, and send the message again."),
     /** The request is invalid in the state of its session. */
     REQUEST_INVALID(2011, "the request is not valid", "Correct the request."),
     /** The broker has reached its limit of searches. */

@@ -93,7 +93,8 @@ public class BrokerContext extends Settings<BrokerContext>
         "Longest keys and properties of a message together.");
     public static final Setting<Integer> LARGE_MESSAGES = count(
         "perigee.broker.large.messages", 4, 1, 1024,
-        "Messages longer than a frame that may be received at once; each takes memory for the longest one.");
+        "Memory for the parts of messages that are arriving, as a number of longest messages. Each message takes " +
+        "the bytes that have arrived; its first 16 KiB do not count.");
     public static final Setting<Integer> MAX_SESSIONS = count(
         "perigee.broker.max.sessions", 2000, 1, 1 << 20, "Clients that may be connected to send, and to receive.");
     public static final Setting<Integer> MAX_PULLS = count(
@@ -196,7 +197,7 @@ public class BrokerContext extends Settings<BrokerContext>
     /** Longest time that a pull waits for messages. */
     public static final Setting<Long> MAX_LONG_POLL =
         internal(SECONDS.toNanos(15)).formerly("perigee.broker.max.hold");
-    /** Time in which all parts of a large message must arrive. */
+    /** Time without progress after which a large message is dropped, unless its session has a longer timeout. */
     public static final Setting<Long> REASSEMBLY_TIMEOUT =
         internal(SECONDS.toNanos(10)).formerly("perigee.broker.train.timeout");
     /** Least time between two records of consumer offsets. */

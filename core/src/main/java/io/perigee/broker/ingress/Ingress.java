@@ -13,6 +13,7 @@ import io.perigee.broker.session.Authorization;
 import io.perigee.broker.session.SessionReceiver;
 import io.perigee.broker.session.Throttle;
 import io.perigee.broker.state.AuditQueue;
+import io.perigee.broker.state.DeferredReporter;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.EventRing;
 import io.perigee.protocol.AuthorizeDecoder;
@@ -20,6 +21,7 @@ import io.perigee.protocol.CloseSessionDecoder;
 import io.perigee.protocol.ConnectDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.SendDelayedDecoder;
 import io.perigee.protocol.TraceDecoder;
 import io.perigee.protocol.TraceSampler;
 import io.perigee.transport.FrameAction;
@@ -40,16 +42,16 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
  * of the ring. Each duty cycle has these steps:
  * <ol>
  * <li>Each session that has ended gets its CLOSE event.
- * <li>A frame that continues the open run joins it in the {@link RunAdapter}. Any other frame ends the run.
- * <li>The {@link SendAdapter} reads a send into a claimed event, and a {@link Request} decodes itself. The event is
- *     published when it is complete.
+ * <li>A message that continues the open run joins it in the {@link RunAdapter}. Any other event ends the run.
+ * <li>The {@link SendAdapter} reads a send, and a {@link Request} decodes itself. Each gets an event when it is
+ *     complete.
  * <li>The open run ends with the cycle, so that no message waits for another.
  * </ol>
  * Invariants:
  * <ul>
  * <li>The events of a session enter the ring in the order of its frames.
- * <li>Ingress never waits and drops no valid frame. A frame stays in its link while the ring, the slab or the session's
- *     window is full.
+ * <li>Ingress never waits and drops no valid frame. A frame stays in its link while the ring, the slab, the session's
+ *     window or its share of the memory for parts is full.
  * <li>A malformed send ends its own session, and never reaches the sequencer.
  * </ul>
  */
@@ -62,6 +64,8 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     private final EventRing<BrokerEvent> ring;
     private final SendAdapter sendAdapter;
     private final RunAdapter runs;
+    private final PartAssembler parts;
+    private final DeferredReporter<String> stalledClients;
     private final RequestTable requests;
     private final ReplyPool replyPool;
     private final Authorization authorization;
@@ -91,12 +95,15 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         final EventRing<BrokerEvent> ring,
         final SendAdapter sendAdapter,
         final RequestTable requests,
-        final ReplyPool replyPool)
+        final ReplyPool replyPool,
+        final DeferredReporter<String> stalledClients)
     {
         super(ctx, acceptor, Lane.REQUEST);
         this.ring = ring;
         this.sendAdapter = sendAdapter;
         this.runs = sendAdapter.runs();
+        this.parts = sendAdapter.parts();
+        this.stalledClients = stalledClients;
         this.requests = requests;
         this.replyPool = replyPool;
         this.authorization = new Authorization(ctx.get(BrokerContext.ADMIN_TOKEN));
@@ -146,10 +153,11 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         if (nowNs - nextTickNs >= 0)
         {
             nextTickNs = nowNs + TICK_NS;
-            ClientSession overdue;
-            while (null != (overdue = sendAdapter.overdue(servedNs)))
+            ClientSession stalled;
+            while (null != (stalled = parts.stalled(servedNs)))
             {
-                end(overdue, ErrorCode.MESSAGE_UNFINISHED);
+                stalledClients.add(stalled.clientId);
+                end(stalled, ErrorCode.MESSAGE_UNFINISHED);
             }
             checkSessions();
         }
@@ -182,7 +190,6 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
             return FrameAction.CONTINUE;
         }
 
-        endRun();
         frameLength = length;
         return super.onFrame(link, buffer, offset, length);
     }
@@ -190,7 +197,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     @Override
     public boolean onConnect(final ClientSession session, final ConnectDecoder connect, final ErrorCode status)
     {
-        if (isRingFull())
+        if (!endRunForEvent())
         {
             return false;
         }
@@ -210,8 +217,11 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     public FrameAction onRequest(
         final ClientSession session, final int templateId, final DirectBuffer buffer, final int offset)
     {
-        final boolean isSend = SendAdapter.isSend(templateId);
-        if (isWindowFull(session) || isSend && isPaused(session) || isRingFull())
+        if (SendAdapter.isSend(templateId))
+        {
+            return onSend(session, templateId, buffer, offset);
+        }
+        if (isWindowFull(session) || !endRunForEvent())
         {
             return FrameAction.ABORT;
         }
@@ -227,21 +237,10 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
 
         final BrokerEvent event = claim(session);
         event.requestSequence = session.nextReceiveSequence;
-        final ErrorCode status = isSend ?
-            sendAdapter.read(event, templateId, buffer, offset, servedNs) :
-            readRequest(event, templateId, buffer, offset);
+        final ErrorCode status = readRequest(event, templateId, buffer, offset);
         if (null == status)
         {
-            final ClientSession blocker = sendAdapter.blocker(servedNs);
-            if (null != blocker)
-            {
-                end(blocker, ErrorCode.MESSAGE_UNFINISHED);
-            }
             return FrameAction.ABORT;
-        }
-        if (isSend)
-        {
-            charge(session, frameLength);
         }
 
         if (ErrorCode.OK != status)
@@ -260,8 +259,59 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     public void onEnd(final ClientSession session, final ErrorCode status)
     {
         session.closeStatus = status;
-        sendAdapter.abandon(session);
+        if (session == runs.session())
+        {
+            endRun();
+        }
+        parts.onEnd(session);
         closing.add(session);
+    }
+
+    private FrameAction onSend(
+        final ClientSession session, final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        // Reading a recall loads a record, which is lost if the recall then has to wait for the ring.
+        final boolean mustWait = isWindowFull(session) || isPaused(session) ||
+            SendDelayedDecoder.TEMPLATE_ID == templateId && !endRunForEvent();
+        ErrorCode status = mustWait ? null : sendAdapter.read(session, templateId, buffer, offset, servedNs);
+        if (ErrorCode.OK == status && sendAdapter.isComplete())
+        {
+            status = onCompleteSend(session, buffer);
+        }
+        if (null == status)
+        {
+            parts.onHeldUp(session, servedNs);
+            return FrameAction.ABORT;
+        }
+
+        charge(session, frameLength);
+        if (ErrorCode.OK != status)
+        {
+            end(session, status);
+        }
+        return FrameAction.CONTINUE;
+    }
+
+    /** Returns OK, null to wait, or why the session must end. */
+    private ErrorCode onCompleteSend(final ClientSession session, final DirectBuffer buffer)
+    {
+        if (session == runs.session() && !isNextSampled() && sendAdapter.tryJoin())
+        {
+            session.claimed++;
+            return ErrorCode.OK;
+        }
+        if (!endRunForEvent())
+        {
+            return null;
+        }
+
+        final BrokerEvent event = claim(session);
+        final ErrorCode status = sendAdapter.fill(event, buffer);
+        if (ErrorCode.OK == status)
+        {
+            accept(session, event);
+        }
+        return status;
     }
 
     private boolean isWindowFull(final ClientSession session)
@@ -325,7 +375,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         }
     }
 
-    /** The parts of a large message never pause, because it holds a shared buffer. The next send waits for them. */
+    /** The parts of a large message never pause, because it holds shared memory. The next send waits for them. */
     private boolean isPaused(final ClientSession session)
     {
         return null != session.throttle && null == session.largePayload && session.throttle.isPaused(nowNs());
@@ -361,13 +411,15 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         return event;
     }
 
-    private boolean isRingFull()
+    /** End the open run, because another event follows. Returns whether the ring has room for that. */
+    private boolean endRunForEvent()
     {
+        endRun();
         final boolean isFull = !ring.hasRoom();
         if (isFull)
         {
             ringFull.increment();
         }
-        return isFull;
+        return !isFull;
     }
 }

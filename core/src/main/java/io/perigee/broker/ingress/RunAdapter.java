@@ -20,20 +20,21 @@ import static io.perigee.journal.record.Words.getLong;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * Collects consecutive Send frames of a session into one ring event, a run. Part of ingress.
+ * Collects consecutive plain messages of a session into one ring event, a run. Part of ingress.
  * <ol>
  * <li>{@link #begin} copies the first message into the slab.
- * <li>{@link #join} adds each further message, while the run fits a batch record.
+ * <li>{@link #join} adds each further message, from its frame or from its parts, while the run fits a batch record.
  * <li>{@link #end} completes the event. A run that no second message has joined stays an ordinary send.
  * </ol>
  * Invariants:
  * <ul>
  * <li>The messages lie in the slab as the contiguous entries of a batch record, except for the queue offsets.
- * <li>All messages have the same session and producer, and consecutive sequences.
+ * <li>All messages have the same session and producer, and no other request lies between them.
  * </ul>
  */
 final class RunAdapter
 {
+    private static final int NO_ROOM = -1;
     private static final int BLOCK = MessageHeaderDecoder.ENCODED_LENGTH;
     private static final int PAYLOAD_OFFSET = BLOCK + SendDecoder.BLOCK_LENGTH + Integer.BYTES;
 
@@ -45,8 +46,10 @@ final class RunAdapter
 
     /** The event of the open run, with the fields of its first message; null if no run is open. */
     private BrokerEvent event;
-    /** Message header of the first frame, which has passed the frame guard. */
+    /** Message header of a Send frame that has passed the frame guard. */
     private long frameHeader;
+    /** Sequence of the frame after the last message; 0 if no message can follow. */
+    private long nextSequence;
     private long startPosition;
     private int length;
     private int count;
@@ -63,7 +66,13 @@ final class RunAdapter
         maxAttributesLength = ctx.get(MAX_ATTRIBUTES_LENGTH);
     }
 
-    /** Whether other messages could join a valid send that has come in one frame. */
+    /** Frames that have the message header of this Send frame need no frame guard to join a run. */
+    void onCheckedFrame(final DirectBuffer buffer, final int offset)
+    {
+        frameHeader = buffer.getLong(offset, LITTLE_ENDIAN);
+    }
+
+    /** Whether a valid and complete send can be a message of a run. */
     boolean canBegin(final BrokerEvent send)
     {
         return EventKind.SEND == send.kind && !send.isRepeated && send.queueId == (char)send.queueId &&
@@ -74,11 +83,9 @@ final class RunAdapter
     /**
      * Open a run with a send that {@link #canBegin} accepts.
      *
-     * @param offset        of its frame.
-     * @param payloadOffset in the same buffer.
      * @return false if the slab has no room.
      */
-    boolean begin(final BrokerEvent send, final DirectBuffer buffer, final int offset, final int payloadOffset)
+    boolean begin(final BrokerEvent send, final DirectBuffer buffer, final int payloadOffset)
     {
         final boolean isFull = send.keysLength + send.propertiesLength > 0;
         length = BatchLayout.entryLength(isFull, send.payloadLength);
@@ -101,7 +108,8 @@ final class RunAdapter
         send.slabPosition = startPosition + payload - entry;
 
         event = send;
-        frameHeader = buffer.getLong(offset, LITTLE_ENDIAN);
+        send.partBits = 0;
+        passFrames(send);
         count = 1;
         stride = isFull ? 0 : length;
         isOneQueue = true;
@@ -145,29 +153,42 @@ final class RunAdapter
         final int topicId = getInt(base, block + SendDecoder.topicIdEncodingOffset());
         final int tagHash = (int)getLong(base, block + SendDecoder.tagHashEncodingOffset());
         final int userFlag = getInt(base, block + SendDecoder.userFlagEncodingOffset());
-        final boolean isSameQueue = isOneQueue && topicId == event.topicId && queueId == event.queueId;
-        final boolean isFull = !isSameQueue ||
-            0 != (keysLength | propertiesLength | tagHash ^ (int)event.tagHash | userFlag ^ event.userFlag);
-        final int entryLength = BatchLayout.entryLength(isFull, payloadLength);
-        if (entryLength > maxLength - length || !slab.extend(entryLength))
+        final int payload = addEntry(
+            topicId, queueId, tagHash, userFlag, keysLength, propertiesLength, payloadLength, (int)bornOffsetMs);
+        if (NO_ROOM == payload)
         {
             return false;
         }
 
-        final int entry = slab.offset(startPosition) + length;
-        final int payload = BatchLayout.putEntry(
-            entries, entry, BatchLayout.FIRST_ENTRY_OFFSET + length, count, isFull, payloadLength, (int)bornOffsetMs);
-        if (isFull)
-        {
-            BatchLayout.putQueue(entries, entry, queueId, 0);
-            BatchLayout.putFields(entries, entry, topicId, tagHash, userFlag, keysLength, propertiesLength);
-        }
         entries.putBytes(payload, buffer, offset + PAYLOAD_OFFSET, payloadLength);
+        nextSequence++;
+        return true;
+    }
 
-        length += entryLength;
-        count++;
-        stride = isFull || entryLength != stride ? 0 : stride;
-        isOneQueue = isSameQueue;
+    /**
+     * Add a valid send that the session's current frame has completed.
+     *
+     * @return false if it does not continue an open run, or there is no room.
+     */
+    boolean join(final BrokerEvent send, final DirectBuffer source)
+    {
+        if (session() != send.session || !canBegin(send) || nextSequence != send.requestSequence ||
+            !isNextOfProducer(send.producerId, send.producerEpoch, send.producerSequence))
+        {
+            return false;
+        }
+
+        final long bornOffsetMs = send.bornTimestampMs - event.bornTimestampMs;
+        final int payload = bornOffsetMs != (short)bornOffsetMs ? NO_ROOM : addEntry(
+            send.topicId, send.queueId, (int)send.tagHash, send.userFlag,
+            send.keysLength, send.propertiesLength, send.payloadLength, (int)bornOffsetMs);
+        if (NO_ROOM == payload)
+        {
+            return false;
+        }
+
+        entries.putBytes(payload, source, 0, send.payloadLength);
+        passFrames(send);
         return true;
     }
 
@@ -189,19 +210,76 @@ final class RunAdapter
         event = null;
     }
 
+    /** Note the frames of a send, up to the session's current one. */
+    private void passFrames(final BrokerEvent send)
+    {
+        final long first = send.requestSequence - event.requestSequence;
+        final long last = event.session.nextReceiveSequence - event.requestSequence;
+        if (last < Long.SIZE)
+        {
+            event.partBits |= (2L << last) - (2L << first);
+            nextSequence = event.session.nextReceiveSequence + 1;
+        }
+        else
+        {
+            nextSequence = 0;
+        }
+    }
+
+    /** Write the header of the next entry. Returns the offset of its payload, or NO_ROOM. */
+    private int addEntry(
+        final int topicId,
+        final int queueId,
+        final int tagHash,
+        final int userFlag,
+        final int keysLength,
+        final int propertiesLength,
+        final int payloadLength,
+        final int bornOffsetMs)
+    {
+        final boolean isSameQueue = isOneQueue && topicId == event.topicId && queueId == event.queueId;
+        final boolean isFull = !isSameQueue ||
+            0 != (keysLength | propertiesLength | tagHash ^ (int)event.tagHash | userFlag ^ event.userFlag);
+        final int entryLength = BatchLayout.entryLength(isFull, payloadLength);
+        if (entryLength > maxLength - length || !slab.extend(entryLength))
+        {
+            return NO_ROOM;
+        }
+
+        final int entry = slab.offset(startPosition) + length;
+        final int payload = BatchLayout.putEntry(
+            entries, entry, BatchLayout.FIRST_ENTRY_OFFSET + length, count, isFull, payloadLength, bornOffsetMs);
+        if (isFull)
+        {
+            BatchLayout.putQueue(entries, entry, queueId, 0);
+            BatchLayout.putFields(entries, entry, topicId, tagHash, userFlag, keysLength, propertiesLength);
+        }
+
+        length += entryLength;
+        count++;
+        stride = isFull || entryLength != stride ? 0 : stride;
+        isOneQueue = isSameQueue;
+        return payload;
+    }
+
     private boolean isNextSend(final byte[] base, final long block)
     {
-        final long producerId = event.producerId;
-
-        // A first frame with a longer block, of a newer client, has its payload elsewhere.
+        // A frame with a longer block, of a newer client, has its payload elsewhere.
         return frameHeader == getLong(base, block - BLOCK) && SendDecoder.BLOCK_LENGTH == (char)frameHeader &&
             event.session.id == getLong(base, block + SendDecoder.sessionIdEncodingOffset()) &&
-            event.requestSequence + count == getLong(base, block + SendDecoder.sequenceEncodingOffset()) &&
-            producerId == getLong(base, block + SendDecoder.producerIdEncodingOffset()) &&
-            event.producerEpoch == getInt(base, block + SendDecoder.producerEpochEncodingOffset()) &&
+            nextSequence == event.session.nextReceiveSequence &&
+            nextSequence == getLong(base, block + SendDecoder.sequenceEncodingOffset()) &&
+            isNextOfProducer(
+                getLong(base, block + SendDecoder.producerIdEncodingOffset()),
+                getInt(base, block + SendDecoder.producerEpochEncodingOffset()),
+                getLong(base, block + SendDecoder.producerSequenceEncodingOffset()));
+    }
+
+    private boolean isNextOfProducer(final long producerId, final int producerEpoch, final long producerSequence)
+    {
+        return event.producerId == producerId && event.producerEpoch == producerEpoch &&
             event.producerSequence < Long.MAX_VALUE - count &&
-            event.producerSequence + (0 == producerId ? 0 : count) ==
-            getLong(base, block + SendDecoder.producerSequenceEncodingOffset());
+            event.producerSequence + (0 == producerId ? 0 : count) == producerSequence;
     }
 
     private boolean areValid(

@@ -8,10 +8,8 @@ import io.perigee.broker.request.EventKind;
 import io.perigee.broker.request.LargePayload;
 import io.perigee.broker.request.LargePayloadPool;
 import io.perigee.broker.request.SendKind;
-import io.perigee.broker.session.User;
 import io.perigee.broker.transaction.TransactionTable;
 import io.perigee.pipeline.PayloadSlab;
-import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.HalfSend;
@@ -26,26 +24,24 @@ import io.perigee.protocol.StepLayout;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
-import java.util.ArrayList;
-
-import static io.perigee.broker.config.BrokerContext.LARGE_MESSAGES;
 import static io.perigee.broker.config.BrokerContext.MAX_ATTRIBUTES_LENGTH;
 import static io.perigee.broker.config.BrokerContext.MAX_MESSAGE_LENGTH;
-import static io.perigee.broker.config.BrokerContext.REASSEMBLY_TIMEOUT;
 
 /**
  * Reads sends into ring events. Part of ingress.
  * <ol>
- * <li>The fields of the frame are copied into the event, and checked against the limits.
- * <li>A payload that fits one frame is copied into the slab, where a plain message opens a run. A payload that comes in
- *     parts is assembled in a large buffer.
- * <li>The entries of a batch or step are checked in that copy.
+ * <li>{@link #read} copies the fields of the frame, and checks them against the limits. A payload that is longer than
+ *     the frame is collected by the {@link PartAssembler}.
+ * <li>{@link #tryJoin} adds a complete plain message to the open run, if it fits.
+ * <li>Otherwise {@link #fill} gives the send an event. A payload of one frame or one page is copied into the slab,
+ *     where a plain message opens a run. A longer one stays in its pages.
  * </ol>
  * Invariants:
  * <ul>
  * <li>Checks apply to copies only, because a sender in shared memory can still change its frame.
  * <li>The entries of an accepted batch or step match its message count and its length exactly.
  * <li>A session assembles at most one large payload at a time.
+ * <li>A frame that finds no room can be read again.
  * </ul>
  */
 public final class SendAdapter
@@ -62,14 +58,14 @@ public final class SendAdapter
     private final RunAdapter runs;
     private final SendKind.All kinds;
     private final AtomicCounter slabFull;
-    private final LargePayloadPool largePayloads;
-    private final ArrayList<ClientSession> unfinished;
-    private final int maxUnfinishedOfUser;
+    private final PartAssembler parts;
+    private final EntryCheck entries;
     private final int maxAttributesLength;
     private final int maxMessageLength;
     private final int maxPayloadLength;
-    private final long assemblyTimeoutNs;
-    private boolean isBufferWanted;
+    /** The fields of the send that was read last, and the offset of its payload if that is in its frame. */
+    private final BrokerEvent current = new BrokerEvent();
+    private int sliceOffset;
 
     public SendAdapter(
         final BrokerContext ctx, final PayloadSlab slab, final LargePayloadPool largePayloads, final SendKind.All kinds)
@@ -78,19 +74,22 @@ public final class SendAdapter
         this.slab = slab;
         this.runs = new RunAdapter(ctx, slab);
         this.slabFull = ctx.counters().slabFull();
-        this.largePayloads = largePayloads;
-        this.unfinished = new ArrayList<>(ctx.get(LARGE_MESSAGES));
-        this.maxUnfinishedOfUser = Math.max(1, ctx.get(LARGE_MESSAGES) / 2);
+        this.parts = new PartAssembler(ctx, largePayloads);
+        this.entries = new EntryCheck(ctx);
         this.maxAttributesLength = ctx.get(MAX_ATTRIBUTES_LENGTH);
         this.maxMessageLength = ctx.get(MAX_MESSAGE_LENGTH);
         this.maxPayloadLength = ctx.maxPayloadLength();
-        this.assemblyTimeoutNs = ctx.get(REASSEMBLY_TIMEOUT);
     }
 
     /** The adapter that holds the open run. */
     RunAdapter runs()
     {
         return runs;
+    }
+
+    PartAssembler parts()
+    {
+        return parts;
     }
 
     static boolean isSend(final int templateId)
@@ -101,25 +100,33 @@ public final class SendAdapter
     }
 
     /**
-     * Read a frame.
+     * Read the next frame of a session.
      *
-     * @param event      to fill; its field {@code kind} stays unset while more parts of the message follow.
      * @param templateId of one of the frames that {@link #isSend(int)} accepts.
      * @param buffer     that holds the frame.
      * @param offset     of the frame in the buffer.
      * @param nowNs      is the time without the pauses of this process.
-     * @return OK, null if there is no room for the payload now, or why the session must end.
+     * @return OK, null if there is no memory for the payload now, or why the session must end.
      */
     ErrorCode read(
-        final BrokerEvent event, final int templateId, final DirectBuffer buffer, final int offset, final long nowNs)
+        final ClientSession session,
+        final int templateId,
+        final DirectBuffer buffer,
+        final int offset,
+        final long nowNs)
     {
+        final BrokerEvent event = current;
+        event.begin(session);
+        event.requestSequence = session.nextReceiveSequence;
         if (SendPartDecoder.TEMPLATE_ID == templateId)
         {
             partDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-            return readPart(event, buffer, partDecoder.limit() + DATA_LENGTH_FIELD, nowNs);
+            return parts.add(event, partDecoder.payloadOffset(),
+                buffer, partDecoder.limit() + DATA_LENGTH_FIELD, partDecoder.payloadLength(), nowNs);
         }
         if (SendDecoder.TEMPLATE_ID == templateId)
         {
+            runs.onCheckedFrame(buffer, offset);
             readFields(event, sendDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
             if (HalfSend.isMarked(event.queueId))
             {
@@ -127,7 +134,7 @@ public final class SendAdapter
                 defer(event, kinds.half());
             }
             return readFirst(
-                event, buffer, offset, sendDecoder.limit() + DATA_LENGTH_FIELD, sendDecoder.payloadLength(), nowNs);
+                event, buffer, sendDecoder.limit() + DATA_LENGTH_FIELD, sendDecoder.payloadLength(), nowNs);
         }
         if (SendDelayedDecoder.TEMPLATE_ID == templateId)
         {
@@ -140,51 +147,58 @@ public final class SendAdapter
 
         readFields(event, batchDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
         return readFirst(
-            event, buffer, offset, batchDecoder.limit() + DATA_LENGTH_FIELD, batchDecoder.payloadLength(), nowNs);
+            event, buffer, batchDecoder.limit() + DATA_LENGTH_FIELD, batchDecoder.payloadLength(), nowNs);
     }
 
-    /** Forget the large message that a session has begun and will not finish. */
-    void abandon(final ClientSession session)
+    /** Whether the frame that was read has completed its send. */
+    boolean isComplete()
     {
-        if (null != session.largePayload)
-        {
-            largePayloads.putBack(session.largePayload);
-            forget(session);
-        }
+        return null != current.kind;
     }
 
-    /** A session whose large message was begun too long ago; null if there is none. */
-    ClientSession overdue(final long nowNs)
+    /** Add the complete send to the open run, if it came in parts. Other sends have had their chance as frames. */
+    boolean tryJoin()
     {
-        for (int i = 0; i < unfinished.size(); i++)
+        final LargePayload payload = current.session.largePayload;
+        final boolean hasJoined = null != payload && null != payload.onlyPage() &&
+            runs.join(current, payload.onlyPage());
+        if (hasJoined)
         {
-            final ClientSession session = unfinished.get(i);
-            if (session.largePayload.ageNs(nowNs) > assemblyTimeoutNs && !session.link().hasUnread())
-            {
-                return session;
-            }
+            parts.drop(current.session);
         }
-        return null;
+        return hasJoined;
     }
 
     /**
-     * A session whose unfinished large message keeps another one waiting for a buffer for too long; null if there is
-     * none. A client whose parts wait to be read has not paused, but frames that are no parts must not keep the buffer
-     * either.
+     * Put the complete send into an event. No run may be open.
+     *
+     * @param buffer that holds the frame that was read.
+     * @return OK, null if the slab has no room now, or why the session must end.
      */
-    ClientSession blocker(final long nowNs)
+    ErrorCode fill(final BrokerEvent event, final DirectBuffer buffer)
     {
-        for (int i = 0; isBufferWanted && i < unfinished.size(); i++)
+        event.copyMessage(current);
+        final LargePayload payload = event.session.largePayload;
+        if (null == payload)
         {
-            final ClientSession session = unfinished.get(i);
-            final LargePayload payload = session.largePayload;
-            if (payload.ageNs(nowNs) > LargePayload.MAX_SHARED_TIME_NS ||
-                payload.pauseNs(nowNs) > LargePayload.MAX_PAUSE_NS && !session.link().hasUnread())
-            {
-                return session;
-            }
+            return copyToSlab(event, buffer, sliceOffset);
         }
-        return null;
+        if (null != payload.onlyPage())
+        {
+            final ErrorCode status = copyToSlab(event, payload.onlyPage(), 0);
+            if (ErrorCode.OK == status)
+            {
+                parts.drop(event.session);
+            }
+            return status;
+        }
+
+        final ErrorCode fault = entries.fault(event, payload);
+        if (ErrorCode.OK == fault)
+        {
+            event.largePayload = parts.handOver(event.session);
+        }
+        return fault;
     }
 
     /** Read a SendDelayed frame, whose block starts like that of a Send. */
@@ -213,7 +227,7 @@ public final class SendAdapter
         }
 
         return !event.sendKind.isLoaded(event) ? null : readFirst(
-            event, buffer, offset, delayedDecoder.limit() + DATA_LENGTH_FIELD, delayedDecoder.payloadLength(), nowNs);
+            event, buffer, delayedDecoder.limit() + DATA_LENGTH_FIELD, delayedDecoder.payloadLength(), nowNs);
     }
 
     private ErrorCode readStep(final BrokerEvent event, final DirectBuffer buffer, final int offset, final long nowNs)
@@ -224,7 +238,7 @@ public final class SendAdapter
             (0 == event.producerId ? 0 == event.producerSequence && 0 == event.producerEpoch : 0 == event.inputCount);
 
         return !isValid ? ErrorCode.REQUEST_INVALID : readFirst(
-            event, buffer, offset, stepDecoder.limit() + DATA_LENGTH_FIELD, stepDecoder.payloadLength(), nowNs);
+            event, buffer, stepDecoder.limit() + DATA_LENGTH_FIELD, stepDecoder.payloadLength(), nowNs);
     }
 
     private void defer(final BrokerEvent event, final SendKind kind)
@@ -235,37 +249,39 @@ public final class SendAdapter
 
     /** Read a message or batch that comes in one frame, or the first part of a longer one. */
     private ErrorCode readFirst(
-        final BrokerEvent event,
-        final DirectBuffer buffer,
-        final int offset,
-        final int sliceOffset,
-        final int slice,
-        final long nowNs)
+        final BrokerEvent event, final DirectBuffer buffer, final int offset, final int slice, final long nowNs)
     {
-        final ErrorCode fault = null == event.session.largePayload ? fault(event, slice) : ErrorCode.REQUEST_INVALID;
+        final ErrorCode fault = fault(event, slice);
         if (ErrorCode.OK != fault)
         {
             return fault;
         }
-        if (slice < event.payloadLength)
+        if (slice == event.payloadLength)
         {
-            return beginLarge(event, buffer, sliceOffset, slice, nowNs);
+            sliceOffset = offset;
+            return null == event.session.largePayload ? ErrorCode.OK : ErrorCode.REQUEST_INVALID;
         }
 
+        parts.begin(event, nowNs);
+        return parts.add(event, 0, buffer, offset, slice, nowNs);
+    }
+
+    private ErrorCode copyToSlab(final BrokerEvent event, final DirectBuffer buffer, final int offset)
+    {
         if (runs.canBegin(event))
         {
-            return runs.begin(event, buffer, offset, sliceOffset) ? ErrorCode.OK : noRoom();
+            return runs.begin(event, buffer, offset) ? ErrorCode.OK : noRoom();
         }
 
-        final long slabPosition = slab.claim(slice);
+        final long slabPosition = slab.claim(event.payloadLength);
         if (PayloadSlab.NO_ROOM == slabPosition)
         {
             return noRoom();
         }
         final int slabOffset = slab.offset(slabPosition);
-        slab.buffer().putBytes(slabOffset, buffer, sliceOffset, slice);
+        slab.buffer().putBytes(slabOffset, buffer, offset, event.payloadLength);
         event.slabPosition = slabPosition;
-        final ErrorCode entryFault = entryFault(event, slab.buffer(), slabOffset);
+        final ErrorCode entryFault = entries.fault(event, slab.buffer(), slabOffset);
         if (ErrorCode.OK != entryFault)
         {
             slab.unclaim(slabPosition);
@@ -277,70 +293,6 @@ public final class SendAdapter
     {
         slabFull.increment();
         return null;
-    }
-
-    private ErrorCode beginLarge(
-        final BrokerEvent event, final DirectBuffer buffer, final int sliceOffset, final int slice, final long nowNs)
-    {
-        if (null != event.session.user && unfinishedCount(event.session.user) >= maxUnfinishedOfUser)
-        {
-            return null;
-        }
-
-        final LargePayload payload = largePayloads.take();
-        isBufferWanted = null == payload;
-        if (isBufferWanted)
-        {
-            return null;
-        }
-        payload.begin(event, nowNs);
-        payload.append(buffer, sliceOffset, slice, nowNs);
-        event.session.largePayload = payload;
-        unfinished.add(event.session);
-        event.kind = null;
-        return ErrorCode.OK;
-    }
-
-    private int unfinishedCount(final User user)
-    {
-        int count = 0;
-        for (int i = 0; i < unfinished.size(); i++)
-        {
-            count += user == unfinished.get(i).user ? 1 : 0;
-        }
-
-        return count;
-    }
-
-    private ErrorCode readPart(
-        final BrokerEvent event, final DirectBuffer buffer, final int sliceOffset, final long nowNs)
-    {
-        final LargePayload payload = event.session.largePayload;
-        final int slice = partDecoder.payloadLength();
-        if (null == payload || !payload.accepts(partDecoder.payloadOffset(), slice))
-        {
-            return ErrorCode.REQUEST_INVALID;
-        }
-        payload.append(buffer, sliceOffset, slice, nowNs);
-        if (!payload.isComplete())
-        {
-            return ErrorCode.OK;
-        }
-
-        event.copyMessage(payload.firstFrame());
-        final ErrorCode entryFault = entryFault(event, payload.buffer(), 0);
-        if (ErrorCode.OK == entryFault)
-        {
-            event.largePayload = payload;
-            forget(event.session);
-        }
-        return entryFault;
-    }
-
-    private void forget(final ClientSession session)
-    {
-        session.largePayload = null;
-        unfinished.remove(session);
     }
 
     private ErrorCode fault(final BrokerEvent event, final int slice)
@@ -362,18 +314,6 @@ public final class SendAdapter
         final int maxBodyLength = EventKind.SEND_BATCH == event.kind ? maxPayloadLength : maxMessageLength;
         return total - attributesLength > maxBodyLength || attributesLength > maxAttributesLength ?
             ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.OK;
-    }
-
-    /** Check the copy of a batch or step, which its sender cannot change any more. */
-    private ErrorCode entryFault(final BrokerEvent event, final DirectBuffer payload, final int offset)
-    {
-        if (EventKind.SEND_STEP == event.kind)
-        {
-            return StepLayout.checkMessages(
-                payload, offset, event.stepMessagesLength(), event.messageCount, maxAttributesLength);
-        }
-        return EventKind.SEND_BATCH != event.kind ? ErrorCode.OK : BatchEntry.checkAll(
-            payload, offset, event.payloadLength, event.messageCount, maxMessageLength, maxAttributesLength);
     }
 
     /** Read each field once: the frame may lie where its sender can write. */

@@ -49,10 +49,12 @@ public final class BrokerEvent
 
     /** Where the payload lies in the slab, if it is not in {@link #largePayload}. */
     public long slabPosition;
-    /** The payload if it came in parts, else null. */
+    /** The payload if it came in parts and takes several pages, else null. */
     public LargePayload largePayload;
     /** Of a run, whose payload is the entries of a batch record: their length if all are short and equal, else 0. */
     public int stride;
+    /** Of a run: bit n is set if the frame n after its first one starts no message, as a further part does. */
+    public long partBits;
     /** Of a run that is appended message by message: how many are done, and the length of their entries. */
     public int doneCount;
     public int doneLength;
@@ -105,6 +107,13 @@ public final class BrokerEvent
             EventKind.SEND_DEFERRED == kind || EventKind.SEND_STEP == kind;
     }
 
+    /** Of a run: the sequence of the message after so many messages, of which only the last may have parts. */
+    long sequenceAfter(final long sequence, final int count)
+    {
+        final long distance = sequence + count - requestSequence;
+        return sequence + count + (distance < Long.SIZE ? Long.numberOfTrailingZeros(~(partBits >>> distance)) : 0);
+    }
+
     /** Length of the messages at the start of the payload of a step. */
     public int stepMessagesLength()
     {
@@ -141,6 +150,8 @@ public final class BrokerEvent
         sendKind = other.sendKind;
         delayKind = other.delayKind;
         delay = other.delay;
+        namedPosition = other.namedPosition;
+        loadedPosition = other.loadedPosition;
         conditionCount = other.conditionCount;
         inputCount = other.inputCount;
         groupId = other.groupId;

@@ -50,6 +50,8 @@ public final class ClientSession extends Session
     public long leaseEndNs;
     /** Ingress: the large message of which parts are missing, else null. */
     public LargePayload largePayload;
+    /** Ingress: the memory for parts that the client's process holds; null until the session needs some. */
+    LargePayloadPool.ProcessShare process;
     /** Ingress: paces the sends of a user; otherwise null. */
     public Throttle throttle;
     /** Ingress: loads the record that the next frame names. */

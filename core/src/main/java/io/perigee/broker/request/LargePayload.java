@@ -1,81 +1,67 @@
 package io.perigee.broker.request;
 
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
+import java.util.ArrayList;
 
 /**
- * A buffer in which a message that comes in parts is assembled. Its memory is taken at first use and kept. Passes from
- * ingress to the sequencer with the ring event, and back through {@link LargePayloadPool}.
+ * The payload of a send that comes in parts, in pages of the {@link LargePayloadPool}. Ingress fills it. A payload of
+ * several pages passes to the sequencer with the ring event, and back through the pool.
  */
 public final class LargePayload
 {
-    /** The longest pause between two parts while other large messages wait for a buffer. */
-    public static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    /** The longest time from the first part on while others wait: 4 MiB at 17 Mbit/s. */
-    public static final long MAX_SHARED_TIME_NS = TimeUnit.SECONDS.toNanos(2);
+    /** The fields of the first frame. */
+    public final BrokerEvent send = new BrokerEvent();
+    /** Ingress: bytes that have arrived. */
+    public int receivedLength;
+    /** Ingress: the time and the received length at the last progress. */
+    public long progressNs;
+    public int progressLength;
+    /** Ingress: whether the broker has left the session's next frame in its link, and since when. */
+    public boolean isHeldUp;
+    public long heldUpNs;
 
-    private final int capacity;
-    private final BrokerEvent firstFrame = new BrokerEvent();
-    private UnsafeBuffer buffer;
-    private long startNs;
-    private long lastPartNs;
-    private int receivedLength;
+    final ArrayList<UnsafeBuffer> pages = new ArrayList<>();
+    /** Whether the budget has refused the next page. */
+    boolean isWaiting;
+    /** Whether it has taken its first page of the budget while another payload waited. */
+    boolean isOvertaking;
 
-    LargePayload(final int capacity)
+    private final int pageLength;
+
+    LargePayload(final int pageLength)
     {
-        this.capacity = capacity;
+        this.pageLength = pageLength;
     }
 
-    public UnsafeBuffer buffer()
+    /** The whole payload, if it fits one page; otherwise null. */
+    public UnsafeBuffer onlyPage()
     {
-        if (null == buffer)
+        return send.payloadLength <= pageLength ? pages.get(0) : null;
+    }
+
+    /** Copy bytes into pages that the pool has granted. */
+    public void putBytes(final int payloadOffset, final DirectBuffer source, final int offset, final int length)
+    {
+        for (int done = 0; done < length;)
         {
-            buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(capacity));
+            final int start = (payloadOffset + done) % pageLength;
+            final int slice = Math.min(length - done, pageLength - start);
+            pages.get((payloadOffset + done) / pageLength).putBytes(start, source, offset + done, slice);
+            done += slice;
         }
-        return buffer;
     }
 
-    /** Start another message with the fields of its first frame. */
-    public void begin(final BrokerEvent event, final long nowNs)
+    public void getBytes(final int payloadOffset, final MutableDirectBuffer target, final int offset, final int length)
     {
-        firstFrame.copyMessage(event);
-        startNs = nowNs;
-        receivedLength = 0;
-    }
-
-    public BrokerEvent firstFrame()
-    {
-        return firstFrame;
-    }
-
-    public long ageNs(final long nowNs)
-    {
-        return nowNs - startNs;
-    }
-
-    public long pauseNs(final long nowNs)
-    {
-        return nowNs - lastPartNs;
-    }
-
-    /** Whether a part follows the one before it and does not exceed the message. */
-    public boolean accepts(final int payloadOffset, final int length)
-    {
-        return payloadOffset == receivedLength && length > 0 && length <= firstFrame.payloadLength - receivedLength;
-    }
-
-    public void append(final DirectBuffer part, final int offset, final int length, final long nowNs)
-    {
-        lastPartNs = nowNs;
-        buffer().putBytes(receivedLength, part, offset, length);
-        receivedLength += length;
-    }
-
-    public boolean isComplete()
-    {
-        return receivedLength == firstFrame.payloadLength;
+        for (int done = 0; done < length;)
+        {
+            final int start = (payloadOffset + done) % pageLength;
+            final int slice = Math.min(length - done, pageLength - start);
+            target.putBytes(offset + done, pages.get((payloadOffset + done) / pageLength), start, slice);
+            done += slice;
+        }
     }
 }

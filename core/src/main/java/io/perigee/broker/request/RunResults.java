@@ -65,22 +65,25 @@ public final class RunResults
     static void answer(final BrokerEvent run, final ReplyQueue replies)
     {
         long sequence = run.requestSequence;
+        int answeredCount = 0;
         for (int i = 0; i < run.resultCount; i++)
         {
             final Row row = run.results.row(run.results.head.getPlain() + i);
             final int status = ErrorCode.OK.status() == row.status ? run.status : row.status;
-            // An answer with an error stands for one request.
-            final int step = ErrorCode.OK.status() == status ? row.count : 1;
+            // An answer with an error stands for one request, and one for several needs consecutive sequences.
+            final int step = ErrorCode.OK.status() == status && 0 == run.partBits ? row.count : 1;
             for (int n = 0; n < row.count; n += step)
             {
-                replies.addSends(sequence + n, step, status,
+                replies.addSends(sequence, step, status,
                     row.queueId, row.queueOffset + n, row.position + (long)n * row.length, row.length);
+                sequence = run.sequenceAfter(sequence, step);
             }
-            sequence += row.count;
+            answeredCount += row.count;
         }
-        for (; sequence < run.requestSequence + run.messageCount; sequence++)
+        for (; answeredCount < run.messageCount; answeredCount++)
         {
             replies.addSends(sequence, 1, run.status, run.queueId, 0, 0, 0);
+            sequence = run.sequenceAfter(sequence, 1);
         }
     }
 

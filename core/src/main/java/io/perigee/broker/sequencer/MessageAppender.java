@@ -109,7 +109,7 @@ final class MessageAppender
         readFields(source, entry);
         budget.spendOnStepRecord(payloadLength());
 
-        return appendRecord(step, queue.nextAppendOffset, source, BatchEntry.payloadOffset(entry));
+        return appendRecord(step, queue.nextAppendOffset, BatchEntry.payloadOffset(entry));
     }
 
     private AppendResult appendToQueue(final BrokerEvent event)
@@ -143,7 +143,7 @@ final class MessageAppender
     private AppendResult appendSingle(final BrokerEvent event, final long queueOffset)
     {
         readFields(event);
-        return appendRecord(event, queueOffset, payloads.buffer(event), payloads.offset(event));
+        return appendRecord(event, queueOffset, payloads.offset(event));
     }
 
     private AppendResult appendBatch(final BrokerEvent event, final TopicQueue queue)
@@ -161,7 +161,7 @@ final class MessageAppender
             final int entry = sourceOffset + chain.doneLength();
             final long queueOffset = queue.nextAppendOffset + chain.doneCount();
             readFields(source, entry);
-            final AppendResult result = appendRecord(event, queueOffset, source, BatchEntry.payloadOffset(entry));
+            final AppendResult result = appendRecord(event, queueOffset, BatchEntry.payloadOffset(entry));
             if (DONE != result)
             {
                 return result;
@@ -236,8 +236,7 @@ final class MessageAppender
      * Append the record of the current message, whose lengths and flags are in this object's fields. A long payload
      * takes several calls, each of which copies one slice of it.
      */
-    private AppendResult appendRecord(
-        final BrokerEvent event, final long queueOffset, final UnsafeBuffer source, final int payloadOffset)
+    private AppendResult appendRecord(final BrokerEvent event, final long queueOffset, final int payloadOffset)
     {
         if (!chain.hasClaim())
         {
@@ -251,7 +250,7 @@ final class MessageAppender
         final int payload = chain.claimedPayload();
         final int payloadLength = payloadLength();
         final int slice = Math.min(payloadLength - copiedLength, COPY_SLICE_LENGTH);
-        log.buffer().putBytes(payload + copiedLength, source, payloadOffset + copiedLength, slice);
+        payloads.copy(event, payloadOffset + copiedLength, log.buffer(), payload + copiedLength, slice);
         copiedLength += slice;
         if (copiedLength < payloadLength)
         {

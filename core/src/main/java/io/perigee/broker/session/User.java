@@ -16,6 +16,8 @@ public final class User
     public int pullCount;
     public long filtersLength;
     public long watchBytes;
+    /** Pages of the budget that its unfinished large messages hold. */
+    public long pageCount;
     int sessionCount;
     /** The rate of its {@link Throttle}s, and the time until which they have used it. */
     long bytesPerSecond;
