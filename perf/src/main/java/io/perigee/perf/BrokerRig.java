@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.ClientContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.perf.load.DisturbanceProcess;
+import io.perigee.perf.process.Impairment;
 import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.Namespaces;
 import io.perigee.perf.process.RigCredentials;
@@ -136,7 +137,8 @@ final class BrokerRig implements AutoCloseable
     {
         if (null != namespaces)
         {
-            namespaces.impair(settings.get(LoadKey.ROUND_TRIP_NS), settings.get(LoadKey.LOSS_PERCENT));
+            namespaces.impair(
+                Impairment.distant(settings.get(LoadKey.ROUND_TRIP_NS), settings.get(LoadKey.LOSS_PERCENT)));
         }
         settings.with(LoadKey.NAMESERVER, topology.nameServers());
         final List<ChildProcess> servers = settings.get(LoadKey.REPLICAS) > 0 ? startGroup() : List.of(startBroker());

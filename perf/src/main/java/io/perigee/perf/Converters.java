@@ -49,7 +49,7 @@ public final class Converters
     }
 
     /** A number of percent, with or without the sign. */
-    static final class Percent implements ITypeConverter<Double>
+    public static final class Percent implements ITypeConverter<Double>
     {
         @Override
         public Double convert(final String text)
@@ -63,7 +63,7 @@ public final class Converters
     }
 
     /** Sizes. */
-    static final class Bytes implements ITypeConverter<Long>
+    public static final class Bytes implements ITypeConverter<Long>
     {
         @Override
         public Long convert(final String text)

@@ -35,6 +35,10 @@ public final class Namespaces implements AutoCloseable
     /** Within the range that RFC 2544 reserves for tests. */
     private final String subnet = "198.18." + ThreadLocalRandom.current().nextInt(256) + ".";
     private final Path directory;
+    /** Null before the first impairment. */
+    private ChildProcess delayLine;
+    private int requestCount;
+    private int mtu = Impairment.ETHERNET_MTU;
 
     /**
      * Create the router, and hosts with the ids 1 to a count.
@@ -70,21 +74,31 @@ public final class Namespaces implements AutoCloseable
     }
 
     /**
-     * Delay and lose packets between all hosts from now on. Needs perl and /dev/net/tun, but not the kernel's netem,
-     * which many virtual machines lack.
-     *
-     * @param lossPercent in each direction.
+     * Impair the paths between all hosts from now on, in the place of any earlier impairment. Needs perl and
+     * /dev/net/tun, but not the kernel's netem, which many virtual machines lack.
      */
-    public void impair(final long roundTripNs, final double lossPercent)
+    public void impair(final Impairment impairment)
     {
-        final List<String> java = JavaCommand.of(List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
-            DelayLine.class.getName(), List.of(Long.toString(roundTripNs / 2), Double.toString(lossPercent / 100)));
-        start("the delay", Stream.of(prefix(ROUTER), List.of(Shell.path("perl"), "-e", WITH_TUN_DEVICE, "--"), java)
-            .flatMap(List::stream).toList(), "delay");
-        run(ROUTER, "sh", "-c", "for file in /proc/sys/net/ipv4/conf/*/rp_filter; do echo 0 > $file; done");
-        ip(ROUTER, "link set " + DELAY_DEVICE + " txqueuelen " + DelayLine.CAPACITY + " up");
-        ip(ROUTER, "route add default dev " + DELAY_DEVICE + " table 1");
-        ip(ROUTER, "rule add not iif " + DELAY_DEVICE + " table 1");
+        if (null == delayLine)
+        {
+            startDelayLine();
+        }
+        request(impairment.encode());
+        if (mtu != impairment.interfaceMtu())
+        {
+            mtu = impairment.interfaceMtu();
+            pids.keySet().stream().filter((id) -> ROUTER != id).forEach((id) ->
+            {
+                ip(id, "link set " + device() + " mtu " + mtu);
+                ip(ROUTER, "link set to" + id + " mtu " + mtu);
+            });
+        }
+    }
+
+    /** The packets since the last call, or since the first call of {@link #impair}, which must come before. */
+    public PacketCounts takeCounts()
+    {
+        return PacketCounts.decode(request(DelayLine.COUNTS));
     }
 
     public String host(final int id)
@@ -121,6 +135,37 @@ public final class Namespaces implements AutoCloseable
         ip(id, "link set lo up");
     }
 
+    private void startDelayLine()
+    {
+        final List<String> java = JavaCommand.of(
+            List.of("-Xmx64m", "-XX:MaxDirectMemorySize=256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
+            DelayLine.class.getName(), List.of());
+        delayLine = start("the delay",
+            Stream.of(prefix(ROUTER), List.of(Shell.path("perl"), "-e", WITH_TUN_DEVICE, "--"), java)
+            .flatMap(List::stream).toList(), "delay");
+        run(ROUTER, "sh", "-c", "for file in /proc/sys/net/ipv4/conf/*/rp_filter; do echo 0 > $file; done");
+        ip(ROUTER,
+            "link set " + DELAY_DEVICE + " mtu " + Impairment.MAX_MTU + " txqueuelen " + DelayLine.CAPACITY + " up");
+        ip(ROUTER, "route add default dev " + DELAY_DEVICE + " table 1");
+        ip(ROUTER, "rule add not iif " + DELAY_DEVICE + " table 1");
+    }
+
+    /** Returns the answer of the delay line. */
+    private String request(final String line)
+    {
+        final String prefix = DelayLine.answerPrefix(++requestCount);
+        delayLine.send(line);
+        delayLine.awaitLine(prefix, TIMEOUT);
+        return delayLine.lines().stream().filter((answer) -> answer.startsWith(prefix)).findFirst().orElseThrow()
+            .substring(prefix.length());
+    }
+
+    /** The interface of each host. */
+    private String device()
+    {
+        return "perigee" + pids.get(ROUTER);
+    }
+
     private ChildProcess start(final String name, final List<String> command, final String fileName)
     {
         final ChildProcess process = new ChildProcess(name, command, directory.resolve(fileName + ".out"));
@@ -131,8 +176,9 @@ public final class Namespaces implements AutoCloseable
 
     private void link(final int id)
     {
-        final String device = "perigee" + pids.get(ROUTER);
-        ip(ROUTER, "link add name to" + id + " up type veth peer name " + device + " netns " + pids.get(id));
+        final String device = device();
+        ip(ROUTER, "link add name to" + id + " up mtu " + mtu + " type veth peer name " + device + " mtu " + mtu +
+            " netns " + pids.get(id));
         ip(ROUTER, "address add " + host(ROUTER) + " peer " + host(id) + " dev to" + id);
         ip(id, "address add " + host(id) + " peer " + host(ROUTER) + " dev " + device);
         ip(id, "link set " + device + " up");

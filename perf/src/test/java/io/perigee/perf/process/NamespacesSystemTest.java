@@ -1,5 +1,6 @@
 package io.perigee.perf.process;
 
+import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.RunException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -10,7 +11,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -51,7 +56,7 @@ class NamespacesSystemTest
     @Test
     void shouldDelayAnAnswerByTheRoundTrip()
     {
-        namespaces.impair(ROUND_TRIP_NS, 0);
+        namespaces.impair(Impairment.distant(ROUND_TRIP_NS, 0));
 
         final long startNs = System.nanoTime();
         assertEquals("refused", connect("30"));
@@ -63,8 +68,43 @@ class NamespacesSystemTest
     {
         assertEquals("refused", connect("30"));
 
-        namespaces.impair(0, 100);
+        namespaces.impair(Impairment.distant(0, 100));
         assertEquals("silent", connect("0.3"));
+    }
+
+    @Test
+    void shouldChangeTheLongestDatagramThatPasses()
+    {
+        namespaces.impair(Impairment.NONE);
+        assertTrue(passes(1_408));
+
+        namespaces.impair(new Impairment(0, 0, 0, 0, 0, 0, 0, 1_300));
+        assertEquals(List.of(true, false), List.of(passes(1_272), passes(1_273)));
+
+        namespaces.impair(new Impairment(0, 0, 0, 0, 0, 0, 1_420, 0));
+        assertEquals(List.of(true, false), List.of(passes(1_392), passes(1_408)));
+
+        namespaces.impair(new Impairment(0, 0, 0, 0, 0, 0, 9_000, 0));
+        assertTrue(passes(8_972));
+    }
+
+    /** Sends one datagram, and waits until the router has dropped it or passed it on in one piece. */
+    private boolean passes(final int length)
+    {
+        namespaces.run(1, "bash", "-c", "dd if=/dev/zero bs=" + length + " count=1 > /dev/udp/" + namespaces.host(2) +
+            "/9");
+        final List<PacketCounts> counts = new ArrayList<>();
+        final BooleanSupplier hasPassed = () -> counts.stream().anyMatch((each) -> length + 28 == each.longestBytes());
+        // An interface that is too narrow sends two fragments.
+        final long dropCount = length + 28 > Integer.parseInt(mtuOfFirstHost()) ? 2 : 1;
+        assertTrue(Deadline.after(Duration.ofSeconds(30)).await(() -> counts.add(namespaces.takeCounts()) &&
+            (hasPassed.getAsBoolean() || dropCount == counts.stream().mapToLong(PacketCounts::tooLong).sum())));
+        return hasPassed.getAsBoolean();
+    }
+
+    private String mtuOfFirstHost()
+    {
+        return namespaces.run(1, "ip", "link", "show", "type", "veth").replaceAll("(?s).* mtu (\\d+) .*", "$1");
     }
 
     /** The other host has no server, so its kernel answers. */
