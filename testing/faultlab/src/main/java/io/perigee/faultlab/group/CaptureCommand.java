@@ -48,7 +48,7 @@ public final class CaptureCommand extends GroupFaultCommand
     @Override
     protected long count()
     {
-        group.require(0 == group.roundTripNs(), "--round-trip is not possible, because the capture is of loopback");
+        group.require(!group.links().isImpaired(), "links cannot be impaired, because the capture is of loopback");
         if (!Shell.isRoot() || !Shell.has("tcpdump"))
         {
             throw new SkippedException("root and tcpdump");

@@ -34,6 +34,8 @@ final class GroupExperiment implements Experiment
         options.require(options.rate() > 0, "--rate must be at least 1");
         options.require(!options.isSecure() || null == fault.firstDistribution(),
             "--secure and --upgrade-from exclude each other");
+        // Wrong options of the links are reported before the first run.
+        options.links().impairment();
         this.options = options;
         this.runCount = runCount;
         this.fault = fault;

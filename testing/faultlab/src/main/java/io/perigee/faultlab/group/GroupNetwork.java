@@ -2,7 +2,9 @@ package io.perigee.faultlab.group;
 
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.SkippedException;
+import io.perigee.perf.process.Impairment;
 import io.perigee.perf.process.Namespaces;
+import io.perigee.perf.process.PacketCounts;
 import io.perigee.testkit.process.RunException;
 import io.perigee.testkit.process.Shutdown;
 import org.agrona.CloseHelper;
@@ -31,17 +33,17 @@ final class GroupNetwork implements AutoCloseable
 
     private Namespaces namespaces;
 
-    /** @param roundTripNs between any two of them; 0 for no delay. */
-    GroupNetwork(final Path directory, final int nodes, final long roundTripNs)
+    /** @param impairment between any two of them; with {@link Impairment#NONE} the kernel alone passes the packets. */
+    GroupNetwork(final Path directory, final int nodes, final Impairment impairment)
     {
         try
         {
             namespaces = new Namespaces(directory, nodes);
             filter(List.of());
             namespaces.join(CLIENTS);
-            if (roundTripNs > 0)
+            if (!Impairment.NONE.equals(impairment))
             {
-                namespaces.impair(roundTripNs, 0);
+                namespaces.impair(impairment);
             }
         }
         catch (final RunException ex)
@@ -78,6 +80,18 @@ final class GroupNetwork implements AutoCloseable
             throw new RunException("member " + id + " has no link to the router");
         }
         return Long.parseLong(device.group(1)) - HEADERS_LENGTH * Long.parseLong(device.group(2));
+    }
+
+    /** Replace the impairment of all links. */
+    void impair(final Impairment impairment)
+    {
+        namespaces.impair(impairment);
+    }
+
+    /** The packets since the last call. The links must have had an impairment. */
+    PacketCounts takeCounts()
+    {
+        return namespaces.takeCounts();
     }
 
     /** Replace all rules of the router at once. */

@@ -2,6 +2,7 @@ package io.perigee.faultlab.group;
 
 import io.perigee.perf.Converters;
 import io.perigee.protocol.AckLevel;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -25,9 +26,8 @@ public final class GroupOptions
         description = "durable, replicated or leader; a loss fails the run at each level (default: ${DEFAULT-VALUE})")
     private AckLevel level;
 
-    @Option(names = "--round-trip", paramLabel = "TIME", converter = Converters.Duration.class,
-        description = "between the members and the clients, in network namespaces (default: none)")
-    private long roundTripNs;
+    @Mixin
+    private LinkOptions links;
 
     @Option(names = "--secure", description = "use TLS on all links, and run the load as a user under a policy")
     private boolean isSecure;
@@ -51,9 +51,9 @@ public final class GroupOptions
         return ratePerSecond;
     }
 
-    long roundTripNs()
+    LinkOptions links()
     {
-        return roundTripNs;
+        return links;
     }
 
     String level()

@@ -71,8 +71,8 @@ final class GroupRig implements AutoCloseable
     void start(final GroupOptions options, final GroupFault fault)
     {
         final int nodes = options.nodes(fault.minNodes());
-        network = fault.needsNetwork() || options.roundTripNs() > 0 ?
-            new GroupNetwork(directory.path(), nodes, options.roundTripNs()) : null;
+        network = fault.needsNetwork() || options.links().isImpaired() ?
+            new GroupNetwork(directory.path(), nodes, options.links().impairment()) : null;
         credentials = options.isSecure() ? new RigCredentials(directory.resolve("access"), NAME) : null;
         topology = new Topology(1, nodes, this::host, credentials);
         cluster = new BrokerCluster(directory.path(), topology, fault.jvmOptions());

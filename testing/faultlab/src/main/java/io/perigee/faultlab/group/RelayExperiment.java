@@ -42,7 +42,8 @@ final class RelayExperiment extends HostExperiment
         options.require(faultCount > 0, "--faults must be at least 1");
         options.require(count / faultCount >= 100 && count <= 5_000_000,
             "--count must be at least 100 per fault, and at most 5000000");
-        options.require(!options.isSecure() && 0 == options.roundTripNs(), "relay has no --secure or --round-trip");
+        options.require(!options.isSecure() && !options.links().isImpaired(),
+            "relay has no --secure and no options for links");
         this.options = options;
         this.count = count;
         this.faultCount = faultCount;

@@ -20,6 +20,7 @@ import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.lang.management.ManagementFactory;
@@ -61,9 +62,8 @@ public final class RelaySpeedCommand extends ExperimentCommand
         description = "of both brokers (default: ${DEFAULT-VALUE})")
     private String flush;
 
-    @Option(names = "--round-trip", paramLabel = "TIME", converter = Converters.Duration.class,
-        description = "between the source and the others, in network namespaces (default: none)")
-    private long roundTripNs;
+    @Mixin
+    private LinkOptions links;
 
     @Override
     protected long count()
@@ -74,10 +74,11 @@ public final class RelaySpeedCommand extends ExperimentCommand
     @Override
     protected Experiment prepare(final long seed)
     {
+        final boolean isImpaired = links.isImpaired();
         return (run) ->
         {
             try (TemporaryDirectory directory = new TemporaryDirectory("relay");
-                GroupNetwork network = 0 == roundTripNs ? null : new GroupNetwork(directory.path(), 1, roundTripNs))
+                GroupNetwork network = isImpaired ? new GroupNetwork(directory.path(), 1, links.impairment()) : null)
             {
                 final Topology far =
                     new Topology(1, 1, (id) -> null == network ? Topology.HOST : network.host(1), null);
