@@ -11,6 +11,7 @@ import io.perigee.faultlab.group.DelaysDueCommand;
 import io.perigee.faultlab.group.FailoverCommand;
 import io.perigee.faultlab.group.GatewayCommand;
 import io.perigee.faultlab.group.GatewayKillsCommand;
+import io.perigee.faultlab.group.LinksCommand;
 import io.perigee.faultlab.group.MixedCommand;
 import io.perigee.faultlab.group.PartitionCommand;
 import io.perigee.faultlab.group.PauseCommand;
@@ -87,6 +88,7 @@ import picocli.CommandLine.Spec;
         RelayKillsCommand.class,
         RelaySpeedCommand.class,
         UdpCommand.class,
+        LinksCommand.class,
         UpgradeCommand.class,
         UpgradeSpeedCommand.class},
     synopsisSubcommandLabel = "EXPERIMENT",
