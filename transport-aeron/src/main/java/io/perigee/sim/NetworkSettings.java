@@ -105,6 +105,16 @@ public record NetworkSettings(
             datagramDuplication, datagramReordering, datagramDrop);
     }
 
+    /** The same network with another longest frame, and a window of as many frames as before. */
+    public NetworkSettings withFrameLength(final int lengthBytes)
+    {
+        return new NetworkSettings(
+            delayMinNs, delayMeanNs, lengthBytes,
+            (int)Math.min(Integer.MAX_VALUE, (long)windowLengthBytes * lengthBytes / maxFrameLengthBytes),
+            adminActionProbability, connectFailedProbability, connectTimeoutNs, endSeenMaxNs, frameSkipProbability,
+            maxStreamPosition, datagramLoss, datagramDuplication, datagramReordering, datagramDrop);
+    }
+
     private static double sometimes(final RandomGenerator random, final double maxProbability)
     {
         return random.nextBoolean() ? 0 : random.nextDouble() * maxProbability;

@@ -28,6 +28,8 @@ public final class SimulatedNetwork
     private final List<String> localAddresses = new ArrayList<>();
     private final Map<String, Identity> identities = new LinkedHashMap<>();
     private final List<String> sharedMemoryAddresses = new ArrayList<>();
+    private final Map<String, Bottleneck> uplinks = new LinkedHashMap<>();
+    private final Map<String, Bottleneck> downlinks = new LinkedHashMap<>();
     private NetworkSettings settings;
     private FrameTap tap = (senderId, receiverId, buffer, offset, length) -> {};
     private long nextLinkId = 1;
@@ -196,6 +198,28 @@ public final class SimulatedNetwork
         }
     }
 
+    /**
+     * Limit the rate at which the links of a host together send frames, and that at which they receive them. Frames
+     * wait and are not lost, as with a window that fits the path. Connects, datagrams and an instant network have no
+     * limit, and frames that are on their way keep their times.
+     *
+     * @param bytesPerSecond in each direction, with Aeron's headers; 0 for no limit.
+     */
+    public void limitRate(final String address, final long bytesPerSecond)
+    {
+        if (bytesPerSecond < 0)
+        {
+            throw new IllegalArgumentException("a rate cannot be negative: " + bytesPerSecond);
+        }
+        uplinks.put(address, 0 == bytesPerSecond ? null : new Bottleneck(bytesPerSecond));
+        downlinks.put(address, 0 == bytesPerSecond ? null : new Bottleneck(bytesPerSecond));
+    }
+
+    public boolean hasRateLimit(final String address)
+    {
+        return null != uplinks.get(address);
+    }
+
     /** Number of open links. */
     public int linkCount()
     {
@@ -231,6 +255,15 @@ public final class SimulatedNetwork
     {
         return settings.isInstant() ? 0 :
             settings.delayMinNs() + (long)(-Math.log(1 - random.nextDouble()) * settings.delayMeanNs());
+    }
+
+    /** The time at which a frame that is sent now has passed the limits of both hosts. */
+    long transmit(final String from, final String to, final long lengthBytes)
+    {
+        final Bottleneck uplink = uplinks.get(from);
+        final Bottleneck downlink = downlinks.get(to);
+        final long sentNs = null == uplink ? simulation.nowNs() : uplink.pass(simulation.nowNs(), lengthBytes);
+        return null == downlink ? sentNs : Math.max(sentNs, downlink.pass(simulation.nowNs(), lengthBytes));
     }
 
     boolean happens(final double probability)

@@ -74,7 +74,6 @@ final class SimulatedStream
 
     void send(final Frame frame)
     {
-        final long nowNs = network.simulation().nowNs();
         network.tap().onFrame(
             writer.actorId(), reader.actorId(), frame.buffer, FRAME_OFFSET, frame.lengthBytes);
         frame.checksum = checksum(frame);
@@ -88,7 +87,8 @@ final class SimulatedStream
             onArrival(frame);
             return;
         }
-        lastArrivalNs = Math.max(lastArrivalNs, nowNs + network.delayNs());
+        final long sentNs = network.transmit(writer.address(), reader.address(), footprint(frame.lengthBytes));
+        lastArrivalNs = Math.max(lastArrivalNs, sentNs + network.delayNs());
         network.simulation().queue().scheduleAt(lastArrivalNs, () -> onArrival(frame));
     }
 

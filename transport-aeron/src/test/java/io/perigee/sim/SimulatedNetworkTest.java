@@ -57,6 +57,25 @@ class SimulatedNetworkTest
     }
 
     @Test
+    void shouldKeepTheRateOfASlowHostUntilItsLimitEnds()
+    {
+        for (final String address : List.of("10.0.0.1", "10.0.0.2"))
+        {
+            // A frame of the client takes 64 bytes with its header.
+            final Echo echo = new Echo(1, NetworkSettings.calm());
+            echo.network.limitRate(address, 64_000);
+            assertTrue(echo.simulation.runUntil(() -> echo.isDone(2_000), BUDGET_NS));
+            assertEquals(2.0, echo.simulation.nowNs() / 1e9, 0.01);
+
+            // A window of frames is still on its way.
+            echo.network.limitRate(address, 0);
+            assertTrue(echo.simulation.runUntil(() -> echo.isDone(10_000), BUDGET_NS));
+            assertEquals(3.0, echo.simulation.nowNs() / 1e9, 0.2);
+            assertEquals(LongStream.range(0, echo.received.size()).boxed().toList(), echo.received);
+        }
+    }
+
+    @Test
     void shouldRepeatARunFromItsSeed()
     {
         assertEquals(hashOf(7), hashOf(7));
