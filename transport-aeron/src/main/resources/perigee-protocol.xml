@@ -2,7 +2,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.perigee.protocol"
                    id="9876"
-                   version="15"
+                   version="16"
                    semanticVersion="0.11"
                    description="Frames between Perigee clients, brokers and NameServers"
                    byteOrder="littleEndian">
@@ -1052,10 +1052,14 @@
       <field name="lag" id="15" type="int64" description="Messages"/>
       <field name="lagBytes" id="16" type="int64" description="Of the log, for a reader in log order"/>
       <field name="connections" id="17" type="int32" description="1; 0 for a row with further names; -1 removes a gateway's row"/>
+      <field name="rttUs" id="25" type="int32" sinceVersion="16" description="Of the network, in the direction of the messages; 0 if unknown"/>
+      <field name="windowBytes" id="26" type="int32" sinceVersion="16" description="Of congestion control"/>
+      <field name="lossPpm" id="27" type="int32" sinceVersion="16" description="Lost share of the recent bytes"/>
+      <field name="datagramBytes" id="28" type="uint16" sinceVersion="16" description="Longest datagram"/>
       <data name="clientId" id="18" type="text" description="At most 255 bytes"/>
       <data name="hostName" id="19" type="text" description="At most 128 bytes"/>
       <data name="user" id="20" type="text" description="At most 140 bytes"/>
-      <data name="address" id="21" type="text" description="At most 56 bytes"/>
+      <data name="address" id="21" type="text" description="At most 48 bytes"/>
       <data name="clientVersion" id="22" type="text" description="At most 48 bytes"/>
       <data name="transport" id="23" type="text" description="ipc, udp, tls or gateway"/>
       <data name="names" id="24" type="text" description="At most 240 bytes, separated by blanks. Each starts with w (writes), r (reads), g (group) or s (active instance of a service)"/>

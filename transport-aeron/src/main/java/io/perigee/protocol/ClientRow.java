@@ -15,8 +15,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * @param connections 1 in the first row of a connection, 0 in further ones, or {@link #REMOVED}.
  * @param traffic     of the connection.
  * @param names       of topics, groups and services, separated by blanks. Each starts with the letter of its kind.
+ * @param path        in the direction of the connection's messages; null if it is not known.
  */
-public record ClientRow(long key, ClientName client, Link link, int connections, ClientTraffic traffic, String names)
+public record ClientRow(
+    long key, ClientName client, Link link, int connections, ClientTraffic traffic, String names, PathStatus path)
 {
     public static final int SCHEMA_VERSION = 15;
 
@@ -44,6 +46,7 @@ public record ClientRow(long key, ClientName client, Link link, int connections,
     private static final int ROWS_LENGTH = MAX_FRAME_LENGTH - MessageHeaderEncoder.ENCODED_LENGTH -
         ClientRowsEncoder.BLOCK_LENGTH - ClientRowsEncoder.RowsEncoder.HEADER_SIZE;
     private static final int MAX_NAMES_LENGTH = 240;
+    private static final PathStatus NO_PATH = new PathStatus(0, 0, 0, 0);
 
     /**
      * The constant facts of a connection.
@@ -55,7 +58,7 @@ public record ClientRow(long key, ClientName client, Link link, int connections,
      */
     public record Link(String address, String version, String transport, long connectedMs)
     {
-        private static final int MAX_ADDRESS_LENGTH = 56;
+        private static final int MAX_ADDRESS_LENGTH = 48;
         private static final int MAX_VERSION_LENGTH = 48;
         private static final int MAX_TRANSPORT_LENGTH = 8;
 
@@ -70,6 +73,18 @@ public record ClientRow(long key, ClientName client, Link link, int connections,
     public ClientRow
     {
         names = ClientName.cut(names, MAX_NAMES_LENGTH);
+    }
+
+    /** A row without a path. */
+    public ClientRow(
+        final long key,
+        final ClientName client,
+        final Link link,
+        final int connections,
+        final ClientTraffic traffic,
+        final String names)
+    {
+        this(key, client, link, connections, traffic, names, null);
     }
 
     /**
@@ -126,10 +141,13 @@ public record ClientRow(long key, ClientName client, Link link, int connections,
         for (final ClientRow row : rows)
         {
             final ClientTraffic traffic = row.traffic;
+            final PathStatus path = null == row.path ? NO_PATH : row.path;
             out.next().key(row.key).processId(row.client.processId()).connectedMs(row.link.connectedMs)
                 .written(traffic.written()).writtenPerSecond(traffic.writtenPerSecond())
                 .read(traffic.read()).readPerSecond(traffic.readPerSecond())
                 .lag(traffic.lag()).lagBytes(traffic.lagBytes()).connections(row.connections)
+                .rttUs(path.rttUs()).windowBytes(path.windowLength()).lossPpm(path.lossPpm())
+                .datagramBytes(path.datagramLength())
                 .clientId(row.client.id()).hostName(row.client.host()).user(row.client.user())
                 .address(row.link.address).clientVersion(row.link.version).transport(row.link.transport)
                 .names(row.names);
@@ -149,7 +167,9 @@ public record ClientRow(long key, ClientName client, Link link, int connections,
                 in.connections(),
                 new ClientTraffic(
                     in.written(), in.writtenPerSecond(), in.read(), in.readPerSecond(), in.lag(), in.lagBytes()),
-                in.names()));
+                in.names(),
+                in.rttUs() > 0 ?
+                    new PathStatus(in.rttUs(), in.windowBytes(), in.lossPpm(), in.datagramBytes()) : null));
         }
         return rows;
     }
@@ -166,6 +186,12 @@ public record ClientRow(long key, ClientName client, Link link, int connections,
             }
         }
         return found;
+    }
+
+    /** This row with a path, which may be null. */
+    public ClientRow with(final PathStatus newPath)
+    {
+        return new ClientRow(key, client, link, connections, traffic, names, newPath);
     }
 
     /** The row with which a gateway removes this one. */

@@ -362,6 +362,10 @@ public enum ErrorCode
     /** The directory for shared memory is read-only, or closed to the user. */
     DRIVER_DIRECTORY_NOT_WRITABLE(4004, "the media driver cannot create its directory",
         "Make it writable, or name another one in perigee.driver.directory."),
+    /** The network drops long datagrams. */
+    PATH_MTU_SMALL(4005, "the network drops long datagrams, because its MTU is small",
+        "Correct the MTU of the interface. Peers before version 0.6 cannot join pieces: for those, lower " +
+        "perigee.client.udp.mtu.length and perigee.transport.udp.mtu.length."),
 
     /** The broker is shutting down. */
     SHUTTING_DOWN(5001, "the broker is shutting down", "Connect again in a moment."),

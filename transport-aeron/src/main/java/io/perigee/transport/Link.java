@@ -1,5 +1,6 @@
 package io.perigee.transport;
 
+import io.perigee.protocol.PathStatus;
 import io.perigee.protocol.access.Identity;
 
 /**
@@ -69,6 +70,22 @@ public interface Link extends FrameSink, AutoCloseable
     default String source()
     {
         return "";
+    }
+
+    /**
+     * The network from this end to the other. For the server's end only; any thread.
+     *
+     * @return null in shared memory, and until it was measured.
+     */
+    default PathStatus sendPath()
+    {
+        return null;
+    }
+
+    /** The network from the other end to this one, as the other end has reported it; otherwise as {@link #sendPath}. */
+    default PathStatus receivePath()
+    {
+        return null;
     }
 
     /**

@@ -6,8 +6,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Writes frames as a peer with the previous version of the schema does: without the fields that are new. Only the
- * entries of groups keep them, as those of a newer peer might.
+ * Writes frames as a peer does whose schema precedes the last change of a fixed block: without the fields that are
+ * new. Only the entries of groups keep them, as those of a newer peer might.
  */
 public final class PreviousVersion
 {
@@ -28,7 +28,7 @@ public final class PreviousVersion
     public static UnsafeBuffer of(final DirectBuffer buffer, final int offset, final int length)
     {
         final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, offset);
-        final int version = MessageHeaderDecoder.SCHEMA_VERSION - 1;
+        final int version = ClientRow.SCHEMA_VERSION - 1;
         final int blockLength = FrameGuard.leastBlockLength(version, header.templateId());
         final int restOffset = HEADER_LENGTH + header.blockLength();
         final int restLength = length - restOffset;

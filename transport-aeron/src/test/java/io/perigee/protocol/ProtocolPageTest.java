@@ -170,6 +170,7 @@ class ProtocolPageTest
             .filter((field) -> "field".equals(field.getTagName()))
             .mapToInt((field) -> switch (field.getAttribute("type"))
             {
+                case "uint16" -> Short.BYTES;
                 case "int32" -> Integer.BYTES;
                 case "int64" -> Long.BYTES;
                 case "clusterName" -> BrokerRegisterDecoder.clusterLength();

@@ -41,7 +41,7 @@ public final class AeronClientContext extends Settings<AeronClientContext> imple
         "Length of a term of the requests to a broker; a client takes the memory of three.");
     public static final Setting<Integer> UDP_MTU_LENGTH = size(
         "perigee.client.udp.mtu.length", "0", "0", "65504",
-        "Longest datagram, a multiple of 32; 0 for 8 KiB on loopback and what fits an Ethernet frame elsewhere. " +
+        "Longest datagram, a multiple of 32; 0 for what fits the interface and the path, up to 8 KiB. " +
         "Less than 1216 counts as 1216.");
 
     public static final Setting<UdpThreading> UDP_THREADING = choice(

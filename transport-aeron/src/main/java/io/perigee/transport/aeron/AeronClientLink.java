@@ -246,7 +246,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
             return 0;
         }
 
-        if (!channels.tryResolve())
+        if (!channels.tryResolve(null != connection.paths()))
         {
             onUnresolved();
             return 0;
@@ -416,6 +416,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
         }
 
         wire(null != offeredWire && offeredWire.tryComplete() ? offeredWire : null);
+        maxFrameLengthBytes(channels.lengths().payloadLength());
         image(responses);
         publication(requests);
         turns.onOpened(this, nanoClock.nanoTime());

@@ -374,7 +374,17 @@ public final class AeronClientTransport implements ClientTransport
             launchOwnDriver();
         }
 
-        return connection(ownDriver.directory(), true);
+        return connection(ownDriver.directory(), true).paths(ownDriver);
+    }
+
+    /** A narrow path ends no link, so no link reports it. */
+    private void onDriverError(final Throwable error)
+    {
+        if (error instanceof TransportException ex && ErrorCode.PATH_MTU_SMALL == ex.code())
+        {
+            LOGGER.log(System.Logger.Level.WARNING, ex.code().label() + ": " + ex.code().withHint(ex.getMessage()));
+        }
+        context.errorHandler().onError(error);
     }
 
     private void launchOwnDriver()
@@ -382,7 +392,7 @@ public final class AeronClientTransport implements ClientTransport
         ownDriver = Uninterruptible.call(() -> EmbeddedDriver.launch(
             context.driver(),
             Integer.MAX_VALUE,
-            context.errorHandler(),
+            this::onDriverError,
             (channel, dispatcher, status, driver) ->
                 new ResponseEndpoint(channel, dispatcher, status, driver, doorbell()),
             new DriverThreads()));

@@ -11,7 +11,9 @@ import io.aeron.exceptions.DriverTimeoutException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.driver.DriverDirectories;
+import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.driver.StepLimitClock;
+import io.perigee.transport.aeron.path.PathTable;
 import io.perigee.transport.idle.Lull;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
@@ -66,6 +68,7 @@ final class AeronConnection implements AutoCloseable
     private final ManyToOneConcurrentArrayQueue<LogBufferPreallocator> allocations =
         new ManyToOneConcurrentArrayQueue<>(MAX_ALLOCATIONS);
     private final BufferUsers users = new BufferUsers();
+    private volatile PathTable paths;
     private volatile boolean isClosing;
     private volatile boolean isKeptMapped;
     private volatile boolean isLost;
@@ -128,6 +131,18 @@ final class AeronConnection implements AutoCloseable
     String directory()
     {
         return directory;
+    }
+
+    /** Null unless the media driver is an embedded one that fits its datagrams to their paths. */
+    PathTable paths()
+    {
+        return paths;
+    }
+
+    AeronConnection paths(final EmbeddedDriver driver)
+    {
+        paths = null == driver ? null : driver.paths();
+        return this;
     }
 
     Aeron aeron()

@@ -37,6 +37,7 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
     /** Null unless the other end rings and is rung. Set before the publication. */
     private Wire wire;
     private int ringCount;
+    private int maxFrameLengthBytes;
     /** Null unless the calls of this link serve the sockets of its driver. Set before the first poll. */
     private Pacer pacer;
     /** The other end does not ring when it makes room. */
@@ -90,8 +91,7 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
     @Override
     public final int maxFrameLengthBytes()
     {
-        final ExclusivePublication publication = this.publication;
-        return null == publication ? 0 : publication.maxPayloadLength();
+        return null == publication ? 0 : maxFrameLengthBytes;
     }
 
     @Override
@@ -156,7 +156,7 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
             return TransportResult.NOT_CONNECTED;
         }
 
-        if (headerLength + bodyLength > publication.maxPayloadLength())
+        if (headerLength + bodyLength > maxFrameLengthBytes)
         {
             throw new IllegalArgumentException("frame is longer than maxFrameLengthBytes");
         }
@@ -207,6 +207,12 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
 
         final int frames = image.controlledPoll(this, frameLimit);
         return null == pacer || isClosed ? frames : pace(image, frames, frameLimit);
+    }
+
+    /** Call it before the publication is set. */
+    final void maxFrameLengthBytes(final int lengthBytes)
+    {
+        maxFrameLengthBytes = lengthBytes;
     }
 
     final void pacer(final Pacer newPacer)

@@ -25,7 +25,6 @@ import static io.perigee.transport.aeron.AeronServerContext.CONTROL_PORT;
 import static io.perigee.transport.aeron.AeronServerContext.DELIVERY_TERM_LENGTH;
 import static io.perigee.transport.aeron.AeronServerContext.MAX_LINKS;
 import static io.perigee.transport.aeron.AeronServerContext.REQUEST_PORT;
-import static io.perigee.transport.aeron.AeronServerContext.UDP_MTU_LENGTH;
 
 /**
  * Listens on one lane, over IPC and UDP. It polls the image of each link separately, starting with another link in each
@@ -229,14 +228,14 @@ final class AeronLinkAcceptor implements LinkAcceptor
     private AeronServerLink newLink(final Media media, final Image image)
     {
         final int termLength = Lane.REQUEST == lane ? context.get(ACK_TERM_LENGTH) : context.get(DELIVERY_TERM_LENGTH);
-        final int mtuLength = Media.IPC == media ? AeronServerContext.IPC_MTU_LENGTH : context.get(UDP_MTU_LENGTH);
+        final LinkLengths lengths = Media.IPC == media ? LinkLengths.IPC : context.udpLengths(image.mtuLength());
         final String channel = Channels.serverResponses(media, context.get(BIND_HOST), context.get(CONTROL_PORT))
             .responseCorrelationId(image.correlationId())
             .termLength(termLength)
-            .mtu(Math.max(mtuLength, Hosts.SHORTEST_MTU_LENGTH))
+            .mtu((null == connection.paths() ? lengths.unprobed() : lengths).mtuLength())
             .build();
 
-        return new AeronServerLink(
+        final AeronServerLink link = new AeronServerLink(
             connection,
             context,
             streams,
@@ -245,6 +244,8 @@ final class AeronLinkAcceptor implements LinkAcceptor
             channel,
             Channels.responseStreamId(media, lane, context.get(REQUEST_PORT)),
             () -> isAnyClosed = true);
+        link.maxFrameLengthBytes(lengths.payloadLength());
+        return link;
     }
 
     private int advanceHandshakes(final AcceptorHandler handler)

@@ -40,7 +40,7 @@ public final class AeronServerContext extends Settings<AeronServerContext> imple
         "Length of a term of the messages to a client; a client takes the memory of three.");
     public static final Setting<Integer> UDP_MTU_LENGTH = size(
         "perigee.transport.udp.mtu.length", "0", "0", "65504",
-        "Longest datagram, a multiple of 32; 0 for 8 KiB on loopback and what fits an Ethernet frame elsewhere. " +
+        "Longest datagram, a multiple of 32; 0 for what fits the interface and the path, up to 8 KiB. " +
         "Less than 1216 counts as 1216.");
 
     /** UDP port of requests. IPC needs it, too: it distinguishes servers that share a driver. */
@@ -68,6 +68,8 @@ public final class AeronServerContext extends Settings<AeronServerContext> imple
 
     private MediaDriverContext driver = new MediaDriverContext();
     private LinkSecurity security;
+    private LinkLengths udpLengths;
+    private boolean isMtuChosen;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
     private ErrorHandler errorHandler = ErrorLog.PRINTING;
     private Runnable driverLostHandler = () -> {};
@@ -88,10 +90,6 @@ public final class AeronServerContext extends Settings<AeronServerContext> imple
         {
             set(CONTROL_PORT, get(REQUEST_PORT) + 1);
         }
-        if (0 == get(UDP_MTU_LENGTH))
-        {
-            set(UDP_MTU_LENGTH, Hosts.mtuLengthOf(bound));
-        }
         if (get(ADVERTISED_HOST).isEmpty())
         {
             require(!Hosts.isWildcard(bound), BIND_HOST,
@@ -107,6 +105,13 @@ public final class AeronServerContext extends Settings<AeronServerContext> imple
             bound = Hosts.isOwn(advertised) && !Hosts.isUsualLoopback(advertised) ? advertised : bound;
         }
         set(BIND_HOST, null == bound ? get(BIND_HOST) : bound.getHostAddress());
+        isMtuChosen = 0 != get(UDP_MTU_LENGTH);
+        udpLengths = isMtuChosen ?
+            LinkLengths.exactly(get(UDP_MTU_LENGTH)) : LinkLengths.of(bound, Hosts.mtuLengthAt(bound));
+        if (!isMtuChosen)
+        {
+            set(UDP_MTU_LENGTH, udpLengths.frameLength());
+        }
         final int mtuLength = Math.max(IPC_MTU_LENGTH, get(UDP_MTU_LENGTH));
         require(Limits.isMtuLength(get(UDP_MTU_LENGTH)), UDP_MTU_LENGTH, "at least 512 and a multiple of 32");
         require(Limits.isTermLength(get(ACK_TERM_LENGTH), mtuLength), ACK_TERM_LENGTH,
@@ -121,6 +126,12 @@ public final class AeronServerContext extends Settings<AeronServerContext> imple
         driver.conclude();
 
         return this;
+    }
+
+    /** The lengths of the responses to a client, whose requests show what its own interface takes. */
+    LinkLengths udpLengths(final int requestMtuLength)
+    {
+        return isMtuChosen ? udpLengths : udpLengths.atMost(requestMtuLength);
     }
 
     /** Counters must not run out before links or shared memory do, because only those refusals name their cause. */

@@ -4,6 +4,7 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.logbuffer.Header;
 import io.aeron.logbuffer.LogBufferDescriptor;
+import io.perigee.protocol.PathStatus;
 import io.perigee.transport.AcceptorHandler;
 import io.perigee.transport.aeron.doorbell.WireListener;
 import io.perigee.transport.aeron.driver.AeronFailures;
@@ -87,6 +88,21 @@ final class AeronServerLink extends AeronLink
     public boolean isSharedMemory()
     {
         return Media.IPC == media;
+    }
+
+    @Override
+    public PathStatus sendPath()
+    {
+        final ExclusivePublication publication = publication();
+        return Media.IPC == media || null == publication || null == connection.paths() ?
+            null : connection.paths().ofStream(publication.sessionId(), publication.streamId());
+    }
+
+    @Override
+    public PathStatus receivePath()
+    {
+        return Media.IPC == media || null == connection.paths() ?
+            null : connection.paths().ofSource(Hosts.socketOf(source()));
     }
 
     @Override

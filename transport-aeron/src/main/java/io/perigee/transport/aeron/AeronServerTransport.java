@@ -25,6 +25,7 @@ import io.perigee.transport.aeron.driver.DriverThreads;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.driver.Limits;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
+import io.perigee.transport.aeron.path.PathTable;
 import io.perigee.transport.idle.Doorbell;
 import io.perigee.transport.idle.Lull;
 import io.perigee.transport.tls.TlsAcceptor;
@@ -33,6 +34,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 import static io.perigee.transport.aeron.AeronServerContext.ADVERTISED_HOST;
@@ -95,7 +97,7 @@ public final class AeronServerTransport implements ServerTransport
                 driverContext.get(IS_PRE_TOUCHED),
                 context.errorHandler(),
                 context.driverLostHandler(),
-                ConductorRunner.onThread(null == driver ? new Lull() : driverThreads.lull()));
+                ConductorRunner.onThread(null == driver ? new Lull() : driverThreads.lull())).paths(driver);
         }
         catch (final RuntimeException ex)
         {
@@ -204,6 +206,12 @@ public final class AeronServerTransport implements ServerTransport
     public Sockets sockets()
     {
         return null == sockets ? Sockets.NONE : sockets;
+    }
+
+    /** The network to and from each host that has a link over UDP; empty with an external media driver. */
+    public List<PathTable.Peer> peers()
+    {
+        return null == connection.paths() ? List.of() : connection.paths().peers(System.nanoTime());
     }
 
     @Override

@@ -33,6 +33,7 @@ final class LinkChannels
     /** Null until the host has an address. */
     private ChannelUriStringBuilder requestChannel;
     private String responseChannel;
+    private LinkLengths lengths;
     private boolean isHostUnknown;
 
     /**
@@ -62,12 +63,14 @@ final class LinkChannels
     /**
      * Complete the channels once the broker's host has an address. Aeron gets no name, because it would keep the old
      * address for a new link.
+     *
+     * @param isProbed whether the media driver fits datagrams to their path.
      */
-    boolean tryResolve()
+    boolean tryResolve(final boolean isProbed)
     {
         if (null == requestChannel && Media.IPC == media)
         {
-            complete(address.host(), AeronServerContext.IPC_MTU_LENGTH);
+            complete(address.host(), LinkLengths.IPC);
         }
         else if (null == requestChannel)
         {
@@ -76,12 +79,23 @@ final class LinkChannels
             if (!isHostUnknown && !found.isUnresolved())
             {
                 final InetAddress host = found.getAddress();
-                final int mtuLength = context.get(UDP_MTU_LENGTH);
-                complete(host.getHostAddress(),
-                    0 == mtuLength ? Hosts.mtuLengthOf(host) : Math.max(mtuLength, Hosts.SHORTEST_MTU_LENGTH));
+                final LinkLengths own = udpLengths(context, host, address.requestPort());
+                complete(host.getHostAddress(), isProbed ? own : own.unprobed());
             }
         }
         return null != requestChannel;
+    }
+
+    static LinkLengths udpLengths(final AeronClientContext context, final InetAddress host, final int port)
+    {
+        final int mtuLength = context.get(UDP_MTU_LENGTH);
+        return 0 == mtuLength ? LinkLengths.of(host, Hosts.mtuLengthTo(host, port)) : LinkLengths.exactly(mtuLength);
+    }
+
+    /** Null until the host has an address. */
+    LinkLengths lengths()
+    {
+        return lengths;
     }
 
     boolean isHostUnknown()
@@ -89,7 +103,7 @@ final class LinkChannels
         return isHostUnknown;
     }
 
-    /** Why {@link #tryResolve()} has returned false. */
+    /** Why {@link #tryResolve} has returned false. */
     String hostFailure()
     {
         return "the host " + address.host() + " is not known" + origin +
@@ -140,10 +154,11 @@ final class LinkChannels
         return lengthBytes;
     }
 
-    private void complete(final String host, final int mtuLength)
+    private void complete(final String host, final LinkLengths newLengths)
     {
+        lengths = newLengths;
         requestChannel =
-            Channels.clientRequests(media, host, address.requestPort()).termLength(termLength).mtu(mtuLength);
+            Channels.clientRequests(media, host, address.requestPort()).termLength(termLength).mtu(lengths.mtuLength());
         responseChannel = Channels.clientResponses(media, host, address.controlPort());
     }
 }

@@ -1,5 +1,6 @@
 package io.perigee.transport.mux;
 
+import io.perigee.protocol.PathStatus;
 import io.perigee.protocol.access.Identity;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.FrameHandler;
@@ -101,6 +102,18 @@ abstract class Branch implements Link
     public final String source()
     {
         return trunk.source();
+    }
+
+    @Override
+    public final PathStatus sendPath()
+    {
+        return trunk.sendPath();
+    }
+
+    @Override
+    public final PathStatus receivePath()
+    {
+        return trunk.receivePath();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.perigee.transport.tls;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.PathStatus;
 import io.perigee.protocol.access.Identity;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Link;
@@ -81,6 +82,18 @@ abstract class TlsLink implements Link
     public final String source()
     {
         return carrier.source();
+    }
+
+    @Override
+    public final PathStatus sendPath()
+    {
+        return carrier.sendPath();
+    }
+
+    @Override
+    public final PathStatus receivePath()
+    {
+        return carrier.receivePath();
     }
 
     @Override

@@ -8,7 +8,13 @@ import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
+import io.perigee.transport.aeron.path.GapWatch;
+import io.perigee.transport.aeron.path.PathEcho;
+import io.perigee.transport.aeron.path.PathTable;
+import io.perigee.transport.aeron.path.PieceAssembler;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -16,24 +22,30 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
 /**
- * The socket of a subscription. Datagrams without whole frames are dropped and counted as {@code Invalid packets}.
+ * The socket of a subscription. It joins pieces and returns echoes, which Aeron does not see. Datagrams without whole
+ * frames are dropped and counted as {@code Invalid packets}.
  */
 public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
 {
     /** Datagrams in a row from which the socket has a backlog. */
     private static final int BACKLOG = 16;
+    /** More than the pieces of the longest frame. */
+    private static final int MAX_EXTENSIONS = 256;
     /** Of a datagram with a keep-alive. */
     private static final int SHORT_LENGTH = 128;
 
     private final DataHeaderFlyweight data = new DataHeaderFlyweight();
     private final SetupFlyweight setup = new SetupFlyweight();
+    private final PieceAssembler pieces = new PieceAssembler();
+    private final GapWatch gaps;
+    private final NanoClock clock;
     private final AtomicCounter bytesReceived;
     private final AtomicCounter invalidPackets;
     private int streak;
     /** Null if the socket is read in each step. */
     private SocketSelector.Gate gate;
-    /** Null if the conductor never sleeps while datagrams arrive. */
-    private GapWatch gaps;
+    /** Null if the figures of senders are not kept. */
+    private PathTable paths;
     private QuietStreams quiet = new QuietStreams(() -> 0);
 
     public CheckedReceiveEndpoint(
@@ -45,6 +57,13 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         super(channel, dispatcher, statusIndicator, context);
         invalidPackets = context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS);
         bytesReceived = context.systemCounters().get(SystemCounterDescriptor.BYTES_RECEIVED);
+        clock = context.receiverCachedNanoClock();
+        final AtomicCounter naksSent = context.systemCounters().get(SystemCounterDescriptor.NAK_MESSAGES_SENT);
+        gaps = new GapWatch((nak, source) ->
+        {
+            naksSent.incrementOrdered();
+            return sendTo(nak, source);
+        });
     }
 
     @Override
@@ -97,7 +116,33 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         return true;
     }
 
+    /** Reads until a datagram is for Aeron. One that is not is left over only after a flood, and Aeron drops it. */
     private InetSocketAddress read(final ByteBuffer buffer)
+    {
+        InetSocketAddress source = readSocket(buffer);
+        for (int i = 0; null != source && i < MAX_EXTENSIONS && tryTakeExtension(buffer, source); i++)
+        {
+            source = readSocket(buffer);
+        }
+        return source;
+    }
+
+    private boolean tryTakeExtension(final ByteBuffer buffer, final InetSocketAddress source)
+    {
+        data.wrap(buffer);
+        if (HeaderFlyweight.HDR_TYPE_EXT != data.headerType())
+        {
+            return false;
+        }
+        if (PathEcho.tryAnswer(data, buffer.position()))
+        {
+            sendTo(buffer.flip(), source);
+            return true;
+        }
+        return pieces.isPiece(buffer) && !pieces.tryComplete(buffer, source);
+    }
+
+    private InetSocketAddress readSocket(final ByteBuffer buffer)
     {
         if (null == gate)
         {
@@ -116,12 +161,27 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         final int transportIndex)
     {
         final int insertedLength = super.onDataPacket(header, buffer, length, srcAddress, transportIndex);
-        if (null != gaps)
+        if (insertedLength > 0)
         {
-            gaps.onDatagram(header, length);
+            gaps.onDatagram(header, length, srcAddress);
         }
 
         return insertedLength;
+    }
+
+    @Override
+    public final void onRttMeasurement(
+        final RttMeasurementFlyweight header,
+        final UnsafeBuffer buffer,
+        final int length,
+        final InetSocketAddress srcAddress,
+        final int transportIndex)
+    {
+        super.onRttMeasurement(header, buffer, length, srcAddress, transportIndex);
+        if (null != paths)
+        {
+            paths.onProbe(header, length, srcAddress, clock.nanoTime());
+        }
     }
 
     @Override
@@ -140,11 +200,17 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         }
     }
 
-    CheckedReceiveEndpoint share(final SocketSelector.Gate newGate, final GapWatch newGaps, final QuietStreams newQuiet)
+    CheckedReceiveEndpoint reportTo(final PathTable table)
+    {
+        paths = table;
+        return this;
+    }
+
+    CheckedReceiveEndpoint share(final SocketSelector.Gate newGate, final Runnable onGap, final QuietStreams newQuiet)
     {
         quiet = newQuiet;
         gate = newGate;
-        gaps = newGaps;
+        gaps.onGap(onGap);
         return this;
     }
 }

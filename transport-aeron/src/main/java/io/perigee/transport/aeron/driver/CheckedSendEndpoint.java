@@ -8,10 +8,13 @@ import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.NakFlyweight;
+import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
-import org.agrona.collections.Hashing;
-import org.agrona.collections.LongHashSet;
+import io.perigee.transport.aeron.path.PathTable;
+import io.perigee.transport.aeron.path.SendPaths;
+import io.perigee.transport.aeron.path.SendStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -19,7 +22,8 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
 /**
- * The socket of a publication. Datagrams without whole frames are dropped and counted as {@code Invalid packets}.
+ * The socket of publications. Their data, NAKs and answered probes go to their {@link SendStream}s. Datagrams without
+ * whole frames are dropped and counted as {@code Invalid packets}.
  */
 final class CheckedSendEndpoint extends SendChannelEndpoint
 {
@@ -28,20 +32,22 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     private final StatusMessageFlyweight status = new StatusMessageFlyweight();
     private final SetupFlyweight setup = new SetupFlyweight();
     private final DataHeaderFlyweight data = new DataHeaderFlyweight();
-    private final LongHashSet abandoned = new LongHashSet();
-    private final LastDatagrams lastDatagrams = new LastDatagrams();
+    private final SendPaths paths;
     private final AtomicCounter invalidPackets;
     /** Null if the socket is read in each step. */
     private SocketSelector.Gate gate;
     /** Null until the first status message. */
     private DriverConductorProxy conductor;
     private QuietStreams quiet = new QuietStreams(() -> 0);
-    private int streamCount;
 
     CheckedSendEndpoint(
-        final UdpChannel channel, final AtomicCounter statusIndicator, final MediaDriver.Context context)
+        final UdpChannel channel,
+        final AtomicCounter statusIndicator,
+        final MediaDriver.Context context,
+        final PathTable table)
     {
         super(channel, statusIndicator, context);
+        paths = new SendPaths(this::write, context.senderCachedNanoClock(), table);
         invalidPackets = context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS);
     }
 
@@ -71,7 +77,8 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     public InetSocketAddress receive(final ByteBuffer buffer)
     {
         InetSocketAddress source = read(buffer);
-        for (int i = 0; streamCount >= MANY_STREAMS && i < DriverSockets.MAX_STEPS && tryDispatch(buffer, source); i++)
+        final boolean hasMany = paths.streamCount() >= MANY_STREAMS;
+        for (int i = 0; hasMany && i < DriverSockets.MAX_STEPS && tryDispatch(buffer, source); i++)
         {
             source = read(buffer);
         }
@@ -107,74 +114,101 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     public void registerForSend(final NetworkPublication publication)
     {
         super.registerForSend(publication);
-        streamCount++;
-        lastDatagrams.open(publication.sessionId(), publication.streamId());
+        paths.open(publication.sessionId(), publication.streamId(), publication::resend);
     }
 
     @Override
     public void unregisterForSend(final NetworkPublication publication)
     {
         super.unregisterForSend(publication);
-        streamCount--;
-        abandoned.remove(Hashing.compoundKey(publication.sessionId(), publication.streamId()));
-        lastDatagrams.close(publication.sessionId(), publication.streamId());
+        paths.close(publication.sessionId(), publication.streamId());
+    }
+
+    @Override
+    public void onNakMessage(
+        final NakFlyweight nak, final UnsafeBuffer buffer, final int length, final InetSocketAddress source)
+    {
+        final SendStream stream = paths.stream(nak.sessionId(), nak.streamId());
+        if (null != stream)
+        {
+            stream.onNak(nak.termId(), nak.termOffset(), nak.length());
+            super.onNakMessage(nak.length(0), buffer, length, source); // Aeron only counts an empty NAK.
+        }
+    }
+
+    @Override
+    public void onRttMeasurement(
+        final RttMeasurementFlyweight frame,
+        final UnsafeBuffer buffer,
+        final int length,
+        final InetSocketAddress source)
+    {
+        final SendStream stream = paths.stream(frame.sessionId(), frame.streamId());
+        if (null != stream && 0 == (frame.flags() & RttMeasurementFlyweight.REPLY_FLAG))
+        {
+            stream.onAnswer(frame.echoTimestampNs());
+        }
+        else
+        {
+            super.onRttMeasurement(frame, buffer, length, source);
+        }
     }
 
     @Override
     public int send(final ByteBuffer datagram)
     {
-        if (!abandoned.isEmpty() && isAbandonedSetup(datagram) || isSpareHeartbeat(datagram))
-        {
-            return datagram.remaining();
-        }
-        lastDatagrams.onSend(datagram);
-        return super.send(datagram);
+        return null == connectAddress ? super.send(datagram) : send(datagram, connectAddress);
     }
 
     @Override
     public int send(final ByteBuffer datagram, final InetSocketAddress address)
     {
-        if (isSpareHeartbeat(datagram))
+        data.wrap(datagram, datagram.position(), datagram.remaining());
+        if (null != paths.resending())
         {
-            return datagram.remaining();
+            // A NAK can name the inside of a frame.
+            final int termOffset = datagram.position();
+            return termOffset == data.termOffset() ? paths.resending().sendAgain(datagram, termOffset) : 0;
         }
 
-        lastDatagrams.onSend(datagram);
-        return super.send(datagram, address);
+        final int type = data.headerType();
+        if (HeaderFlyweight.HDR_TYPE_PAD == type || HeaderFlyweight.HDR_TYPE_DATA == type && data.frameLength() > 0)
+        {
+            return paths.stream(data.sessionId(), data.streamId()).send(datagram, address);
+        }
+
+        final boolean isSpare = HeaderFlyweight.HDR_TYPE_SETUP == type ? !onSetup(datagram) : isSpareHeartbeat();
+        return isSpare ? datagram.remaining() : write(datagram, address);
+    }
+
+    /** Null if the publication is not registered. */
+    SendStream stream(final int sessionId, final int streamId)
+    {
+        return paths.stream(sessionId, streamId);
+    }
+
+    private int write(final ByteBuffer datagram, final InetSocketAddress address)
+    {
+        return null == connectAddress ? super.send(datagram, address) : super.send(datagram);
     }
 
     /**
-     * A stream was closed before it had a receiver. Aeron repeats its setup for seconds, and each such stream would
-     * take one of the few places that a broker has for new links.
+     * Returns whether the setup frame is needed. Aeron repeats that of an abandoned stream for seconds, and each such
+     * stream would take one of the few places that a broker has for new links.
      */
-    void onAbandoned(final int sessionId, final int streamId)
-    {
-        abandoned.add(Hashing.compoundKey(sessionId, streamId));
-    }
-
-    private boolean isAbandonedSetup(final ByteBuffer datagram)
+    private boolean onSetup(final ByteBuffer datagram)
     {
         setup.wrap(datagram, datagram.position(), datagram.remaining());
-        return HeaderFlyweight.HDR_TYPE_SETUP == setup.headerType() &&
-            abandoned.contains(Hashing.compoundKey(setup.sessionId(), setup.streamId()));
+        final SendStream stream = paths.stream(setup.sessionId(), setup.streamId());
+        stream.onSetup(setup.initialTermId(), setup.termLength(), setup.mtuLength());
+        return !stream.isAbandoned();
     }
 
-    private boolean isSpareHeartbeat(final ByteBuffer datagram)
+    private boolean isSpareHeartbeat()
     {
-        if (DataHeaderFlyweight.HEADER_LENGTH != datagram.remaining())
-        {
-            return false;
-        }
-
-        data.wrap(datagram, datagram.position(), datagram.remaining());
-        return HeaderFlyweight.HDR_TYPE_DATA == data.headerType() && 0 == data.frameLength() &&
+        return HeaderFlyweight.HDR_TYPE_DATA == data.headerType() &&
             DataHeaderFlyweight.BEGIN_AND_END_FLAGS == data.flags() &&
             !quiet.isDue(data.sessionId(), data.streamId(), data.termId(), data.termOffset(), 0);
-    }
-
-    LastDatagrams lastDatagrams()
-    {
-        return lastDatagrams;
     }
 
     CheckedSendEndpoint share(final SocketSelector.Gate newGate, final QuietStreams newQuiet)

@@ -2,6 +2,7 @@ package io.perigee.transport.aeron.driver;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ReceiveChannelEndpointSupplier;
+import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.reports.LossReportUtil;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.driver.status.SystemCounters;
@@ -10,6 +11,7 @@ import io.aeron.exceptions.StorageSpaceException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.HostNames;
 import io.perigee.transport.TransportException;
+import io.perigee.transport.aeron.path.PathTable;
 import io.perigee.transport.host.Linux;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
@@ -46,6 +48,8 @@ public final class EmbeddedDriver implements AutoCloseable
     private static final long LAST_FRAMES_NS = TimeUnit.MILLISECONDS.toNanos(30);
     /** A UDP link opens within one or two of these intervals, and its end is detected within five. */
     private static final long STATUS_MESSAGE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** A NAK is repeated until its gap is filled, which takes a round trip. */
+    private static final long NAK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int MIN_INITIAL_WINDOW_LENGTH = Limits.MAX_MTU_LENGTH;
 
     private final DirectoryLock lock;
@@ -53,16 +57,17 @@ public final class EmbeddedDriver implements AutoCloseable
     private final DriverThreads threads;
     /** Null if the driver has dedicated threads. */
     private final SharedDriver shared;
-    private final boolean hasCheckedEndpoints;
+    /** Null if a test has set its own endpoints. */
+    private final PathTable paths;
 
     private EmbeddedDriver(
         final DirectoryLock lock,
         final MediaDriver driver,
         final DriverThreads threads,
         final SharedDriver shared,
-        final boolean hasCheckedEndpoints)
+        final PathTable paths)
     {
-        this.hasCheckedEndpoints = hasCheckedEndpoints;
+        this.paths = paths;
         this.shared = shared;
         this.threads = threads;
         this.lock = lock;
@@ -100,11 +105,7 @@ public final class EmbeddedDriver implements AutoCloseable
                 threads.remember(driverContext(context, directory, sessionLimit, errorHandler));
             // Tests may set their own endpoints, which lose packets.
             final boolean isChecked = null == settings.receiveChannelEndpointSupplier();
-            if (isChecked)
-            {
-                settings.receiveChannelEndpointSupplier(receiveEndpoints)
-                    .sendChannelEndpointSupplier(CheckedSendEndpoint::new);
-            }
+            final PathTable paths = isChecked ? addEndpoints(settings, receiveEndpoints, errorHandler) : null;
             final ReceiverWindows windows = addWindows(TailProbes.addTo(settings));
             final SharedDriver.Kind kind = sharedKind(context, threads, isChecked);
             shared = null == kind ? null : new SharedDriver(
@@ -116,7 +117,7 @@ public final class EmbeddedDriver implements AutoCloseable
             }
             DriverDirectories.open(lock.directory(), context.get(ACCESS));
             backLossReport(directory);
-            return new EmbeddedDriver(lock, driver, threads, shared, isChecked);
+            return new EmbeddedDriver(lock, driver, threads, shared, paths);
         }
         catch (final IOException | RuntimeException ex)
         {
@@ -147,6 +148,12 @@ public final class EmbeddedDriver implements AutoCloseable
         return null == shared ? null : shared.sockets();
     }
 
+    /** Null if the driver does not fit its datagrams to their paths. */
+    public PathTable paths()
+    {
+        return paths;
+    }
+
     /** Null if the driver has threads. */
     public DriverInvoker invoker()
     {
@@ -162,7 +169,7 @@ public final class EmbeddedDriver implements AutoCloseable
     /** Whether datagrams reach the endpoints that it was launched with, although no link is polled. */
     public boolean isReceivingUnasked()
     {
-        return hasCheckedEndpoints && null == invoker();
+        return null != paths && null == invoker();
     }
 
     /** As {@link #awaitLastFrames()}, also without a thread. */
@@ -237,6 +244,7 @@ public final class EmbeddedDriver implements AutoCloseable
                 SystemEpochClock.INSTANCE, TimeUnit.NANOSECONDS.toMillis(context.get(CLIENT_LIVENESS_TIMEOUT))))
             .timerIntervalNs(context.get(TIMER_INTERVAL))
             .statusMessageTimeoutNs(STATUS_MESSAGE_TIMEOUT_NS)
+            .nakUnicastRetryDelayRatio(Math.max(1, NAK_INTERVAL_NS / Math.max(1, driver.nakUnicastDelayNs())))
             .imageLivenessTimeoutNs(context.get(IMAGE_LIVENESS_TIMEOUT))
             .clientLivenessTimeoutNs(context.get(CLIENT_LIVENESS_TIMEOUT))
             .publicationUnblockTimeoutNs(context.get(CLIENT_LIVENESS_TIMEOUT) * 3 / 2)
@@ -248,6 +256,22 @@ public final class EmbeddedDriver implements AutoCloseable
             .counterValuesBufferLength(AeronVersions.countersLength(context.get(MediaDriverContext.COUNTERS_LENGTH)))
             .useConcurrentCountersManager(true)
             .errorHandler((throwable) -> onError(throwable, errorHandler));
+    }
+
+    private static PathTable addEndpoints(
+        final MediaDriver.Context driver,
+        final ReceiveChannelEndpointSupplier receiveEndpoints,
+        final ErrorHandler errorHandler)
+    {
+        final PathTable paths = new PathTable(errorHandler);
+        driver.sendChannelEndpointSupplier(
+            (channel, status, context) -> new CheckedSendEndpoint(channel, status, context, paths));
+        driver.receiveChannelEndpointSupplier((channel, dispatcher, status, context) ->
+        {
+            final ReceiveChannelEndpoint endpoint = receiveEndpoints.newInstance(channel, dispatcher, status, context);
+            return endpoint instanceof CheckedReceiveEndpoint checked ? checked.reportTo(paths) : endpoint;
+        });
+        return paths;
     }
 
     private static ReceiverWindows addWindows(final MediaDriver.Context driver)

@@ -23,6 +23,9 @@ final class ReceiverWindows
     static final int QUIET_DIVISOR = 8;
     /** Of a window over the recent traffic: the first streams of a common burst must not each get most of it. */
     private static final int MAX_GROWTH = 4;
+    /** Less than a quarter of a window is reported after this time, from this length on. */
+    private static final long REPORT_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final int MIN_REPORT_LENGTH = 16 * 1024;
 
     private final Map<String, Socket> sockets = new HashMap<>();
     private final int socketLength;
@@ -86,6 +89,8 @@ final class ReceiverWindows
         private final int maxLength;
         private final int minLength;
         private long lastPosition = -1;
+        private long lastReportedPosition;
+        private long reportedNs;
         private long recentBytes;
         private long halvedNs;
         private int length;
@@ -96,6 +101,7 @@ final class ReceiverWindows
             this.maxLength = maxLength;
             this.minLength = minLength;
             this.halvedNs = nowNs;
+            this.reportedNs = nowNs;
         }
 
         @Override
@@ -117,9 +123,16 @@ final class ReceiverWindows
             lastPosition = highestPosition;
 
             final int newLength = dueLength();
-            // Aeron reports after a quarter of a window. The rest of a short one may not hold the sender's next frame.
-            final boolean isForced =
-                consumedPosition > reportedPosition && reportedPosition + newLength - consumedPosition < minLength;
+            // Aeron reports after a quarter of a window. The rest of a short one may not hold the sender's next frame,
+            // and on a long way that quarter would be missing in each round trip.
+            final long unreportedBytes = consumedPosition - reportedPosition;
+            if (reportedPosition != lastReportedPosition)
+            {
+                lastReportedPosition = reportedPosition;
+                reportedNs = nowNs;
+            }
+            final boolean isForced = unreportedBytes > 0 && newLength - unreportedBytes < minLength ||
+                unreportedBytes > Math.max(MIN_REPORT_LENGTH, newLength / 32) && nowNs - reportedNs >= REPORT_NS;
             hasStatus |= isForced || newLength != length ||
                 consumedPosition > reportedPosition + CongestionControl.threshold(newLength);
             length = newLength;

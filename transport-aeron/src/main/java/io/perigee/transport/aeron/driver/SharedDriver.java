@@ -177,7 +177,7 @@ final class SharedDriver implements AutoCloseable
         {
             final ReceiveChannelEndpoint endpoint = receiveEndpoints.newInstance(channel, dispatcher, status, context);
             return endpoint instanceof CheckedReceiveEndpoint checked ?
-                checked.share(newGate(), new GapWatch(rest::hurry), new QuietStreams(windows::count)) : endpoint;
+                checked.share(newGate(), rest::hurry, new QuietStreams(windows::count)) : endpoint;
         });
         driver.sendChannelEndpointSupplier((channel, status, context) ->
         {

@@ -11,6 +11,7 @@ import io.aeron.logbuffer.LogBufferDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.perigee.transport.aeron.path.SendStream;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.status.CountersManager;
@@ -27,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  * round trip of the NAK. Receivers of every version understand both.
  * <p>
  * Aeron's sender calls the flow control of a stream in each cycle in which that has nothing to send, so each probe is
- * part of one. Only that call shows the end of a stream, so it also reports abandoned streams to their socket.
+ * part of one. That call also lets the {@link SendStream} resend what waits for its path, and reports its end.
  */
 final class TailProbes implements FlowControlSupplier
 {
@@ -81,6 +82,8 @@ final class TailProbes implements FlowControlSupplier
         private final boolean isResponse;
         /** Null until the first status message. */
         private InetSocketAddress receiver;
+        /** Null until the first idle cycle, and for the endpoints of tests. */
+        private SendStream stream;
         private int sessionId;
         private int streamId;
         private int initialTermId;
@@ -131,6 +134,15 @@ final class TailProbes implements FlowControlSupplier
         @Override
         public long onIdle(final long nowNs, final long senderLimit, final long senderPosition, final boolean isEos)
         {
+            if (null != stream)
+            {
+                stream.resend();
+            }
+            else if (endpoint instanceof CheckedSendEndpoint checked)
+            {
+                stream = checked.stream(sessionId, streamId);
+            }
+
             if (senderPosition != lastPosition)
             {
                 lastPosition = senderPosition;
@@ -140,30 +152,33 @@ final class TailProbes implements FlowControlSupplier
             else if (isDue && nowNs - dueNs >= 0)
             {
                 isDue = false;
-                send();
+                probe();
             }
-
-            else if (isEos && null == receiver && endpoint instanceof CheckedSendEndpoint checked)
+            else if (isEos && null == receiver && null != stream)
             {
-                checked.onAbandoned(sessionId, streamId);
+                stream.abandon();
             }
             return super.onIdle(nowNs, senderLimit, senderPosition, isEos);
         }
 
-        private void send()
+        private void probe()
         {
+            if (null != stream && stream.isHeld())
+            {
+                return; // More data follows.
+            }
+
             final int termOffset = (int)lastPosition & (1 << termBits) - 1;
-            final ByteBuffer last = endpoint instanceof CheckedSendEndpoint checked ?
-                checked.lastDatagrams().endingAt(sessionId, streamId, termOffset) : null;
-            final ByteBuffer probe = null == last ? heartbeatAt(termOffset) : last;
-            if (isResponse)
+            final ByteBuffer last = null == stream ? null : stream.datagramEndingAt(termOffset);
+            if (null == last || 0 == send(last))
             {
-                endpoint.send(probe, receiver);
+                send(heartbeatAt(termOffset));
             }
-            else
-            {
-                endpoint.send(probe);
-            }
+        }
+
+        private int send(final ByteBuffer probe)
+        {
+            return isResponse ? endpoint.send(probe, receiver) : endpoint.send(probe);
         }
 
         private ByteBuffer heartbeatAt(final int termOffset)

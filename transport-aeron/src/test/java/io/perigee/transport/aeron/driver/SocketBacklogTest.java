@@ -11,6 +11,7 @@ import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
 import io.perigee.testkit.process.Deadline;
+import io.perigee.transport.aeron.path.PathTable;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,7 +59,8 @@ class SocketBacklogTest
             .threadingMode(ThreadingMode.INVOKER)
             .publicationTermBufferLength(TERM_LENGTH)
             .receiveChannelEndpointSupplier(CheckedReceiveEndpoint::new)
-            .sendChannelEndpointSupplier(CheckedSendEndpoint::new));
+            .sendChannelEndpointSupplier((channel, status, context) ->
+                new CheckedSendEndpoint(channel, status, context, new PathTable(context.errorHandler()))));
         aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName())
             .useConductorAgentInvoker(true).driverAgentInvoker(driver.sharedAgentInvoker()));
         peer = DatagramChannel.open().bind(new InetSocketAddress(HOST, 0));

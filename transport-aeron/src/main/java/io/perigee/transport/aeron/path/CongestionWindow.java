@@ -1,0 +1,327 @@
+package io.perigee.transport.aeron.path;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/**
+ * Limits the bytes in flight on a path, and spreads them over its round trip.
+ * <p>
+ * A probe follows the data through the same queues, so its answer shows that all earlier bytes have <em>passed</em>:
+ * they have arrived or were dropped. A <em>round</em> ends when bytes that were sent in it have passed.
+ * {@link RoundTrips} defines the target and the floor.
+ * <ol>
+ * <li>A window that is in use grows while round trips meet the target. As in CUBIC, it grows slowly near the
+ *     <em>ceiling</em>, where it last met congestion, and quickly far from there. A new window doubles in each
+ *     round.</li>
+ * <li>A loss behind a queue is congestion. The window loses a fifth, once in a round, and the lost bytes.</li>
+ * <li>A loss without a queue is noise, unless such losses are frequent. Then the window loses the lost bytes.</li>
+ * <li>If all round trips of an interval miss the target, the window shrinks to meet it. So votes, beats and other
+ *     programs find a short queue.</li>
+ * <li>If the queue may be that of other flows, the path <em>drains</em> instead: it lets its bytes pass, to measure
+ *     the floor.</li>
+ * </ol>
+ */
+final class CongestionWindow
+{
+    static final int DATAGRAM_LENGTH = PathMtu.ETHERNET_LENGTH;
+    static final int MIN_LENGTH = 3 * DATAGRAM_LENGTH;
+    static final int INITIAL_LENGTH = 32 * 1024;
+    /** Lost and short datagrams may exceed the window by so many bytes. */
+    private static final int RESERVE_LENGTH = 16 * 1024;
+
+    private static final int MAX_LENGTH = 1 << 29;
+    /** Longer than the pauses of threads, which delay round trips like a queue. It lasts at least a round. */
+    private static final long INTERVAL_NS = MILLISECONDS.toNanos(100);
+    /** A drain costs a round trip, so it waits for so many, and for this time. */
+    private static final int ROUND_TRIPS_FOR_DRAIN = 10;
+    private static final long MIN_DRAIN_INTERVAL_NS = MILLISECONDS.toNanos(500);
+    /** After so many reductions in vain, the queue is probably not the path's own. */
+    private static final int MISSES_FOR_DRAIN = 2;
+    /** A raised floor is measured again after this time. */
+    private static final long RAISED_FLOOR_NS = SECONDS.toNanos(3);
+    private static final int FREQUENT_LOSS_PPM = 20_000;
+    /** The share of losses is that of about so many bytes, or of so much time. */
+    private static final int RECENT_LENGTH = 1024 * 1024;
+    private static final long RECENT_NS = SECONDS.toNanos(10);
+    /** A sender may catch up with so much time, for which its thread can sleep, or with so many bytes. */
+    private static final long BURST_NS = MILLISECONDS.toNanos(4);
+    private static final int BURST_LENGTH = 16 * 1024;
+    private static final int PROBE_SPACING_LENGTH = 8 * 1024;
+    /** Sparse traffic has a probe after so many bytes, or after this time. */
+    private static final int SPARSE_LENGTH = 128 * 1024;
+    private static final long SPARSE_NS = SECONDS.toNanos(1);
+    private static final long MIN_PROBE_INTERVAL_NS = MILLISECONDS.toNanos(1);
+    private static final long MAX_PROBE_INTERVAL_NS = MILLISECONDS.toNanos(100);
+    private static final long UNKNOWN_NS = Long.MAX_VALUE;
+
+    private final RoundTrips roundTrips = new RoundTrips();
+    private int length = INITIAL_LENGTH;
+    private long ceilingLength;
+    private long sentBytes;
+    private long passedBytes;
+    private long sentNs;
+    private long nextSendNs;
+    /** The bytes before the last probe. */
+    private long probedBytes;
+    private long probeNs;
+    private long probeIntervalNs;
+    /** Answers and losses up to here say nothing about the window after its last reduction. */
+    private long reducedBytes;
+    private long roundEndBytes;
+    private long peakBytes;
+    private long lastPeakBytes;
+    private long roundRttNs = UNKNOWN_NS;
+    private long intervalRttNs = UNKNOWN_NS;
+    private long intervalStartNs;
+    private int missCount;
+    private boolean isDraining;
+    /** A drain ends when the bytes up to here have passed. */
+    private long drainBytes;
+    private long drainedNs;
+    private long recentBytes;
+    private long recentLostBytes;
+    private long halvedNs;
+
+    CongestionWindow(final long nowNs)
+    {
+        sentNs = nowNs;
+        nextSendNs = nowNs;
+        halvedNs = nowNs;
+        intervalStartNs = nowNs;
+        drainedNs = nowNs;
+        probeNs = nowNs - SPARSE_NS;
+    }
+
+    /** Whether a datagram may leave now. */
+    boolean isOpen(final Urgency urgency, final long nowNs)
+    {
+        final boolean hasRoom = Urgency.NEW == urgency ? !isFull() : sentBytes - passedBytes < length + RESERVE_LENGTH;
+        return hasRoom && (Urgency.SHORT == urgency || nowNs - nextSendNs >= 0);
+    }
+
+    boolean isFull()
+    {
+        return isDraining || sentBytes - passedBytes >= length;
+    }
+
+    void onSent(final int bytes, final long nowNs)
+    {
+        final long rttNs = roundTrips.smoothNs();
+        if (0 != rttNs && nowNs - sentNs > 2 * rttNs && passedBytes >= probedBytes)
+        {
+            passedBytes = sentBytes; // A pause is as good as an answer, which saves sparse traffic most probes.
+        }
+        sentNs = nowNs;
+        sentBytes += bytes;
+        recentBytes += bytes;
+        peakBytes = Math.max(peakBytes, sentBytes - passedBytes);
+
+        if (roundTrips.floorNs() > BURST_NS)
+        {
+            final long earliestNs = nowNs - Math.max(BURST_NS, paceNs(BURST_LENGTH));
+            nextSendNs = (nextSendNs - earliestNs < 0 ? earliestNs : nextSendNs) + paceNs(bytes);
+        }
+    }
+
+    /** Whether a probe should follow the datagram that was just sent. */
+    boolean isProbeDue(final long nowNs)
+    {
+        final long waitedNs = nowNs - probeNs;
+        final long unprobedBytes = sentBytes - Math.max(probedBytes, passedBytes);
+
+        return waitedNs >= MIN_PROBE_INTERVAL_NS && (waitedNs >= SPARSE_NS ||
+            unprobedBytes >= Math.max(length / 16, Math.min(length / 4, PROBE_SPACING_LENGTH)) ||
+            sentBytes - probedBytes >= Math.max(length, SPARSE_LENGTH));
+    }
+
+    /** Whether a sender that waits for bytes to pass needs a probe, because none is on its way or that one is late. */
+    boolean isProbeMissing(final long nowNs)
+    {
+        return passedBytes >= probedBytes || nowNs - probeNs >= probeIntervalNs;
+    }
+
+    void onProbe(final long nowNs)
+    {
+        final long intervalNs = sentBytes == probedBytes ? 2 * probeIntervalNs : roundTrips.smoothNs();
+        probeIntervalNs = Math.max(MIN_PROBE_INTERVAL_NS, Math.min(MAX_PROBE_INTERVAL_NS, intervalNs));
+        probedBytes = sentBytes;
+        probeNs = nowNs;
+    }
+
+    /** @param bytes that were sent before the probe. */
+    void onAnswer(final long bytes, final long rttNs, final long nowNs)
+    {
+        if (bytes < passedBytes || bytes > probedBytes)
+        {
+            return;
+        }
+
+        roundTrips.add(rttNs, nowNs);
+        roundRttNs = Math.min(roundRttNs, rttNs);
+        if (isInUse() && bytes > reducedBytes && rttNs <= roundTrips.targetNs())
+        {
+            resize(length + stepLength() * Math.min(length, bytes - passedBytes) / length);
+        }
+        passedBytes = bytes;
+        if (isDraining)
+        {
+            drain(nowNs);
+        }
+        else if (bytes > roundEndBytes)
+        {
+            endRound(nowNs);
+        }
+        if (recentBytes > RECENT_LENGTH || nowNs - halvedNs > RECENT_NS)
+        {
+            recentBytes /= 2;
+            recentLostBytes /= 2;
+            halvedNs = nowNs;
+        }
+    }
+
+    void onLoss(final int bytes)
+    {
+        recentLostBytes += bytes;
+        final boolean isCongested = roundTrips.hasQueue();
+        if (isCongested && passedBytes >= reducedBytes)
+        {
+            final long usedLength = usedLength();
+            reduce(usedLength * 4 / 5);
+            ceilingLength = usedLength * 9 / 10;
+        }
+        if (isCongested || lossPpm() > FREQUENT_LOSS_PPM)
+        {
+            resize(usedLength() - bytes);
+            ceilingLength = isCongested ? Math.max(length, ceilingLength - bytes) : length;
+        }
+    }
+
+    long sentBytes()
+    {
+        return sentBytes;
+    }
+
+    long passedBytes()
+    {
+        return passedBytes;
+    }
+
+    int length()
+    {
+        return length;
+    }
+
+    /** Zero until the first answer. */
+    long rttNs()
+    {
+        return roundTrips.smoothNs();
+    }
+
+    /** The lost share of the recent bytes, in parts per million. */
+    int lossPpm()
+    {
+        return (int)(1_000_000 * recentLostBytes / Math.max(Math.max(SPARSE_LENGTH, recentBytes), recentLostBytes));
+    }
+
+    private void endRound(final long nowNs)
+    {
+        if (roundRttNs > roundTrips.targetNs())
+        {
+            ceilingLength = length;
+        }
+        if (roundEndBytes >= reducedBytes)
+        {
+            intervalRttNs = Math.min(intervalRttNs, roundRttNs);
+            if (nowNs - intervalStartNs >= INTERVAL_NS)
+            {
+                endInterval(nowNs);
+            }
+        }
+
+        roundRttNs = UNKNOWN_NS;
+        lastPeakBytes = peakBytes;
+        peakBytes = sentBytes - passedBytes;
+        roundEndBytes = sentBytes;
+    }
+
+    private void endInterval(final long nowNs)
+    {
+        final long fittingLength = usedLength() * roundTrips.targetNs() / intervalRttNs;
+        final boolean isMissed = fittingLength < usedLength() - DATAGRAM_LENGTH;
+        final boolean isBusy = flightPeakBytes() >= MIN_LENGTH;
+        if (isBusy && isDrainDue(isMissed, nowNs - drainedNs))
+        {
+            isDraining = true;
+            drainBytes = sentBytes;
+        }
+        else if (isBusy && isMissed)
+        {
+            reduce(Math.max(usedLength() / 2, fittingLength));
+            ceilingLength = length;
+        }
+        missCount = isMissed ? missCount + 1 : 0;
+        intervalRttNs = UNKNOWN_NS;
+        intervalStartNs = nowNs;
+    }
+
+    private boolean isDrainDue(final boolean isMissed, final long undrainedNs)
+    {
+        if (isMissed && (missCount >= MISSES_FOR_DRAIN || roundTrips.hasRaisedFloor()))
+        {
+            return undrainedNs >= Math.max(MIN_DRAIN_INTERVAL_NS, ROUND_TRIPS_FOR_DRAIN * roundTrips.smoothNs());
+        }
+        return undrainedNs >= (roundTrips.hasRaisedFloor() ? RAISED_FLOOR_NS : RoundTrips.EPOCH_NS / 2);
+    }
+
+    private void drain(final long nowNs)
+    {
+        if (passedBytes >= drainBytes)
+        {
+            isDraining = false;
+            drainedNs = nowNs;
+            intervalStartNs = nowNs;
+            roundTrips.onDrained();
+            probeNs = nowNs - SPARSE_NS; // The next datagram gets a probe.
+            reducedBytes = sentBytes + 1;
+        }
+    }
+
+    private void reduce(final long newLength)
+    {
+        resize(newLength);
+        reducedBytes = sentBytes;
+    }
+
+    private void resize(final long newLength)
+    {
+        length = (int)Math.max(MIN_LENGTH, Math.min(MAX_LENGTH, newLength));
+    }
+
+    private boolean isInUse()
+    {
+        return 3 * flightPeakBytes() > 2L * length;
+    }
+
+    private long usedLength()
+    {
+        return Math.min(length, flightPeakBytes());
+    }
+
+    /** The growth in a round. */
+    private long stepLength()
+    {
+        final long distance = length < ceilingLength ? (ceilingLength - length) / 2 : length - ceilingLength;
+        return Math.max(DATAGRAM_LENGTH, Math.min(length, distance));
+    }
+
+    private long flightPeakBytes()
+    {
+        return Math.max(peakBytes, lastPeakBytes);
+    }
+
+    /** A window takes four fifths of the floor, so that the window limits the rate, and can grow. */
+    private long paceNs(final int bytes)
+    {
+        return 4 * roundTrips.floorNs() * bytes / (5L * length);
+    }
+}

@@ -1,0 +1,216 @@
+package io.perigee.transport.aeron.path;
+
+import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.logbuffer.LogBufferDescriptor;
+import org.agrona.concurrent.NanoClock;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+
+/**
+ * Passes the data of one publication to its path, and resends what the receiver reports as lost. Lost data leaves
+ * before new data. Aeron offers a datagram that was refused again in its next cycle. Belongs to Aeron's sender.
+ */
+public final class SendStream
+{
+    /** A datagram up to this length is {@link Urgency#SHORT}. */
+    static final int SHORT_LENGTH = 256;
+
+    /** The term buffers of the publication. */
+    @FunctionalInterface
+    public interface Terms
+    {
+        /** Pass the datagrams of a range to {@link SendStream#sendAgain}, until that refuses one. */
+        void resend(int termId, int termOffset, int length);
+    }
+
+    private final int sessionId;
+    private final int streamId;
+    private final Terms terms;
+    private final SendPaths socket;
+    private final NanoClock clock;
+    private final Gaps gaps = new Gaps();
+    private int initialTermId;
+    /** Zero until the stream has sent its setup frame. */
+    private int termLength;
+    private int mtuLength;
+    /** Null until the stream has data. */
+    private Path path;
+    private boolean isAbandoned;
+    private boolean isHeld;
+    /** Of the datagram that ended a resend; -1 for none. */
+    private int refusedOffset;
+    private ByteBuffer lastTerm;
+    private int lastOffset;
+    private int lastEndOffset;
+
+    SendStream(
+        final int sessionId, final int streamId, final Terms terms, final SendPaths socket, final NanoClock clock)
+    {
+        this.sessionId = sessionId;
+        this.streamId = streamId;
+        this.terms = terms;
+        this.socket = socket;
+        this.clock = clock;
+    }
+
+    public void onSetup(final int newInitialTermId, final int newTermLength, final int newMtuLength)
+    {
+        initialTermId = newInitialTermId;
+        termLength = newTermLength;
+        mtuLength = newMtuLength;
+    }
+
+    /**
+     * Send a datagram of data, if the path has room for it.
+     *
+     * @param datagram a term buffer, with its position and limit at the borders of frames.
+     * @return the length of the datagram, or 0 if it must wait.
+     */
+    public int send(final ByteBuffer datagram, final InetSocketAddress receiver)
+    {
+        if (null == path || receiver != path.receiver() && !receiver.equals(path.receiver()))
+        {
+            leavePath();
+            path = socket.join(this, receiver, mtuLength);
+        }
+
+        final int offset = datagram.position();
+        final int length = datagram.remaining();
+        final Urgency urgency = length <= SHORT_LENGTH ? Urgency.SHORT : Urgency.NEW;
+        isHeld = gaps.hasUnsent() || !path.trySend(this, datagram, urgency, clock.nanoTime());
+        if (isHeld)
+        {
+            return 0;
+        }
+        lastTerm = datagram;
+        lastOffset = offset;
+        lastEndOffset = offset + length;
+        return length;
+    }
+
+    /** As {@link #send}, for lost data. */
+    public int sendAgain(final ByteBuffer datagram, final int termOffset)
+    {
+        final int length = datagram.remaining();
+        refusedOffset = path.trySend(this, datagram, Urgency.LOST, clock.nanoTime()) ? -1 : termOffset;
+        return refusedOffset < 0 ? length : 0;
+    }
+
+    /** The receiver lacks a range. It repeats that report until the range arrives. */
+    public void onNak(final int termId, final int termOffset, final int length)
+    {
+        if (null == path || termOffset < 0 || termOffset >= termLength || length <= 0 ||
+            0 != termOffset % FrameDescriptor.FRAME_ALIGNMENT)
+        {
+            return;
+        }
+
+        final long position = LogBufferDescriptor.computePosition(termId, termOffset, termBits(), initialTermId);
+        final int lostLength =
+            gaps.add(position, Math.min(length, termLength - termOffset), path.window().passedBytes());
+        if (0 == lostLength)
+        {
+            path.awaitPassing(this, clock.nanoTime());
+        }
+        else
+        {
+            path.onLoss(lostLength, gaps.takeRepeatedLoss(), clock.nanoTime());
+        }
+        resend();
+    }
+
+    /** A probe of this stream was answered. */
+    public void onAnswer(final long echo)
+    {
+        if (null != path)
+        {
+            path.onAnswer(echo, clock.nanoTime());
+            resend();
+        }
+    }
+
+    /** Resend lost data, from the oldest on, as far as the path has room. */
+    public void resend()
+    {
+        boolean hasRoom = true;
+        while (hasRoom && gaps.hasUnsent())
+        {
+            hasRoom = tryResend(gaps.firstUnsent());
+        }
+    }
+
+    /** Whether the stream has data that waits for its path. */
+    public boolean isHeld()
+    {
+        return isHeld;
+    }
+
+    /**
+     * The last new datagram, ready to be sent again. Such a repeat goes beyond the receiver's window, so it is at most
+     * one packet of Ethernet.
+     *
+     * @return null if it is longer, or does not end at this offset of its term.
+     */
+    public ByteBuffer datagramEndingAt(final int endOffset)
+    {
+        return null != lastTerm && endOffset == lastEndOffset && endOffset - lastOffset <= PathMtu.ETHERNET_LENGTH ?
+            lastTerm.limit(endOffset).position(lastOffset) : null;
+    }
+
+    /** The stream was closed before it had a receiver. */
+    public void abandon()
+    {
+        isAbandoned = true;
+    }
+
+    public boolean isAbandoned()
+    {
+        return isAbandoned;
+    }
+
+    int sessionId()
+    {
+        return sessionId;
+    }
+
+    int streamId()
+    {
+        return streamId;
+    }
+
+    void leavePath()
+    {
+        if (null != path)
+        {
+            socket.leave(this, path);
+            path = null;
+            gaps.clear();
+        }
+    }
+
+    private boolean tryResend(final Gaps.Gap gap)
+    {
+        final long position = gap.unsentPosition();
+        final int termOffset = (int)position & termLength - 1;
+        refusedOffset = -1;
+        socket.resending(this);
+        try
+        {
+            terms.resend(LogBufferDescriptor.computeTermIdFromPosition(position, termBits(), initialTermId),
+                termOffset, gap.unsentLength());
+        }
+        finally
+        {
+            socket.resending(null);
+            gaps.onResent(
+                gap, refusedOffset < 0 ? gap.unsentLength() : refusedOffset - termOffset, path.window().sentBytes());
+        }
+        return refusedOffset < 0;
+    }
+
+    private int termBits()
+    {
+        return Integer.numberOfTrailingZeros(termLength);
+    }
+}

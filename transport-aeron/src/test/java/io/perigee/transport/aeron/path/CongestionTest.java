@@ -1,0 +1,223 @@
+package io.perigee.transport.aeron.path;
+
+import io.perigee.protocol.PathStatus;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+
+import static io.perigee.transport.aeron.path.VirtualLink.MS;
+import static io.perigee.transport.aeron.path.VirtualSender.FRAME_LENGTH;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** All times are virtual. */
+class CongestionTest
+{
+    private static final long SEED = 1;
+
+    @ParameterizedTest(name = "{0} Mbit/s, {1} ms, {2} KiB, {3} streams")
+    @CsvSource({
+        "1, 0, 64, 1", "2, 300, 64, 1", "20, 0, 256, 1", "20, 0, 256, 8", "20, 0, 2048, 8", "20, 0, 16, 8",
+        "50, 20, 128, 1", "50, 20, 32, 1", "20, 80, 200, 1", "100, 80, 128, 1", "100, 80, 128, 8", "200, 1, 32, 1"})
+    void shouldFillALinkWithFewDropsAndAShortQueue(
+        final int megabits, final int roundTripMs, final int queueKib, final int streamCount)
+    {
+        final VirtualLink link = new VirtualLink(megabits, roundTripMs, queueKib, SEED);
+        final VirtualSender sender = new VirtualSender(link, streamCount, FRAME_LENGTH);
+        link.run(2000);
+
+        assertAtLeast(0.8, shareOf(link, sender::receivedBytes, 6000), "share of the link");
+        assertAtLeast(0.95, 1 - link.droppedShare(), "share that was not dropped");
+        assertTrue(link.queueNs() < (10 + roundTripMs / 4 + 50 / megabits) * MS, link.queueNs() + " ns in the queue");
+        assertEquals(0, sender.doubledCount);
+    }
+
+    @Test
+    void shouldUseTheReceiversWindowOnADistantLinkFromTheFirstSecondOn()
+    {
+        final VirtualLink link = new VirtualLink(100, 80, 128, SEED);
+        final VirtualSender sender = new VirtualSender(link, 1, FRAME_LENGTH);
+        sender.windowLength = 512 * 1024;
+        link.run(4000);
+
+        assertAtLeast(0.88, sender.receivedBytes() / (4 * sender.windowLength / 0.080), "share of the windows");
+        assertEquals(0, link.droppedCount);
+    }
+
+    @Test
+    void shouldSpreadABurstAfterAPause()
+    {
+        final VirtualLink link = new VirtualLink(100, 80, 128, SEED);
+        final VirtualSender sender = new VirtualSender(link, 1, FRAME_LENGTH);
+        sender.windowLength = 512 * 1024;
+        sender.frameLimit = 5000;
+        link.run(3000);
+        sender.frameLimit *= 2;
+        link.run(3000);
+
+        assertEquals((long)sender.frameLimit * FRAME_LENGTH, sender.receivedBytes());
+        assertTrue(link.droppedCount < 20, link.droppedCount + " datagrams were dropped");
+    }
+
+    @ParameterizedTest(name = "{0} Mbit/s, {1} ms, at most {2} packets")
+    @CsvSource({"20, 0, 2", "20, 0, 12", "20, 0, 1000", "50, 20, 1000"})
+    void shouldShareALinkWithAnotherProgramAndTakeItBack(final int megabits, final int roundTripMs, final int packets)
+    {
+        final VirtualLink link = new VirtualLink(megabits, roundTripMs, 256, SEED);
+        final VirtualSender sender = new VirtualSender(link, 8, FRAME_LENGTH);
+        link.run(1000);
+        final VirtualTcp other = new VirtualTcp(link, packets);
+        link.run(3000);
+
+        assertAtLeast(0.25, shareOf(link, () -> other.receivedBytes, 4000), "share of the other program");
+        assertAtLeast(0.15, shareOf(link, sender::receivedBytes, 4000), "own share");
+
+        other.maxPackets = 0;
+        link.run(5000);
+        assertAtLeast(0.85, shareOf(link, sender::receivedBytes, 1000), "share alone");
+        assertTrue(link.queueNs() < 10 * MS, link.queueNs() + " ns in the queue");
+    }
+
+    @ParameterizedTest(name = "{0} ms, {1} KiB")
+    @CsvSource({"0, 256", "0, 2048", "20, 64"})
+    void shouldShareALinkAmongProcessesThatStartInTurn(final int roundTripMs, final int queueKib)
+    {
+        final VirtualLink link = new VirtualLink(20, roundTripMs, queueKib, SEED);
+        final List<VirtualSender> senders = IntStream.range(0, 8).mapToObj((i) ->
+        {
+            link.run(500);
+            return new VirtualSender(link, 1, FRAME_LENGTH);
+        }).toList();
+        link.run(3000);
+
+        final List<Long> before = senders.stream().map(VirtualSender::receivedBytes).toList();
+        assertAtLeast(0.85, shareOf(link, () -> senders.stream().mapToLong(VirtualSender::receivedBytes).sum(), 8000),
+            "share of all");
+        for (int i = 0; i < senders.size(); i++)
+        {
+            assertAtLeast(0.02, (senders.get(i).receivedBytes() - before.get(i)) / 8.0 / link.bytesPerSecond, "share");
+        }
+        assertAtLeast(0.95, 1 - link.droppedShare(), "share that was not dropped");
+        assertTrue(link.queueNs() < 300 * MS, link.queueNs() + " ns in the queue");
+    }
+
+    @Test
+    void shouldGiveEachStreamOfAPathItsPart()
+    {
+        final VirtualLink link = new VirtualLink(20, 0, 256, SEED);
+        final VirtualSender sender = new VirtualSender(link, 8, FRAME_LENGTH);
+        link.run(2000);
+
+        for (int i = 0; i < 8; i++)
+        {
+            assertAtLeast(0.06, (double)sender.receivedBytes(i) / sender.receivedBytes(), "share of stream " + i);
+        }
+    }
+
+    @ParameterizedTest(name = "{0} ms, loss {1}, reordered {2}, doubled {3}")
+    @CsvSource({"0, 0.01, 0, 0, 0.85", "20, 0.01, 0, 0, 0.8", "0, 0.1, 0, 0, 0.1", "20, 0, 0.01, 0.05, 0.8"})
+    void shouldKeepItsRateWithRandomFaults(
+        final int roundTripMs, final double loss, final double reordered, final double doubled, final double share)
+    {
+        final VirtualLink link = new VirtualLink(100, roundTripMs, 256, SEED);
+        link.lossShare = loss;
+        link.reorderedShare = reordered;
+        link.doubledShare = doubled;
+        final VirtualSender sender = new VirtualSender(link, 1, FRAME_LENGTH);
+        link.run(1000);
+
+        assertAtLeast(share, shareOf(link, sender::receivedBytes, 4000), "share of the link");
+        assertEquals(List.of(), sender.reports);
+    }
+
+    @ParameterizedTest(name = "to {0} Mbit/s and {1} ms")
+    @CsvSource({"5, 10", "400, 10", "100, 90"})
+    void shouldFollowALinkThatChanges(final int megabits, final int roundTripMs)
+    {
+        final VirtualLink link = new VirtualLink(100, 10, 256, SEED);
+        final VirtualSender sender = new VirtualSender(link, 1, FRAME_LENGTH);
+        sender.windowLength = 2 * 1024 * 1024;
+        link.run(2000);
+        link.bytesPerSecond = megabits * 125_000L;
+        link.roundTripNs = roundTripMs * MS;
+        link.run(4000);
+
+        assertAtLeast(0.75, shareOf(link, sender::receivedBytes, 3000), "share of the link");
+        assertAtLeast(0.95, 1 - link.droppedShare(), "share that was not dropped");
+    }
+
+    @Test
+    void shouldGoOnAfterAnOutageWithoutTakingItForASmallMtu()
+    {
+        final VirtualLink link = new VirtualLink(50, 20, 128, SEED);
+        final VirtualSender sender = new VirtualSender(link, 2, FRAME_LENGTH);
+        link.run(1000);
+        link.lossShare = 1;
+        link.run(3000);
+        link.lossShare = 0;
+        link.run(1000);
+
+        assertAtLeast(0.85, shareOf(link, sender::receivedBytes, 1000), "share of the link");
+        assertEquals(List.of(), sender.reports);
+    }
+
+    @Test
+    void shouldLetVotesPassAFullWindow()
+    {
+        final VirtualLink link = new VirtualLink(20, 20, 256, SEED);
+        final VirtualSender sender = new VirtualSender(link, 8, FRAME_LENGTH);
+        link.run(1000);
+
+        for (int i = 0; i < 100; i++)
+        {
+            assertTrue(sender.trySendVote());
+            link.run(20);
+        }
+    }
+
+    @Test
+    void shouldSendFewProbesForSparseTraffic()
+    {
+        final VirtualLink link = new VirtualLink(1000, 0, 256, SEED);
+        final VirtualSender sender = new VirtualSender(link, 1, FRAME_LENGTH);
+        for (sender.frameLimit = 1; sender.frameLimit <= 1000; sender.frameLimit++)
+        {
+            link.run(1);
+        }
+
+        assertTrue(sender.probeCount <= 15, sender.probeCount + " probes");
+    }
+
+    @Test
+    void shouldShowTheSendersFiguresAtBothEnds()
+    {
+        final VirtualLink link = new VirtualLink(50, 20, 128, SEED);
+        link.lossShare = 0.01;
+        final VirtualSender sender = new VirtualSender(link, 1, FRAME_LENGTH);
+        link.run(3000);
+
+        for (final PathStatus status : List.of(sender.table.ofStream(0, 0), sender.table.ofSource(VirtualSender.PEER)))
+        {
+            assertEquals(25_000, status.rttUs(), 5000);
+            assertEquals(160_000, status.windowLength(), 60_000);
+            assertEquals(10_000, status.lossPpm(), 7000);
+            assertEquals(FRAME_LENGTH, status.datagramLength());
+        }
+    }
+
+    private static double shareOf(final VirtualLink link, final LongSupplier bytes, final int milliseconds)
+    {
+        final long before = bytes.getAsLong();
+        link.run(milliseconds);
+        return (bytes.getAsLong() - before) * 1000.0 / milliseconds / link.bytesPerSecond;
+    }
+
+    private static void assertAtLeast(final double bound, final double value, final String what)
+    {
+        assertTrue(value >= bound, what + ": " + value);
+    }
+}
