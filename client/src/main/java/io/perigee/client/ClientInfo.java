@@ -2,6 +2,7 @@ package io.perigee.client;
 
 import io.perigee.protocol.ClientName;
 import io.perigee.protocol.ClientTraffic;
+import io.perigee.protocol.PathStatus;
 import io.perigee.protocol.access.Policy;
 
 import java.util.ArrayList;
@@ -36,6 +37,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * @param groups         the consumer groups of which it is a member.
  * @param activeServices the services of which it is the active instance.
  * @param traffic        of all connections together.
+ * @param path           the network of its connection with the most messages, in their direction; null in shared
+ *                       memory, behind a gateway, and if the sender is older than version 0.6.
  */
 public record ClientInfo(
     String name,
@@ -51,12 +54,34 @@ public record ClientInfo(
     List<String> reads,
     List<String> groups,
     List<String> activeServices,
-    ClientTraffic traffic)
+    ClientTraffic traffic,
+    PathStatus path)
 {
     private static final int ID_DIGITS = 10;
 
     /** The order compares the lag of a reader in log order as if each message had this length. */
     private static final int MESSAGE_LENGTH = 128;
+
+    /** A client without a path. */
+    public ClientInfo(
+        final String name,
+        final String host,
+        final long processId,
+        final String user,
+        final String version,
+        final List<String> addresses,
+        final List<String> transports,
+        final int connections,
+        final long connectedMs,
+        final List<String> writes,
+        final List<String> reads,
+        final List<String> groups,
+        final List<String> activeServices,
+        final ClientTraffic traffic)
+    {
+        this(name, host, processId, user, version, addresses, transports, connections, connectedMs, writes, reads,
+            groups, activeServices, traffic, null);
+    }
 
     /** Ten hexadecimal digits that stand for name, host, process and user. They are the same at all brokers. */
     public String id()
@@ -105,7 +130,16 @@ public record ClientInfo(
         return new ClientInfo(first.name, first.host, first.processId, first.user, first.version,
             union(parts, ClientInfo::addresses), union(parts, ClientInfo::transports), connections, connectedMs,
             union(parts, ClientInfo::writes), union(parts, ClientInfo::reads), union(parts, ClientInfo::groups),
-            union(parts, ClientInfo::activeServices), traffic);
+            union(parts, ClientInfo::activeServices), traffic, busiestPath(parts));
+    }
+
+    private static PathStatus busiestPath(final List<ClientInfo> parts)
+    {
+        return parts.stream().filter((part) -> null != part.path)
+            .max(Comparator.comparingLong((final ClientInfo part) ->
+                part.traffic.writtenPerSecond() + part.traffic.readPerSecond())
+                .thenComparingLong((part) -> part.traffic.written() + part.traffic.read()))
+            .map(ClientInfo::path).orElse(null);
     }
 
     private static List<String> union(final List<ClientInfo> parts, final Function<ClientInfo, List<String>> names)

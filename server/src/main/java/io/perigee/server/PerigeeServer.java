@@ -333,7 +333,7 @@ public final class PerigeeServer implements AutoCloseable
         final BrokerContext brokerContext, final CounterMetrics counters, final NameServerCounters nameServer)
     {
         final BrokerMetrics metrics = new BrokerMetrics(context.get(BrokerContext.NAME), broker, counters,
-            context.get(JournalContext.DIRECTORY).toFile(), driverDirectory());
+            context.get(JournalContext.DIRECTORY).toFile(), driverDirectory(), transport::peers);
         http.serve(() -> problem(brokerContext), (out) ->
         {
             ProcessMetrics.write(out, nameServer);

@@ -13,6 +13,7 @@ import io.perigee.broker.topic.TopicTable;
 import io.perigee.protocol.ClientName;
 import io.perigee.protocol.ClientRow;
 import io.perigee.protocol.ClientTraffic;
+import io.perigee.protocol.PathStatus;
 import io.perigee.protocol.ServiceNames;
 import org.agrona.collections.IntHashSet;
 import org.agrona.concurrent.EpochClock;
@@ -185,9 +186,12 @@ public final class ConnectionTable implements Feature
             addGroups(member, names);
         }
 
-        return ClientRow.of(0, session.info.client(), session.info.link(), isWriter ?
+        final ClientTraffic traffic = isWriter ?
             new ClientTraffic(activity.messages, activity.perSecond(), 0, 0, 0, 0) :
-            new ClientTraffic(0, 0, activity.handled(), activity.perSecond(), activity.lag, activity.lagBytes), names);
+            new ClientTraffic(0, 0, activity.handled(), activity.perSecond(), activity.lag, activity.lagBytes);
+        final PathStatus path = isWriter ? session.link().receivePath() : session.link().sendPath();
+        return ClientRow.of(0, session.info.client(), session.info.link(), traffic, names).stream()
+            .map((row) -> row.with(path)).toList();
     }
 
     private List<ClientRow> rowsOf(final SilentReaders.Entry reader)

@@ -6,11 +6,13 @@ import io.perigee.broker.ServiceMonitor;
 import io.perigee.broker.latency.Stage;
 import io.perigee.broker.latency.StageHistogram;
 import io.perigee.transport.aeron.AeronCounters;
+import io.perigee.transport.aeron.path.PathTable;
 
 import java.io.File;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 
@@ -22,9 +24,15 @@ import java.util.stream.LongStream;
  * @param counters        that have created its counters.
  * @param dataDirectory   whose file system is measured.
  * @param driverDirectory of its media driver.
+ * @param peers           gives the network to other hosts.
  */
 public record BrokerMetrics(
-    String name, Broker broker, CounterMetrics counters, File dataDirectory, String driverDirectory)
+    String name,
+    Broker broker,
+    CounterMetrics counters,
+    File dataDirectory,
+    String driverDirectory,
+    Supplier<List<PathTable.Peer>> peers)
 {
     /** 1, 2, 5 times each power of ten, from 100 ns to 5 s. */
     private static final long[] BOUNDS_NS = LongStream.iterate(100, (bound) -> 10 * bound).limit(8)
@@ -61,6 +69,7 @@ public record BrokerMetrics(
                 out.series().label("event", AERON_EVENTS.get(label)).value(value);
             }
         });
+        PathMetrics.write(out, peers.get());
         out.histogram("perigee_stage_latency_seconds", "Time of sampled messages in each stage.");
         for (final Stage stage : Stage.values())
         {

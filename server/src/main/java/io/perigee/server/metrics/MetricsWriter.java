@@ -22,7 +22,7 @@ public final class MetricsWriter
     private final OutputStream out;
     private String broker;
     private String name;
-    private boolean isTime;
+    private boolean isInBillionths;
     private boolean hasLabels;
     private int length;
 
@@ -87,10 +87,10 @@ public final class MetricsWriter
         return key("le").seconds(boundNs).put('"');
     }
 
-    /** End the series with a value in the unit of the metric. */
+    /** End the series with a value in the unit of the metric; for seconds and ratios, in billionths of it. */
     void value(final long value)
     {
-        end(value, isTime);
+        end(value, isInBillionths);
     }
 
     /** End the series with a number of samples. */
@@ -115,7 +115,7 @@ public final class MetricsWriter
     private MetricsWriter begin(final String metricName, final String help, final String type)
     {
         name = metricName;
-        isTime = name.contains("_seconds");
+        isInBillionths = name.contains("_seconds") || name.endsWith("_ratio");
         return text("# HELP ").text(name).put(' ').text(help).text("\n# TYPE ").text(name).put(' ').text(type)
             .put('\n');
     }

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -75,11 +78,12 @@ class ClientsCommandSystemTest
         Commands.runWithInput("a\nb\nc\n", "pub", "orders", "-n", server.nameServer()).expect(0);
 
         final List<String> rows =
-            await(() -> run("clients").lines(), (lines) -> lines.get(1).matches("\\w+ +slow +3 .*"));
-        assertEquals("ID NAME LAG READ/S WRITTEN/S READS WRITES HOST PROCESS USER TRANSPORT VERSION",
+            await(() -> run("clients").lines(), (lines) -> lines.get(1).matches("\\w+ +slow +3 .*%"));
+        assertEquals("ID NAME LAG READ/S WRITTEN/S READS WRITES HOST PROCESS USER TRANSPORT VERSION RTT WINDOW LOSS",
             rows.get(0).strip().replaceAll(" +", " "));
         assertTrue(rows.get(1).matches("[0-9a-f]{10} +slow +3 +\\d +0 +orders +- +\\S+ +" +
-            ProcessHandle.current().pid() + " +- +udp +perigee-java\\S*"), rows.toString());
+            ProcessHandle.current().pid() + " +- +udp +perigee-java\\S* +[\\d.]+ ms +[\\d.]+ KiB +[\\d.]+ %"),
+            rows.toString());
         final String json = run("clients", "list", "--topic", "quotes", "-o", "json").expect(0).out();
         assertTrue(json.contains("\"name\":\"idle\"") && json.contains("[\"ipc\"]") && !json.contains("slow"), json);
 
@@ -111,6 +115,25 @@ class ClientsCommandSystemTest
     }
 
     @Test
+    void shouldShowTheNetworkOfAClientInJsonAndMetrics()
+    {
+        subscribe(new ClientContext().clientId("far").aeronContext(new AeronClientContext()
+            .set(AeronClientContext.CHANNEL, ChannelPreference.UDP).set(AeronClientContext.UDP_MTU_LENGTH, 1376)),
+            new Subscription().topic("orders"));
+
+        await(() -> run("clients", "--topic", "orders", "-o", "json").out(),
+            Pattern.compile("\"rttUs\":\\d+,\"windowBytes\":\\d+,\"lossPpm\":\\d+,\"datagramBytes\":1376")
+            .asPredicate());
+        for (final String direction : List.of("in", "out"))
+        {
+            final String labels = "\\{broker=\"b0\",peer=\"127.0.0.1\",direction=\"" + direction + "\"} ";
+            await(this::metrics, Pattern.compile("(?s)perigee_udp_round_trip_seconds" + labels + "0\\.\\d+\n.*" +
+                "perigee_udp_window_bytes" + labels + "\\d{4,}\n.*perigee_udp_loss_ratio" + labels + "0.*" +
+                "perigee_udp_datagram_bytes" + labels + "1376\n").asPredicate());
+        }
+    }
+
+    @Test
     void shouldRefuseUnknownClientsAndTopics()
     {
         assertTrue(run("clients", "disconnect", "nobody").expect(1).err().contains("PG-1026"));
@@ -119,7 +142,7 @@ class ClientsCommandSystemTest
     }
 
     @Test
-    void shouldKeepTheNameOfAClientAsText() throws Exception
+    void shouldKeepTheNameOfAClientAsText()
     {
         subscribe(new ClientContext().clientId(ESCAPES), new Subscription().topic("orders").group("risk"));
 
@@ -130,12 +153,21 @@ class ClientsCommandSystemTest
             assertTrue(out.chars().allMatch((c) -> '\n' == c || c >= ' ' && c <= '~'), out);
         }
         assertTrue(run("clients", "-o", "json").out().contains("x\\u001b[2J\\n\\u009b"));
+        final String metrics = metrics();
+        assertTrue(metrics.contains("risk") && !metrics.contains("[2J"));
+        assertTrue(run("clients", "disconnect", ESCAPES).expect(0).out().endsWith("(" + ESCAPED + ")\n"));
+    }
+
+    private String metrics()
+    {
         try (InputStream page = URI.create("http://" + server.httpAddress() + "/metrics").toURL().openStream())
         {
-            final String metrics = new String(page.readAllBytes(), UTF_8);
-            assertTrue(metrics.contains("risk") && !metrics.contains("[2J"));
+            return new String(page.readAllBytes(), UTF_8);
         }
-        assertTrue(run("clients", "disconnect", ESCAPES).expect(0).out().endsWith("(" + ESCAPED + ")\n"));
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
     }
 
     /** It stays connected while {@link #await} runs, and handles no message. */

@@ -27,7 +27,7 @@ final class OtherVersionTransport implements ClientTransport
         PROTOCOL,
         /** Frames have an unknown schema version. */
         SCHEMA,
-        /** All frames, also those of the broker, lack what the newest schema version added. */
+        /** All frames, also those of the broker, lack what the newest schema versions added. */
         PREVIOUS_SCHEMA
     }
 

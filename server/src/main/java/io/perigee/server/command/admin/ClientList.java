@@ -3,6 +3,7 @@ package io.perigee.server.command.admin;
 import io.perigee.client.ClientInfo;
 import io.perigee.protocol.ClientTraffic;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.PathStatus;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Sizes;
@@ -12,7 +13,9 @@ import io.perigee.server.terminal.Terminal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 
 /** The clients of all replicas of all brokers. Followers and slaves have readers and standby sessions of their own. */
 public final class ClientList
@@ -88,7 +91,8 @@ public final class ClientList
     {
         return new String[]{"=name", "=id", "=host", "=processId", "=user", "=version", "=addresses", "=transports",
             "=brokers", "=connections", "=connectedMs", "=writes", "=reads", "=groups", "=activeServices", "=written",
-            "=writtenPerSecond", "=read", "=readPerSecond", "=lag", "=lagBytes", "=backlog"};
+            "=writtenPerSecond", "=read", "=readPerSecond", "=lag", "=lagBytes", "=backlog",
+            "=rttUs", "=windowBytes", "=lossPpm", "=datagramBytes"};
     }
 
     /** The values of a client for JSON; null for an unknown one. */
@@ -99,7 +103,9 @@ public final class ClientList
             client.version(), client.addresses(), client.transports(), replicasOf(client), client.connections(),
             client.connectedMs(), client.writes(), client.reads(), client.groups(), client.activeServices(),
             traffic.written(), traffic.writtenPerSecond(), traffic.read(), traffic.readPerSecond(), traffic.lag(),
-            traffic.lagBytes(), client.backlog()};
+            traffic.lagBytes(), client.backlog(), ofPath(client, PathStatus::rttUs),
+            ofPath(client, PathStatus::windowLength), ofPath(client, PathStatus::lossPpm),
+            ofPath(client, PathStatus::datagramLength)};
     }
 
     public String text(final boolean isJson)
@@ -116,17 +122,32 @@ public final class ClientList
 
     private String table()
     {
+        final boolean hasPaths = clients.stream().anyMatch((client) -> null != client.path());
         final Table table = new Table("ID", "NAME", "LAG", "READ/S", "WRITTEN/S", "READS", "WRITES",
             "HOST", "PROCESS", "USER", "TRANSPORT", "VERSION",
-            clients.stream().anyMatch(ClientList::isActive) ? "ACTIVE FOR" : "=");
+            clients.stream().anyMatch(ClientList::isActive) ? "ACTIVE FOR" : "=",
+            hasPaths ? "RTT" : "=", hasPaths ? "WINDOW" : "=", hasPaths ? "LOSS" : "=");
         for (final ClientInfo client : clients)
         {
             final ClientTraffic traffic = client.traffic();
             table.row(client.id(), client.name(), lagText(traffic), traffic.readPerSecond(), traffic.writtenPerSecond(),
                 shown(client.reads()), shown(client.writes()), client.host(), processId(client), orNull(client.user()),
-                shown(client.transports()), orNull(client.version()), shown(client.activeServices()));
+                shown(client.transports()), orNull(client.version()), shown(client.activeServices()),
+                ofPath(client, (path) -> decimal(path.rttUs() / 1e3, "ms")),
+                ofPath(client, (path) -> Sizes.text(path.windowLength())),
+                ofPath(client, (path) -> decimal(path.lossPpm() / 1e4, "%")));
         }
         return table.toString().stripTrailing();
+    }
+
+    private static Object ofPath(final ClientInfo client, final Function<PathStatus, Object> figure)
+    {
+        return null == client.path() ? null : figure.apply(client.path());
+    }
+
+    private static String decimal(final double value, final String unit)
+    {
+        return String.format(Locale.ROOT, "%.1f %s", value, unit);
     }
 
     private static boolean isActive(final ClientInfo client)

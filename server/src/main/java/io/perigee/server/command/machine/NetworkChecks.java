@@ -12,7 +12,9 @@ import io.perigee.server.terminal.Failures;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronClientTransport;
 import io.perigee.transport.aeron.ChannelPreference;
+import io.perigee.transport.aeron.DatagramCheck;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +56,7 @@ public final class NetworkChecks
         brokers.values().forEach((broker) -> findings.add(broker(broker)));
         List.copyOf(replicas.values()).stream().filter((replica) -> !replica.isMaster())
             .forEach((replica) -> findings.add(follower(replica)));
+        replicas.forEach((name, replica) -> findings.addAll(datagrams(name, replica)));
         replicas.forEach((name, replica) -> findings.addAll(access(name, replica)));
         return findings;
     }
@@ -102,10 +105,7 @@ public final class NetworkChecks
             {
                 return misdirected("broker", broker, other);
             }
-            final boolean isTls = null != client.context().credentials() && !AeronClientContext.CHANNEL.isConfigured();
-            final boolean isUdp = ChannelPreference.UDP == new AeronClientContext().get(AeronClientContext.CHANNEL);
-            final String way = isUdp ? "UDP" : wayTo(broker);
-            return Finding.ok("broker", name + " answers through " + (isTls ? "UDP with TLS" : way));
+            return Finding.ok("broker", name + " answers through " + usedWay(broker));
         }
         catch (final PerigeeException ex)
         {
@@ -114,6 +114,54 @@ public final class NetworkChecks
                 Failures.isRefusal(ex.code()) ? ex.code().hint() :
                 "start it, or let UDP pass to its ports " + port + " and " + broker.address().controlPort());
         }
+    }
+
+    private String usedWay(final BrokerInfo broker)
+    {
+        if (null != client.context().credentials() && !AeronClientContext.CHANNEL.isConfigured())
+        {
+            return "UDP with TLS";
+        }
+        final boolean isUdp = ChannelPreference.UDP == new AeronClientContext().get(AeronClientContext.CHANNEL);
+        return isUdp ? "UDP" : wayTo(broker);
+    }
+
+    private List<Finding> datagrams(final String name, final BrokerInfo replica)
+    {
+        if (!usedWay(replica).startsWith("UDP"))
+        {
+            return List.of();
+        }
+
+        try
+        {
+            return List.of(finding(name, DatagramCheck.run(new AeronClientContext(), replica.address())));
+        }
+        catch (final IOException ex)
+        {
+            return List.of(Finding.warning("mtu", name + ": no datagrams could be sent: " + ex.getMessage(),
+                "check the name of its host, and the route there"));
+        }
+    }
+
+    static Finding finding(final String name, final DatagramCheck check)
+    {
+        if (0 == check.echoedLength())
+        {
+            return Finding.warning("mtu", name + " returns no test datagrams, so the path's MTU is not known",
+                "upgrade that broker to version 0.6 or later");
+        }
+
+        final String text = "the path to " + name + " and back carries datagrams of " + check.echoedLength() + " bytes";
+        if (check.echoedLength() >= check.frameLength())
+        {
+            return Finding.ok("mtu", text);
+        }
+        return Finding.warning("mtu",
+            text + " and drops those of " + check.frameLength() + ", which must travel in pieces",
+            check.echoedLength() < DatagramCheck.MIN_FRAME_LENGTH ? "raise the MTU of the path to at least 1280" :
+            "correct the MTU of the interface, or set " + AeronClientContext.UDP_MTU_LENGTH + "=" +
+            check.echoedLength());
     }
 
     /** Clients need it after a failover. */

@@ -100,6 +100,6 @@ public final class ClientCalls
         return new ClientInfo(client.id(), client.host(), client.processId(), client.user(), link.version(),
             link.address().isEmpty() ? List.of() : List.of(link.address()), List.of(link.transport()),
             row.connections(), link.connectedMs(), row.names(ClientRow.WRITES), row.names(ClientRow.READS),
-            row.names(ClientRow.GROUP), row.names(ClientRow.ACTIVE_SERVICE), row.traffic());
+            row.names(ClientRow.GROUP), row.names(ClientRow.ACTIVE_SERVICE), row.traffic(), row.path());
     }
 }

@@ -1,0 +1,24 @@
+package io.perigee.server.command.machine;
+
+import io.perigee.transport.aeron.DatagramCheck;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class DatagramFindingTest
+{
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+        "8192 | ok      | datagrams of 8192 bytes",
+        "1408 | ok      | datagrams of 1408 bytes",
+        "1376 | warning | set perigee.client.udp.mtu.length=1376",
+        "512  | warning | raise the MTU of the path",
+        "0    | warning | upgrade that broker"})
+    void shouldNameTheFixThatFitsTheEcho(final int echoedLength, final String verdict, final String text)
+    {
+        final String finding = NetworkChecks.finding("b0", new DatagramCheck(1408, echoedLength)).toString();
+
+        assertTrue(finding.contains("result=" + verdict) && finding.contains(text), finding);
+    }
+}
