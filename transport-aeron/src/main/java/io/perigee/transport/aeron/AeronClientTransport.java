@@ -382,7 +382,7 @@ public final class AeronClientTransport implements ClientTransport
     {
         if (error instanceof TransportException ex && ErrorCode.PATH_MTU_SMALL == ex.code())
         {
-            LOGGER.log(System.Logger.Level.WARNING, ex.code().label() + ": " + ex.code().withHint(ex.getMessage()));
+            LOGGER.log(System.Logger.Level.WARNING, ex.getMessage());
         }
         context.errorHandler().onError(error);
     }

@@ -103,9 +103,12 @@ public final class PathTable
 
     void onNarrow(final InetSocketAddress receiver, final int datagramLength)
     {
-        errorHandler.onError(new TransportException(ErrorCode.PATH_MTU_SMALL,
+        final ErrorCode code = ErrorCode.PATH_MTU_SMALL;
+        final TransportException warning = new TransportException(code, code.label() + ": " + code.withHint(
             "the path to " + receiver.getAddress().getHostAddress() + " has a small MTU: it carries datagrams of " +
             datagramLength + " bytes and drops longer ones, so these are now sent in pieces"));
+        warning.setStackTrace(new StackTraceElement[0]);
+        errorHandler.onError(warning);
     }
 
     private static Stream<Peer> peers(final Collection<PathFigures> paths, final boolean isOutgoing, final long nowNs)
