@@ -73,6 +73,8 @@ final class CongestionWindow
     private long roundRttNs = UNKNOWN_NS;
     private long intervalRttNs = UNKNOWN_NS;
     private long intervalStartNs;
+    /** Whether the window has held data back in this interval. Otherwise the floor needs no drain to be seen. */
+    private boolean wasFull;
     private int missCount;
     private boolean isDraining;
     /** A drain ends when the bytes up to here have passed. */
@@ -93,8 +95,9 @@ final class CongestionWindow
     }
 
     /** Whether a datagram may leave now. */
-    boolean isOpen(final Urgency urgency, final long nowNs)
+    boolean admits(final Urgency urgency, final long nowNs)
     {
+        wasFull |= isFull();
         final boolean hasRoom = Urgency.NEW == urgency ? !isFull() : sentBytes - passedBytes < length + RESERVE_LENGTH;
         return hasRoom && (Urgency.SHORT == urgency || nowNs - nextSendNs >= 0);
     }
@@ -109,7 +112,9 @@ final class CongestionWindow
         final long rttNs = roundTrips.smoothNs();
         if (0 != rttNs && nowNs - sentNs > 2 * rttNs && passedBytes >= probedBytes)
         {
-            passedBytes = sentBytes; // A pause is as good as an answer, which saves sparse traffic most probes.
+            // A pause is as good as an answer, which saves sparse traffic most probes. No queue has lasted through it.
+            passedBytes = sentBytes;
+            startInterval(nowNs);
         }
         sentNs = nowNs;
         sentBytes += bytes;
@@ -260,8 +265,14 @@ final class CongestionWindow
             ceilingLength = length;
         }
         missCount = isMissed ? missCount + 1 : 0;
+        startInterval(nowNs);
+    }
+
+    private void startInterval(final long nowNs)
+    {
         intervalRttNs = UNKNOWN_NS;
         intervalStartNs = nowNs;
+        wasFull = false;
     }
 
     private boolean isDrainDue(final boolean isMissed, final long undrainedNs)
@@ -270,7 +281,7 @@ final class CongestionWindow
         {
             return undrainedNs >= Math.max(MIN_DRAIN_INTERVAL_NS, ROUND_TRIPS_FOR_DRAIN * roundTrips.smoothNs());
         }
-        return undrainedNs >= (roundTrips.hasRaisedFloor() ? RAISED_FLOOR_NS : RoundTrips.EPOCH_NS / 2);
+        return wasFull && undrainedNs >= (roundTrips.hasRaisedFloor() ? RAISED_FLOOR_NS : RoundTrips.EPOCH_NS / 2);
     }
 
     private void drain(final long nowNs)
@@ -279,7 +290,7 @@ final class CongestionWindow
         {
             isDraining = false;
             drainedNs = nowNs;
-            intervalStartNs = nowNs;
+            startInterval(nowNs);
             roundTrips.onDrained();
             probeNs = nowNs - SPARSE_NS; // The next datagram gets a probe.
             reducedBytes = sentBytes + 1;

@@ -61,7 +61,7 @@ final class Path
     /** Returns false if the datagram must wait, for the window or for the socket. */
     boolean trySend(final SendStream stream, final ByteBuffer datagram, final Urgency urgency, final long nowNs)
     {
-        if (!window.isOpen(urgency, nowNs))
+        if (!window.admits(urgency, nowNs))
         {
             if (window.isFull())
             {

@@ -193,6 +193,34 @@ class CongestionTest
     }
 
     @Test
+    void shouldNeverHoldBackASteadyStreamOnADistantLink()
+    {
+        final VirtualLink link = new VirtualLink(100, 80, 256, SEED);
+        final VirtualSender sender = new VirtualSender(link, 1, FRAME_LENGTH);
+        for (sender.frameLimit = 1; sender.frameLimit <= 10_000; sender.frameLimit++)
+        {
+            link.run(10);
+            assertTrue(sender.frameLimit - sender.receivedBytes() / FRAME_LENGTH <= 4, "at " + sender.frameLimit);
+        }
+    }
+
+    @Test
+    void shouldKeepTheWindowOfRareBurstsWhoseReceiverIsSometimesLate()
+    {
+        final VirtualLink link = new VirtualLink(10_000, 0, 1024, SEED);
+        final VirtualSender sender = new VirtualSender(link, 1, FRAME_LENGTH);
+        final long roundTripNs = link.roundTripNs;
+        sender.frameLimit = 0;
+        for (int i = 1; i <= 50; i++)
+        {
+            link.roundTripNs = 0 == i % 5 ? 5 * MS : roundTripNs;
+            sender.frameLimit += 20;
+            link.run(200);
+            assertTrue(sender.table.ofStream(0, 0).windowLength() >= CongestionWindow.INITIAL_LENGTH, "at " + i);
+        }
+    }
+
+    @Test
     void shouldShowTheSendersFiguresAtBothEnds()
     {
         final VirtualLink link = new VirtualLink(50, 20, 128, SEED);
