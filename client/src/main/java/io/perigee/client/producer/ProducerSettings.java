@@ -6,6 +6,7 @@ import io.perigee.client.Validators;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.classic.producer.ClientInstance;
+import io.perigee.client.internal.classic.producer.MessageSender;
 import io.perigee.client.internal.shared.thread.ClientRuntime;
 import io.perigee.client.internal.shared.thread.SharedTransport;
 import io.perigee.common.compression.CompressionType;
@@ -30,7 +31,7 @@ abstract class ProducerSettings extends MQAdminMethods
     private int retryTimesWhenSendAsyncFailed = 2;
     private int maxMessageSize = configured(ClientContext.MAX_MESSAGE_LENGTH, 0);
     private int backPressureForAsyncSendNum = 10_000;
-    private int backPressureForAsyncSendSize = 100 * 1024 * 1024;
+    private int backPressureForAsyncSendSize = MessageSender.DEFAULT_MAX_BYTES;
     private int compressMsgBodyOverHowmuch = Integer.MAX_VALUE;
     private int compressLevel = 5;
     private CompressionType compressType = CompressionType.ZLIB;
@@ -181,7 +182,9 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the total length of the messages that may be in flight; further sends wait.
+     * Set the total length of the messages that may be in flight; further sends wait. With the default of 100 MiB,
+     * sends also wait when more is in flight than the brokers store in a third of the send timeout, and more than
+     * 2 MiB. Any other value switches that off.
      *
      * @param backPressureForAsyncSendSize bytes.
      */

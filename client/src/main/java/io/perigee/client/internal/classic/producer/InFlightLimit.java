@@ -33,7 +33,13 @@ final class InFlightLimit
     /** Take room if there is some. */
     boolean tryAcquire(final int lengthBytes)
     {
-        return tryAcquire(lengthBytes, maxSends, maxBytes);
+        return tryAcquire(lengthBytes, maxBytes);
+    }
+
+    /** Take room if there is some below a further limit of bytes. */
+    boolean tryAcquire(final int lengthBytes, final long byteLimit)
+    {
+        return tryAcquire(lengthBytes, maxSends, Math.min(maxBytes, byteLimit));
     }
 
     /** Take room in a reserve, which is as large as the limits. */
@@ -62,11 +68,16 @@ final class InFlightLimit
      */
     boolean acquire(final int lengthBytes, final long timeoutNs) throws InterruptedException
     {
+        return acquire(lengthBytes, maxBytes, timeoutNs);
+    }
+
+    boolean acquire(final int lengthBytes, final long byteLimit, final long timeoutNs) throws InterruptedException
+    {
         long remainingNs = timeoutNs;
         lock.lockInterruptibly();
         try
         {
-            for (isAwaited = true; !tryAcquire(lengthBytes); isAwaited = true)
+            for (isAwaited = true; !tryAcquire(lengthBytes, byteLimit); isAwaited = true)
             {
                 if (remainingNs <= 0)
                 {

@@ -49,6 +49,9 @@ import java.util.stream.IntStream;
  */
 public final class MessageSender implements AutoCloseable
 {
+    /** Of {@code backPressureForAsyncSendSize}. Only with this value does the limit follow the {@link SendPace}. */
+    public static final int DEFAULT_MAX_BYTES = 100 * 1024 * 1024;
+
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
     private static final long GRACE_MS = 500;
     private static final int TURN_COUNT = 64;
@@ -62,6 +65,8 @@ public final class MessageSender implements AutoCloseable
     private final ClientInstance instance;
     private final NanoClock clock;
     private final InFlightLimit limit;
+    /** Null if the application has chosen the limit of bytes in flight. */
+    private final SendPace pace;
     private final SendOrigin origin;
     private final TaskThreads callbackThreads;
     /** Callbacks of a run of stored sends, until they are handed over together. Guarded by the agent's cycle. */
@@ -89,6 +94,8 @@ public final class MessageSender implements AutoCloseable
             IntStream.range(0, TURN_COUNT * TURN_STRIDE).map((index) -> turn + index / TURN_STRIDE).toArray());
         this.limit = new InFlightLimit(
             settings.getBackPressureForAsyncSendNum(), settings.getBackPressureForAsyncSendSize());
+        this.pace = DEFAULT_MAX_BYTES != settings.getBackPressureForAsyncSendSize() ?
+            null : new SendPace(TimeUnit.MILLISECONDS.toNanos(settings.getSendMsgTimeout()), clock.nanoTime());
         // Not a thread of the callbacks, which may wait for a send that is held until the selector has run.
         final Executor selectorThread = runtime.newExecutor(clock, CALLBACK_THREAD);
         this.origin = new SendOrigin(
@@ -403,12 +410,31 @@ public final class MessageSender implements AutoCloseable
     private void acquire(final EncodedMessage message, final long deadlineNs, final long timeoutMs)
         throws RemotingTooMuchRequestException, InterruptedException
     {
-        if (!limit.tryAcquire(message.lengthBytes()) && !awaitRoom(message, deadlineNs))
+        if (!tryAcquire(message.lengthBytes()) && !awaitRoom(message, deadlineNs))
         {
             throw new RemotingTooMuchRequestException("send timed out after " + timeoutMs +
                 " ms because too many sends are in flight: " + limit.sends() +
                 " sends (backPressureForAsyncSendNum, backPressureForAsyncSendSize)");
         }
+    }
+
+    private boolean tryAcquire(final int lengthBytes)
+    {
+        return limit.tryAcquire(lengthBytes, SendPace.MIN_BYTES) || limit.tryAcquire(lengthBytes, pacedBytes());
+    }
+
+    private long pacedBytes()
+    {
+        return null == pace ? Long.MAX_VALUE : pace.maxBytes(clock.nanoTime());
+    }
+
+    private void release(final int lengthBytes, final Throwable failure)
+    {
+        if (null != pace && null == failure)
+        {
+            pace.onStored(lengthBytes);
+        }
+        limit.release(lengthBytes);
     }
 
     private boolean awaitRoom(final EncodedMessage message, final long deadlineNs) throws InterruptedException
@@ -419,13 +445,23 @@ public final class MessageSender implements AutoCloseable
             return true;
         }
         instance.pollingTurn().leave();
-        return limit.acquire(message.lengthBytes(), deadlineNs - clock.nanoTime());
+        while (true)
+        {
+            final long maxBytes = pacedBytes();
+            final long remainingNs = deadlineNs - clock.nanoTime();
+            final long waitNs = Long.MAX_VALUE == maxBytes ? remainingNs : Math.min(remainingNs, SendPace.REVIEW_NS);
+            final boolean hasRoom = limit.acquire(message.lengthBytes(), maxBytes, waitNs);
+            if (hasRoom || waitNs == remainingNs)
+            {
+                return hasRoom;
+            }
+        }
     }
 
     private SendOperation releasing(final SendOperation send)
     {
         final int lengthBytes = send.message().lengthBytes();
-        send.whenEnded((result, failure) -> limit.release(lengthBytes));
+        send.whenEnded((result, failure) -> release(lengthBytes, failure));
         return send;
     }
 
@@ -583,7 +619,7 @@ public final class MessageSender implements AutoCloseable
         public void run()
         {
             // Only now, so that callbacks that wait for a thread are bounded too.
-            limit.release(lengthBytes);
+            release(lengthBytes, failure);
             callBack(callback, result, failure);
         }
     }

@@ -22,6 +22,8 @@ import io.perigee.remoting.protocol.ResponseCode;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -404,6 +406,23 @@ class MessageSenderTest
             }
         });
         return outcome;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldMakeACallerWaitThatIsFasterThanItsLink(final boolean isPaced) throws Exception
+    {
+        settings.setSendMsgTimeout(60_000);
+        settings.setCompressMsgBodyOverHowmuch(Integer.MAX_VALUE);
+        settings.setBackPressureForAsyncSendSize(MessageSender.DEFAULT_MAX_BYTES + (isPaced ? 0 : 1));
+        start(false);
+        final Message message = new Message("TopicTest", new byte[(int)SendPace.MIN_BYTES * 3 / 4]);
+        final Outcomes outcomes = new Outcomes();
+
+        sender.sendAsync(message, Destination.ANY, 60_000, outcomes);
+        sender.sendAsync(message, Destination.ANY, 20, outcomes);
+
+        assertEquals(isPaced, outcomes.queue.take().toString().contains("too many sends are in flight"));
     }
 
     private void start(final boolean isAnsweringAtOnce)
