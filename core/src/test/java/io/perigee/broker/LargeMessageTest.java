@@ -1,10 +1,12 @@
 package io.perigee.broker;
 
+import com.sun.management.ThreadMXBean;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.journal.JournalContext;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.SendAckDecoder;
 import io.perigee.transport.Lane;
 import org.agrona.MutableDirectBuffer;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -228,6 +231,47 @@ class LargeMessageTest
         fixture.pause(20 * SECOND_NS);
 
         assertAllStored(List.of(slow));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2048, LONGEST})
+    void shouldCollectPartsWithoutAllocation(final int length)
+    {
+        final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
+        final int ingress = 0;
+        final Sender sender = new Sender(1);
+        long leastBytes = Long.MAX_VALUE;
+        for (int i = 0; i < 10; i++)
+        {
+            sender.begin(length, length);
+            final long before = threads.getCurrentThreadAllocatedBytes();
+            fixture.step(ingress);
+            leastBytes = Math.min(leastBytes, threads.getCurrentThreadAllocatedBytes() - before);
+            assertTrue(sender.isStored());
+        }
+
+        assertEquals(0, leastBytes);
+    }
+
+    @Test
+    void shouldDeliverTheLongRecordsOfASessionOneAfterTheOther()
+    {
+        assertStoredAtOnce(LONGEST);
+        assertStoredAtOnce(LONGEST);
+        final TestClient reader = TestClient.connected(fixture, Lane.DELIVERY);
+        reader.pull(1, 0, 0, 4L * LONGEST);
+        reader.pull(2, 0, 0, 4L * LONGEST);
+
+        final List<Long> turns = new ArrayList<>();
+        for (MutableDirectBuffer frame = reader.reply(); null != frame; frame = reader.reply())
+        {
+            final long pullId = new RecordPartDecoder().wrapAndApplyHeader(frame, 0, reader.replyHeader()).pullId();
+            if (turns.isEmpty() || pullId != turns.get(turns.size() - 1))
+            {
+                turns.add(pullId);
+            }
+        }
+        assertEquals(List.of(1L, 2L, 1L, 2L), turns);
     }
 
     @Test

@@ -20,6 +20,7 @@ public final class DeliverySession extends Session
     public final Long2ObjectHashMap<PullSession> pulls = new Long2ObjectHashMap<>();
     /** Those of them that wait for a turn of catch-up work. */
     final LatePulls late = new LatePulls();
+    final LongRecordTurns longRecords = new LongRecordTurns();
     /** The watch lists, by the client's ids. */
     public final Int2ObjectHashMap<SessionList> lists = new Int2ObjectHashMap<>();
     /** The list that is being defined or changed, until the reply; null if there is none. */

@@ -58,7 +58,7 @@ public final class PullScheduler
     /** The sessions whose list of late pulls is not empty. */
     private final ArrayDeque<DeliverySession> late = new ArrayDeque<>();
     private final ArrayDeque<PullSession> ending = new ArrayDeque<>();
-    /** Ready pulls that wait for the rate of their users. */
+    /** Ready pulls that wait for the rate of their users, or for the long records of their sessions. */
     private final ArrayDeque<PullSession> paused = new ArrayDeque<>();
     private final ArrayList<PullSession> unreadable = new ArrayList<>();
     /** All pulls; those that have ended leave it at the next check of timeouts. */

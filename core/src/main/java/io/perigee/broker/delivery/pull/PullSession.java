@@ -39,6 +39,8 @@ public final class PullSession
     public long sentBytes;
     /** Sent bytes of a record that is longer than a frame. */
     public int partOffset;
+    /** Whether it stands in the {@link LongRecordTurns} of its session. */
+    boolean isInLongLine;
     /** Whether the client waits for the confirmation that nothing it has read was taken back. */
     public boolean isUnconfirmed;
     /** When it last sent something or was prefetched. */
@@ -94,10 +96,16 @@ public final class PullSession
         return null != access && access.isDenied();
     }
 
-    /** Whether it waits for the rate of its user. */
+    /** Whether it waits for the rate of its user, or for the long record of another pull. */
     boolean isPaused(final long nowNs)
     {
-        return null != access && access.throttle.isPaused(nowNs);
+        return null != access && access.throttle.isPaused(nowNs) || awaitsLongRecords();
+    }
+
+    /** Whether its next record is long, and other pulls of the session send theirs first. */
+    public boolean awaitsLongRecords()
+    {
+        return isInLongLine && !session().longRecords.isFirst(this);
     }
 
     public State state()

@@ -191,10 +191,15 @@ public final class RecordPublisher
      *
      * @param nextOffset of the message after those that were added or passed.
      * @param maxOffset  of the queue.
-     * @return false if the session {@linkplain #isBlocked is blocked}, or a record can no longer be copied.
+     * @return false if the session {@linkplain #isBlocked is blocked}, the pull
+     *         {@linkplain PullSession#awaitsLongRecords waits}, or a record can no longer be copied.
      */
     public boolean send(final long nextOffset, final long maxOffset)
     {
+        if (!pull.session().longRecords.admit(pull, totalLength))
+        {
+            return false;
+        }
         return isParted() ? sendPart(nextOffset, maxOffset) : sendRecords(nextOffset, maxOffset);
     }
 
@@ -385,6 +390,7 @@ public final class RecordPublisher
         {
             pull.partOffset = 0;
             pull.sentBytes += recordLength;
+            session.longRecords.leave(pull);
         }
         return true;
     }

@@ -130,7 +130,7 @@ public final class QueueCursor
         }
         if (!publisher.send(endOffset, maxOffset))
         {
-            isCatchingUp |= !publisher.isBlocked(pull.session());
+            isCatchingUp |= !publisher.isBlocked(pull.session()) && !pull.awaitsLongRecords();
             return false;
         }
         if (0 == pull.partOffset)

@@ -19,6 +19,7 @@ import io.perigee.protocol.FilterReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PullEndDecoder;
 import io.perigee.protocol.RecordPartDecoder;
+import io.perigee.protocol.RecordParts;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.protocol.TraceDecoder;
 import io.perigee.protocol.WatchReplyDecoder;
@@ -64,6 +65,9 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
     private final PullEndDecoder endDecoder = new PullEndDecoder();
     private final ErrorReplyDecoder errorReplyDecoder = new ErrorReplyDecoder();
     private EntryReader entries;
+    private UnsafeBuffer longRecord = new UnsafeBuffer(new byte[0]);
+    /** The last pull that has used that buffer. */
+    private Pull longRecordPull;
     /** Of the next record in an aborted frame, and of the next entry in that record if it is an excerpt. */
     private int resumeOffset;
     private int resumeEntry;
@@ -349,7 +353,15 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
             return FrameAction.CONTINUE;
         }
 
-        final UnsafeBuffer record = pull.record(recordLength);
+        if (0 == recordOffset)
+        {
+            pull.assembly(bufferFor(pull, recordLength));
+        }
+        final UnsafeBuffer record = pull.assembly();
+        if (recordLength > record.capacity())
+        {
+            return refuseRecord();
+        }
         record.putBytes(recordOffset, buffer, begin, sliceLength);
         if (recordOffset + sliceLength < recordLength)
         {
@@ -375,6 +387,23 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
         }
 
         return invoker.isAtLimit() ? FrameAction.BREAK : FrameAction.CONTINUE;
+    }
+
+    /** A broker sends the long records of a session one after the other, so one buffer serves all queues. */
+    private UnsafeBuffer bufferFor(final Pull pull, final int recordLength)
+    {
+        if (recordLength <= RecordParts.MAX_INTERLEAVED_LENGTH || pull.fits(recordLength) ||
+            null != longRecordPull && longRecordPull.isAssembling(longRecord))
+        {
+            return pull.record(recordLength);
+        }
+
+        if (longRecord.capacity() < recordLength)
+        {
+            longRecord = new UnsafeBuffer(new byte[recordLength + recordLength / 4]);
+        }
+        longRecordPull = pull;
+        return longRecord;
     }
 
     private void onEnd(final PullEndDecoder end)

@@ -19,6 +19,8 @@ public final class Pull
     private boolean isCreditDue;
     private boolean isAtSlave;
     private UnsafeBuffer record = new UnsafeBuffer(new byte[0]);
+    /** Holds the record whose parts are arriving: the buffer above, or that of the stream. */
+    private UnsafeBuffer assembly;
     private int receivedLength;
 
     /**
@@ -148,7 +150,29 @@ public final class Pull
         record.wrap(new byte[recordLength]);
     }
 
-    /** Holds a record that comes in parts. */
+    /** Whether the pull's own buffer holds a record of this length. */
+    public boolean fits(final int recordLength)
+    {
+        return recordLength <= record.capacity();
+    }
+
+    /** Whether a buffer holds the first parts of this pull's next record. */
+    public boolean isAssembling(final UnsafeBuffer buffer)
+    {
+        return 0 != id && receivedLength > 0 && buffer == assembly;
+    }
+
+    public UnsafeBuffer assembly()
+    {
+        return assembly;
+    }
+
+    public void assembly(final UnsafeBuffer buffer)
+    {
+        assembly = buffer;
+    }
+
+    /** The pull's own buffer for a record that comes in parts. */
     public UnsafeBuffer record(final int recordLength)
     {
         if (record.capacity() < recordLength)
