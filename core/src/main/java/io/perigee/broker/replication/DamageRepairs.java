@@ -25,7 +25,7 @@ public final class DamageRepairs implements LogRepairs, Duty
 {
     /** With more damage at once, the readers request the rest again. */
     private static final int MAX_DAMAGES = 1024;
-    /** In slave timeouts: the longest attempt, and the pause before a lost record is tried again. */
+    /** In slave timeouts: the longest silence of an attempt, and the pause before a lost record is tried again. */
     private static final int MAX_TIMEOUTS = 15;
     /** A replica whose log ends before the record in so many rounds cannot copy it either. */
     private static final int BEHIND_ROUNDS = 3;
@@ -55,7 +55,8 @@ public final class DamageRepairs implements LogRepairs, Duty
     private String absent;
     private SourceLookup source;
     private LogRepair repair;
-    private long repairStartNs;
+    /** When the attempt has started, or has last received bytes. */
+    private long progressNs;
 
     public DamageRepairs(final BrokerContext ctx, final CommitLog log, final RepairSources sources)
     {
@@ -100,8 +101,10 @@ public final class DamageRepairs implements LogRepairs, Duty
             return damages.isEmpty() ? 0 : beginRound(nowNs);
         }
 
+        final long receivedPosition = repair.receivedPosition();
         final int workCount = repair.doWork(nowNs);
-        if (repair.isDone() || nowNs - repairStartNs >= MAX_TIMEOUTS * timeoutNs)
+        progressNs = receivedPosition == repair.receivedPosition() ? progressNs : nowNs;
+        if (repair.isDone() || nowNs - progressNs >= MAX_TIMEOUTS * timeoutNs)
         {
             endAttempt(nowNs);
         }
@@ -202,7 +205,7 @@ public final class DamageRepairs implements LogRepairs, Duty
         final long next = RecordLayout.nextPosition(triedEndPosition, ctx.journal().get(JournalContext.SEGMENT_LENGTH));
         if (untried.hasNext())
         {
-            repairStartNs = nowNs;
+            progressNs = nowNs;
             source = untried.next();
             repair = new LogRepair(ctx, source, log.logId(), triedPosition, limit, false);
         }

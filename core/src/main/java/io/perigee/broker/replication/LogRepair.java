@@ -116,6 +116,11 @@ public final class LogRepair implements AutoCloseable
         return result;
     }
 
+    long receivedPosition()
+    {
+        return fetch.records().receivedPosition();
+    }
+
     /** End of the records that were repaired. */
     long position()
     {
