@@ -48,6 +48,8 @@ public final class RemotingConnection
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
     private ByteBuf output;
     private Turn turn = Turn.NONE;
+    /** In which it waits or has the turn; null for none. */
+    private Turns turns;
     private long unsentBytes;
     private long heldBytes;
     private long receivedBytes;
@@ -200,6 +202,7 @@ public final class RemotingConnection
             hold(-heldBytes);
             isOpen = false;
             server.remove(this);
+            leaveTurns();
             releaseInput();
             flush();
             channel.close();
@@ -293,7 +296,9 @@ public final class RemotingConnection
         if (input.readableBytes() >= LONG_FRAME_BYTES && Turn.NONE == turn && isReading() && server.isShortOfMemory())
         {
             turn = Turn.AWAITED;
-            server.turns.add(this);
+            leaveTurns();
+            turns = server.turns(input.getInt(input.readerIndex()));
+            turns.add(this);
         }
         channel.config().setAutoRead(isReading());
     }
@@ -330,7 +335,16 @@ public final class RemotingConnection
     {
         if (Turn.NONE == turn && !isPaused)
         {
-            server.turns.remove(this);
+            leaveTurns();
+        }
+    }
+
+    private void leaveTurns()
+    {
+        if (null != turns)
+        {
+            turns.remove(this);
+            turns = null;
         }
     }
 

@@ -13,6 +13,7 @@ import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.loop.Reports;
 
 import java.nio.channels.ServerSocketChannel;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -30,9 +31,13 @@ public final class RemotingServer
 {
     /** Four heartbeats, as in RocketMQ. */
     private static final long IDLE_TIMEOUT_NS = SECONDS.toNanos(120);
+    private static final int TURN_CLASSES = 3;
+    private static final int SHORTEST_CLASS_BYTES = 192 * 1024;
+    private static final int MIDDLE_CLASS_BYTES = 1536 * 1024;
     private static final long IDLE_CHECK_INTERVAL_MS = 10_000;
 
-    final Turns turns;
+    /** A frame waits only for frames of a similar length, so slow senders of long ones delay no shorter ones. */
+    private final Turns[] turns = new Turns[TURN_CLASSES];
 
     private final Set<RemotingConnection> connections = new HashSet<>();
     private final Loop loop;
@@ -52,7 +57,7 @@ public final class RemotingServer
         this.maxConnections = maxConnections;
         this.maxHeldBytes = maxHeldBytes;
         this.drops = new Reports(loop);
-        this.turns = new Turns(loop);
+        Arrays.setAll(turns, (i) -> new Turns(loop));
         loop.every(IDLE_CHECK_INTERVAL_MS, this::closeIdle);
     }
 
@@ -87,10 +92,18 @@ public final class RemotingServer
         return connections.size();
     }
 
+    Turns turns(final int frameLength)
+    {
+        if (frameLength <= SHORTEST_CLASS_BYTES)
+        {
+            return turns[0];
+        }
+        return frameLength <= MIDDLE_CLASS_BYTES ? turns[1] : turns[2];
+    }
+
     void remove(final RemotingConnection connection)
     {
         connections.remove(connection);
-        turns.remove(connection);
     }
 
     /**

@@ -107,6 +107,16 @@ class RemotingServerTest
     }
 
     @Test
+    void shouldNotLetFramesWaitForTheTurnsOfMuchLongerOnes()
+    {
+        final RemotingServer server = CompletableFuture
+            .supplyAsync(() -> new RemotingServer(loop, 1, RESPONSE_LENGTH), loop::execute).join();
+
+        assertEquals(3, IntStream.of(70_000, 131_200, 1_050_000, 4_200_000, FrameCodec.MAX_FRAME_LENGTH)
+            .mapToObj(server::turns).distinct().count());
+    }
+
+    @Test
     void shouldCountBuffersOfShortUnreadResponses() throws Exception
     {
         listen(1, (connection, request) ->
