@@ -34,6 +34,7 @@ public final class PublishRun
 {
     public static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     static final long STUCK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
+    private static final int SLOWEST_BYTES_PER_SECOND = 16 * 1024;
 
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** By default a broker waits 6 s for unknown replicas before it raises the version of its log. */
@@ -52,6 +53,7 @@ public final class PublishRun
     private final boolean isQuiet;
     private final boolean isJson;
     /** All messages of a run are delayed, or none. */
+    private int longestLength;
     private boolean areDelayed;
     private boolean isDenied;
     private long offered;
@@ -128,6 +130,7 @@ public final class PublishRun
         }
 
         final long startNs = System.nanoTime();
+        longestLength = Math.max(longestLength, Math.min(message.bodyLength(), maxMessageLengthBytes));
         message.queueId(message.queueId() - broker.firstIndex());
         long result =
             message.bodyLength() > maxMessageLengthBytes ? Publisher.MESSAGE_TOO_LARGE : publisher.offer(message);
@@ -144,7 +147,7 @@ public final class PublishRun
                     "message " + offered + " is for broker " + broker.name() + ", which does not answer", 1);
                 return;
             }
-            if (System.nanoTime() - startNs > STUCK_TIMEOUT_NS)
+            if (isStuck(publisher, startNs))
             {
                 throw stuck(publisher);
             }
@@ -239,11 +242,19 @@ public final class PublishRun
                 inFlight = publisher.inFlight();
                 lastProgressNs = System.nanoTime();
             }
-            else if (System.nanoTime() - lastProgressNs > STUCK_TIMEOUT_NS)
+            else if (isStuck(publisher, lastProgressNs))
             {
                 throw stuck(publisher);
             }
         }
+    }
+
+    /** A connected broker answers a long message only when a slow link has carried all of it. */
+    private boolean isStuck(final Publisher publisher, final long sinceNs)
+    {
+        final long transferNs =
+            publisher.isConnected() ? TimeUnit.SECONDS.toNanos(longestLength / SLOWEST_BYTES_PER_SECOND) : 0;
+        return System.nanoTime() - sinceNs > STUCK_TIMEOUT_NS + transferNs;
     }
 
     private CommandException stuck(final Publisher publisher)
