@@ -253,7 +253,7 @@ public final class Connection
      */
     public boolean explainSessionEnd(final BrokerSession opened)
     {
-        final ErrorCode reason = opened.handshake().previousEnd();
+        final ErrorCode reason = opened.previousEnd();
         final boolean isNew = ErrorCode.OK != reason && lastSessionEnd != reason;
         lastSessionEnd = isNew ? reason : lastSessionEnd;
         return isNew;
@@ -322,6 +322,10 @@ public final class Connection
                 lastSessionEnd = session.endCode();
             }
             noteRefusal();
+            if (null != standbys && ErrorCode.BROKER_UNREACHABLE == session.endCode())
+            {
+                standbys.onUnreachable();
+            }
             fail(session.endCode(), session.endExplanation(), nowNs);
         }
         else if (!wasOpen && session.isOpen())
@@ -382,6 +386,7 @@ public final class Connection
             standbys.poll(nowNs, isAtLeader ? broker.memberId() : 0, leaderTerm + (needsNewer ? 1 : 0));
         if (null == leader)
         {
+            explainSilentLeader();
             return false;
         }
 
@@ -407,6 +412,15 @@ public final class Connection
         }
 
         return true;
+    }
+
+    /** A route names the last leader, also when the group has lost its majority. */
+    private void explainSilentLeader()
+    {
+        if (ErrorCode.BROKER_UNREACHABLE == fault && standbys.isMinority())
+        {
+            fault(ErrorCode.NOT_LEADER, standbys.describeMinority() + ", and " + explanation);
+        }
     }
 
     private void closeStandbys()

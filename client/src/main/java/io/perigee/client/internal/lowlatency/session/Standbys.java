@@ -33,10 +33,12 @@ final class Standbys
     private final String name;
     private final boolean isBulk;
     private int memberCount = Integer.MAX_VALUE;
+    private int openCount;
     private long nextPollNs;
     private long lastQueryNs;
     private long pauseNs;
-    private boolean hadSession;
+    /** Whether the owner has had a session, or has found its member silent. */
+    private boolean needsFollowers;
 
     /** The session with one member. */
     final class Standby implements SessionFrameHandler
@@ -87,10 +89,31 @@ final class Standbys
     void onSessionOpen(final int newMemberCount)
     {
         memberCount = newMemberCount;
-        hadSession = true;
+        needsFollowers = true;
         // Its first requests go before new links, which keep the media driver busy.
         lastQueryNs = nextPollNs;
         pauseNs = Math.min(pauseNs, context.get(ClientContext.RECONNECT_MIN));
+    }
+
+    /** The owner's member has not answered, so the others must show whether the group has a majority. */
+    void onUnreachable()
+    {
+        if (!needsFollowers)
+        {
+            needsFollowers = true;
+            pauseNs = 0;
+        }
+    }
+
+    /** Whether some members answer, but too few to elect a leader. */
+    boolean isMinority()
+    {
+        return openCount > 0 && openCount <= memberCount / 2;
+    }
+
+    String describeMinority()
+    {
+        return "only " + openCount + " of the " + memberCount + " members of " + name + " can be reached";
     }
 
     /**
@@ -110,6 +133,7 @@ final class Standbys
         nextPollNs = nowNs + POLL_INTERVAL_NS;
         int reached = 0;
         int reportedCount = 0;
+        openCount = 0;
         for (int i = 0; i < standbys.size(); i++)
         {
             final Standby standby = standbys.get(i);
@@ -125,6 +149,7 @@ final class Standbys
             }
             final boolean isAnswered = standby.session.isOpen() || standby.session.isProgressing();
             reached += isAnswered || leaderId == standby.member.memberId() ? 1 : 0;
+            openCount += standby.session.isOpen() ? 1 : 0;
             reportedCount = Math.max(reportedCount, standby.session.isOpen() ? handshake.memberCount() : 0);
         }
         // Members end these sessions when their number changes.
@@ -156,7 +181,8 @@ final class Standbys
             lastQueryNs = nowNs;
             // Before its first session the owner rereads the route itself after each attempt.
             pauseNs = Math.min(
-                hadSession ? context.get(ClientContext.RECONNECT_MAX) / 2 : context.get(ClientContext.ROUTE_INTERVAL),
+                needsFollowers ?
+                    context.get(ClientContext.RECONNECT_MAX) / 2 : context.get(ClientContext.ROUTE_INTERVAL),
                 Math.max(context.get(ClientContext.RECONNECT_MIN), 2 * pauseNs));
             query.skipServer();
             query.begin("", nowNs);
@@ -175,7 +201,7 @@ final class Standbys
         for (final BrokerInfo member : members)
         {
             // Links to followers wait for the first session: in a wave of clients they would triple the attempts.
-            if (!hadSession && (!member.isMaster() || leaderId == member.memberId()))
+            if (!needsFollowers && (!member.isMaster() || leaderId == member.memberId()))
             {
                 continue;
             }
