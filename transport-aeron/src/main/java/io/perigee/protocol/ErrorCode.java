@@ -59,7 +59,7 @@ public enum ErrorCode
     /** A NameServer answered, but no broker is registered. */
     NO_BROKER(1003, "no broker is registered with the NameServer",
         "Start a broker, or wait until it has registered. If only slaves run, promote one. " +
-        "A new Raft group needs all its members."),
+        "A Raft group needs a majority of its members, and a new one needs all."),
     /** The topic does not exist. */
     TOPIC_NOT_FOUND(1004, "the topic does not exist", "Create the topic first; sending to it does not create it."),
     /** The topic exists already, with another number of queues. */
@@ -285,6 +285,10 @@ public enum ErrorCode
     /** The target has no bookmark, or one for other topics. */
     RELAY_RESET_NEEDED(2070, "the relay cannot continue without skipping or repeating messages",
         "Choose where it continues: run its command once with --reset. See docs/reference/relay.md."),
+    /** A session has timed out although the client was polled in time. Only the client uses this code. */
+    CONNECTION_SILENT(2080, "the connection to the broker fell silent",
+        "Check that the broker runs, and the network to it. An outage or a new NAT mapping ends a session, and the " +
+        "client connects again."),
 
     /** The offset is before the first message of the queue. */
     OFFSET_TOO_SMALL(2101, "the offset is before the first message", "Continue at the minimum offset."),

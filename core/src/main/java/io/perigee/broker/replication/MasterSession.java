@@ -280,7 +280,9 @@ public final class MasterSession implements AutoCloseable
         if (session.hasEnded())
         {
             // A silent broker and one that is gone get the same notice.
-            end(ErrorCode.SESSION_EXPIRED == session.endCode() ? ErrorCode.BROKER_UNREACHABLE : session.endCode());
+            final ErrorCode code = session.endCode();
+            end(ErrorCode.SESSION_EXPIRED == code || ErrorCode.CONNECTION_SILENT == code ?
+                ErrorCode.BROKER_UNREACHABLE : code);
         }
     }
 

@@ -252,6 +252,31 @@ class SubscriberTest extends SubscriberFixture
     }
 
     @Test
+    void shouldReceiveTheLongRecordsOfAllQueuesInTurnsAndInOneBuffer()
+    {
+        for (int queueId = 0; queueId < 3; queueId++)
+        {
+            final String body = Integer.toString(queueId).repeat(MAX_MESSAGE_LENGTH * 3 / 4);
+            broker.store(queueId, body, body);
+        }
+        broker.store(3, "3".repeat(3_000));
+        final List<Integer> queues = new ArrayList<>();
+        final Set<byte[]> buffers = new HashSet<>();
+
+        connect(new Subscription().topic("orders"));
+        passMs(1_000, () -> subscriber.poll((message) ->
+        {
+            assertEquals(Integer.toString(message.queueId()).repeat(message.bodyLength()), body(message));
+            queues.add(message.queueId());
+            buffers.add(message.buffer().byteArray());
+        }, 10));
+
+        assertEquals(3, queues.get(0));
+        assertEquals(Set.of(0, 1, 2), Set.copyOf(queues.subList(1, 4)));
+        assertEquals(List.of(7, 2), List.of(queues.size(), buffers.size()));
+    }
+
+    @Test
     void shouldEndSessionOnPartsThatDoNotFit()
     {
         edit(RecordPartEncoder.TEMPLATE_ID, 1, (frame) -> new RecordPartEncoder().wrap(frame, 0).recordOffset(512));
@@ -375,12 +400,12 @@ class SubscriberTest extends SubscriberFixture
     {
         connect(queue0());
         edit(ConnectReplyEncoder.TEMPLATE_ID, 2,
-            (frame) -> new ConnectReplyEncoder().wrap(frame, 0).previousStatus(ErrorCode.SESSION_EXPIRED.status()));
+            (frame) -> new ConnectReplyEncoder().wrap(frame, 0).previousStatus(ErrorCode.SESSION_TOO_SLOW.status()));
         reconnect();
 
         assertEquals(
-            List.of("connected", "disconnected BROKER_UNREACHABLE", "explained SESSION_EXPIRED", "connected"), events);
-        assertEquals(ErrorCode.SESSION_EXPIRED, subscriber.lastSessionEnd());
+            List.of("connected", "disconnected BROKER_UNREACHABLE", "explained SESSION_TOO_SLOW", "connected"), events);
+        assertEquals(ErrorCode.SESSION_TOO_SLOW, subscriber.lastSessionEnd());
     }
 
     @Test

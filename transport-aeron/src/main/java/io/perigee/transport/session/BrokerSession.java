@@ -86,6 +86,9 @@ public final class BrokerSession
     /** Whether the owner sends messages, and should get a link of its own. */
     private boolean isBulk;
     private boolean hasSent;
+    /** Whether a pause between two polls can explain the expiry of this session; and that of the one before it. */
+    private boolean wasLate;
+    private boolean wasLateBefore;
     private boolean isHeld;
     /** Of this poll. They are no work for a client: with many sessions its thread would never rest. */
     private int keepAlives;
@@ -125,6 +128,8 @@ public final class BrokerSession
         this.address = address;
         link = isBulk ? options.transport().connectForBulk(address, lane) : options.transport().connect(address, lane);
         silence = "the broker did not answer at " + link.target(address);
+        wasLateBefore = 0 == handshake.sessionId() ? wasLateBefore : wasLate;
+        wasLate = false;
         handshake.begin();
         tracer.reset();
         tracer.sharesClock = options.transport().mayShareClock(address);
@@ -154,6 +159,7 @@ public final class BrokerSession
         keepAlives = 0;
         if (pauseNs >= handshake.timeoutNs() / LATE_POLL_DIVISOR)
         {
+            wasLate |= State.OPEN == state && pauseNs >= handshake.timeoutNs() / 2;
             onLatePoll();
         }
         int workCount = link.poll(onFrame, frameLimit) - keepAlives;
@@ -275,6 +281,8 @@ public final class BrokerSession
     /** End the session. The broker gets a CloseSession if there is room for it now. */
     public void close()
     {
+        // The owner of two sessions closes one of them without a further poll.
+        wasLate |= State.OPEN == state && options.nanoClock().nanoTime() - pollTimeNs >= handshake.timeoutNs() / 2;
         if (State.OPEN == state && null == endCode && !isHeld && claim(CLOSE_LENGTH) > 0)
         {
             new CloseSessionEncoder()
@@ -337,6 +345,12 @@ public final class BrokerSession
         return null == endCode ? ErrorCode.OK : endCode;
     }
 
+    /** The broker's reason for the end of the session before this one; OK if it has sent none. */
+    public ErrorCode previousEnd()
+    {
+        return causeOf(handshake.previousEnd(), wasLateBefore);
+    }
+
     public String endExplanation()
     {
         return endExplanation;
@@ -395,6 +409,7 @@ public final class BrokerSession
         lastSentNs = other.lastSentNs;
         lastReceivedNs = other.lastReceivedNs;
         maxFrameLengthBytes = other.maxFrameLengthBytes;
+        wasLate = other.wasLate;
         isHeld = false;
         endCode = null;
         transition(State.OPEN);
@@ -405,7 +420,7 @@ public final class BrokerSession
     private int open(final long nowNs)
     {
         final long handshakeNs = options.connectTimeoutNs() / 2;
-        if (State.LINKING == state && deadlineNs - nowNs < handshakeNs && !options.isReplica() && link.isProgressing())
+        if (State.LINKING == state && deadlineNs - nowNs < handshakeNs && link.isProgressing())
         {
             deadlineNs = nowNs + handshakeNs;
         }
@@ -453,9 +468,16 @@ public final class BrokerSession
         else if (nowNs - lastReceivedNs >= handshake.timeoutNs())
         {
             // After a long pause of this client the silence says nothing about the broker.
-            end(ErrorCode.SESSION_EXPIRED, pauseNs >= handshake.timeoutNs() / 2 ?
-                "this client was not polled for " + TimeUnit.NANOSECONDS.toMillis(pauseNs) + " ms" :
-                "the broker was silent for too long");
+            if (pauseNs >= handshake.timeoutNs() / 2)
+            {
+                end(ErrorCode.SESSION_EXPIRED,
+                    "this client was not polled for " + TimeUnit.NANOSECONDS.toMillis(pauseNs) + " ms");
+            }
+            else
+            {
+                end(ErrorCode.CONNECTION_SILENT, "nothing has arrived from the broker for " +
+                    TimeUnit.NANOSECONDS.toMillis(nowNs - lastReceivedNs) + " ms");
+            }
             return 1;
         }
         else if (link.isClosed())
@@ -547,7 +569,9 @@ public final class BrokerSession
         if (CloseSessionDecoder.TEMPLATE_ID == templateId)
         {
             closeSessionDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-            end(reasonOf(closeSessionDecoder.status()), closeSessionDecoder.explanation());
+            final ErrorCode reason = reasonOf(closeSessionDecoder.status());
+            final ErrorCode cause = causeOf(reason, wasLate);
+            end(cause, cause == reason ? closeSessionDecoder.explanation() : "nothing has arrived at the broker");
         }
         else if (KeepAliveDecoder.TEMPLATE_ID == templateId)
         {
@@ -612,6 +636,13 @@ public final class BrokerSession
     private void transition(final State next)
     {
         state = TRANSITIONS.check(state, next);
+    }
+
+    /** A broker cannot tell a client that was not polled from one whose frames were lost. */
+    private static ErrorCode causeOf(final ErrorCode brokersReason, final boolean wasPolledLate)
+    {
+        return ErrorCode.SESSION_EXPIRED == brokersReason && !wasPolledLate ?
+            ErrorCode.CONNECTION_SILENT : brokersReason;
     }
 
     static ErrorCode reasonOf(final int status)

@@ -36,7 +36,7 @@ public final class Cluster
     {
         ErrorCode.BROKER_UNREACHABLE, ErrorCode.NAMESERVER_UNREACHABLE, ErrorCode.NO_BROKER, ErrorCode.ROUTE_INCOMPLETE,
         ErrorCode.SESSION_EXPIRED, ErrorCode.SHUTTING_DOWN, ErrorCode.TERM_ENDED, ErrorCode.NOT_MASTER,
-        ErrorCode.NOT_LEADER, ErrorCode.SLAVES_BEHIND, ErrorCode.MESSAGE_UNFINISHED
+        ErrorCode.NOT_LEADER, ErrorCode.SLAVES_BEHIND, ErrorCode.MESSAGE_UNFINISHED, ErrorCode.CONNECTION_SILENT
     };
 
     public final Topology topology;

@@ -148,7 +148,23 @@ class BrokerSessionTest extends ClientFixture implements SessionFrameHandler
         pollAfterMs(4_999);
         assertTrue(session.isOpen());
         pollAfterMs(1);
-        assertEquals("SESSION_EXPIRED the broker was silent for too long", events.get(1));
+        assertEquals("CONNECTION_SILENT nothing has arrived from the broker for 5000 ms", events.get(1));
+    }
+
+    @Test
+    void shouldBlameTheConnectionIfTheBrokerMissesAClientThatPolls()
+    {
+        open();
+        passMs(6_000);
+        poll();
+        assertEquals("CONNECTION_SILENT nothing has arrived at the broker", events.get(1));
+
+        open();
+        assertEquals(ErrorCode.CONNECTION_SILENT, session.previousEnd());
+        passMs(6_000);
+        pollAfterMs(6_000);
+        open();
+        assertEquals(ErrorCode.SESSION_EXPIRED, session.previousEnd());
     }
 
     @Test
