@@ -46,6 +46,12 @@ public interface ClientLink extends Link
         return false;
     }
 
+    /** Whether frames of other sessions keep arriving in a shared link, so that those of this one may be queued. */
+    default boolean isQueuing()
+    {
+        return false;
+    }
+
     /** Whether a new link would show other credentials. Any thread; may read a file. */
     default boolean isOutdated()
     {

@@ -155,7 +155,7 @@ public abstract class ClientFixture implements ClientTransport, IdleStrategy
     }
 
     @Override
-    public final ClientLink connect(final BrokerAddress address, final Lane lane)
+    public ClientLink connect(final BrokerAddress address, final Lane lane)
     {
         links.add((SimulatedLink)host.clientTransport().connect(address, lane));
         lastLinks.put(lane, links.get(links.size() - 1));

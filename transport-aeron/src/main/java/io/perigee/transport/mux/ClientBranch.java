@@ -67,6 +67,12 @@ final class ClientBranch extends Branch implements ClientLink
     }
 
     @Override
+    public boolean isQueuing()
+    {
+        return trunk.hasRecentData();
+    }
+
+    @Override
     public String explanation()
     {
         return explanation;

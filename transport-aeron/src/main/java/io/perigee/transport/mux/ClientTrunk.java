@@ -56,6 +56,9 @@ final class ClientTrunk implements FrameHandler
     private long nextHelloNs;
     private long askedNs;
     private boolean isAnswerDue;
+    private boolean hasData;
+    /** Whether frames of branches have arrived between the last two ticks. */
+    private volatile boolean hasRecentData;
     private volatile int windowLength;
     private volatile boolean isSilent;
     private volatile boolean hasEnded;
@@ -104,6 +107,11 @@ final class ClientTrunk implements FrameHandler
     boolean isProgressing()
     {
         return link.isProgressing();
+    }
+
+    boolean hasRecentData()
+    {
+        return hasRecentData;
     }
 
     String target()
@@ -220,6 +228,7 @@ final class ClientTrunk implements FrameHandler
         }
         else if (TrunkLayout.HELLO != type)
         {
+            hasData = true;
             onBranchFrame(type, buffer, offset, length);
         }
         return hasEnded ? FrameAction.BREAK : FrameAction.CONTINUE;
@@ -256,6 +265,8 @@ final class ClientTrunk implements FrameHandler
 
     private void onTick(final long nowNs)
     {
+        hasRecentData = hasData;
+        hasData = false;
         if (!isAnswerDue)
         {
             isAnswerDue = true;

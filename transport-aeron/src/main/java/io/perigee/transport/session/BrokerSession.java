@@ -39,6 +39,8 @@ public final class BrokerSession
     private static final int CLAIM_ATTEMPTS = 3;
     /** A poll is late after this part of the timeout. */
     private static final int LATE_POLL_DIVISOR = 8;
+    /** Further timeouts that a session waits while its shared link carries the frames of others. */
+    private static final int QUEUED_TIMEOUTS = 3;
     private static final int SESSION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
     private static final int SEQUENCE_OFFSET = SESSION_ID_OFFSET + Long.BYTES;
     private static final int KEEP_ALIVE_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + KeepAliveEncoder.BLOCK_LENGTH;
@@ -159,7 +161,6 @@ public final class BrokerSession
         keepAlives = 0;
         if (pauseNs >= handshake.timeoutNs() / LATE_POLL_DIVISOR)
         {
-            wasLate |= State.OPEN == state && pauseNs >= handshake.timeoutNs() / 2;
             onLatePoll();
         }
         int workCount = link.poll(onFrame, frameLimit) - keepAlives;
@@ -438,7 +439,7 @@ public final class BrokerSession
             transition(State.HANDSHAKE);
             return 1;
         }
-        else if (nowNs - deadlineNs >= 0)
+        else if (isOver(nowNs - deadlineNs, options.connectTimeoutNs()))
         {
             end(ErrorCode.BROKER_UNREACHABLE, silence);
         }
@@ -465,7 +466,7 @@ public final class BrokerSession
             // Frames that wait to be read count: this client was late, not the broker.
             lastReceivedNs = nowNs;
         }
-        else if (nowNs - lastReceivedNs >= handshake.timeoutNs())
+        else if (isOver(nowNs - lastReceivedNs - handshake.timeoutNs(), handshake.timeoutNs()))
         {
             // After a long pause of this client the silence says nothing about the broker.
             if (pauseNs >= handshake.timeoutNs() / 2)
@@ -499,9 +500,16 @@ public final class BrokerSession
         return 0;
     }
 
+    /** On a slow link, the broker's frame can wait behind those of other sessions for longer than a timeout. */
+    private boolean isOver(final long overdueNs, final long timeoutNs)
+    {
+        return overdueNs >= 0 && (overdueNs >= QUEUED_TIMEOUTS * timeoutNs || !link.isQueuing());
+    }
+
     /** The handlers of this poll may be slow too, and the usual keep-alive only follows them. */
     private void onLatePoll()
     {
+        wasLate |= State.OPEN == state && pauseNs >= handshake.timeoutNs() / 2;
         // A failed write would end the session before its last frames are read.
         if (!options.isReplica() && !isHeld && pauseNs < handshake.timeoutNs() && link.isConnected())
         {

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * @param clientId            that the broker lists the session with.
  * @param maxInFlight         to ask the broker for.
  * @param timeoutNs           to ask the broker for: silence after which either side ends the session.
- * @param connectTimeoutNs    for the link and the handshake together; a client extends it while its link progresses.
+ * @param connectTimeoutNs    for the link and the handshake together; it is extended while the link progresses.
  * @param keepAliveIntervalNs longest time without a frame to the broker.
  * @param isReplica           whether the owner is a broker. It reads all frames at once and answers no traces. Its poll
  *                            leaves an ended link to {@link BrokerSession#close()}, because closing may wait.

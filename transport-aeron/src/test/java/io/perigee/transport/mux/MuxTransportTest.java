@@ -60,6 +60,17 @@ class MuxTransportTest
     }
 
     @Test
+    void shouldShowThatTheFramesOfOtherBranchesKeepArriving()
+    {
+        final Caller quiet = mux.caller(0);
+        mux.caller(Long.MAX_VALUE);
+        mux.await(quiet.link::isQueuing);
+
+        mux.isServerPaused = true;
+        mux.await(() -> !quiet.link.isQueuing());
+    }
+
+    @Test
     void shouldPushBackAStuckBranchOnly()
     {
         final Caller stuck = mux.caller(3_000);

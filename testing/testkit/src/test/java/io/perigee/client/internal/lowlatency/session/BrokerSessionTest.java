@@ -8,6 +8,8 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.KeepAliveDecoder;
 import io.perigee.protocol.KeepAliveEncoder;
 import io.perigee.protocol.ProtocolVersion;
+import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import io.perigee.transport.TransportResult;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,6 +38,7 @@ class BrokerSessionTest extends ClientFixture implements SessionFrameHandler
     private final BrokerSession session =
         Sessions.newSession(context.nanoClock(() -> nowNs).conclude(), Lane.REQUEST, this);
     private FrameAction action = FrameAction.CONTINUE;
+    private boolean isQueuing;
 
     @Test
     void shouldOpenSession()
@@ -168,6 +172,23 @@ class BrokerSessionTest extends ClientFixture implements SessionFrameHandler
     }
 
     @Test
+    void shouldWaitLongerBehindTheFramesOfOtherSessions()
+    {
+        isQueuing = true;
+        open();
+        for (int second = 1; second < 20; second++)
+        {
+            nowNs += MILLISECONDS.toNanos(1_000);
+            session.poll(nowNs, 100);
+        }
+        assertTrue(session.isOpen());
+
+        nowNs += MILLISECONDS.toNanos(1_000);
+        session.poll(nowNs, 100);
+        assertEquals(ErrorCode.CONNECTION_SILENT, session.endCode());
+    }
+
+    @Test
     void shouldReportMissingPolls()
     {
         open();
@@ -240,6 +261,15 @@ class BrokerSessionTest extends ClientFixture implements SessionFrameHandler
     {
         events.add("frame");
         return action;
+    }
+
+    @Override
+    public ClientLink connect(final BrokerAddress address, final Lane lane)
+    {
+        final ClientLink link = super.connect(address, lane);
+        return !isQueuing ? link : (ClientLink)Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {ClientLink.class},
+            (proxy, method, args) -> "isQueuing".equals(method.getName()) ? true : method.invoke(link, args));
     }
 
     private void open()
