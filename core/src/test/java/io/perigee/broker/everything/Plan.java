@@ -2,6 +2,7 @@ package io.perigee.broker.everything;
 
 import io.perigee.broker.everything.fault.FaultKind;
 import io.perigee.broker.everything.workload.Feature;
+import io.perigee.broker.everything.world.FrameLength;
 import io.perigee.broker.everything.world.Topology;
 import io.perigee.sim.Simulation;
 
@@ -13,17 +14,18 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** What a seed has drawn. */
-public record Plan(long seed, Topology topology, Set<Feature> features, Set<FaultKind> faults)
+public record Plan(long seed, Topology topology, FrameLength frames, Set<Feature> features, Set<FaultKind> faults)
 {
     private static final double FEATURE_SHARE = 0.14;
     /** Runs with twice the features and only faults that weaken no promise. In nearly all others some fault does. */
     private static final double STRICT_SHARE = 0.15;
 
-    /** The topologies, features and faults of a list with commas. */
+    /** The topologies, frame lengths, features and faults of a list with commas. */
     public static List<Enum<?>> parse(final String names)
     {
         final List<Enum<?>> known =
-            Stream.of(Topology.values(), Feature.values(), FaultKind.values()).<Enum<?>>flatMap(Stream::of).toList();
+            Stream.of(Topology.values(), FrameLength.values(), Feature.values(), FaultKind.values())
+            .<Enum<?>>flatMap(Stream::of).toList();
         return Stream.of(names.split(",")).filter((name) -> !name.isEmpty())
             .<Enum<?>>map((name) -> known.stream().filter((each) -> name.equalsIgnoreCase(each.name())).findAny()
             .orElseThrow(() -> new IllegalArgumentException("'" + name + "' is none of " + known))).toList();
@@ -33,7 +35,8 @@ public record Plan(long seed, Topology topology, Set<Feature> features, Set<Faul
      * Each choice has its own random numbers, so a new feature or fault does not change the others of a seed.
      *
      * @param wanted  are drawn in any case.
-     * @param isAlone whether no other features and faults are drawn, except for those that every run needs.
+     * @param isAlone whether no other features and faults are drawn, except for those that every run needs. Frames
+     *                then have Ethernet's length, unless another is wanted.
      */
     public static Plan draw(final long seed, final List<Enum<?>> wanted, final boolean isAlone)
     {
@@ -43,6 +46,8 @@ public record Plan(long seed, Topology topology, Set<Feature> features, Set<Faul
             (each) -> wanted.contains(each) ? 0 :
             isAlone && !(each instanceof Topology) ? 1 : source.random(each.name()).nextDouble();
         final Topology topology = Stream.of(Topology.values())
+            .min(Comparator.comparingDouble((each) -> lot.applyAsDouble(each) / each.weight())).orElseThrow();
+        final FrameLength frames = Stream.of(FrameLength.values())
             .min(Comparator.comparingDouble((each) -> lot.applyAsDouble(each) / each.weight())).orElseThrow();
         final boolean isStrict = wanted.isEmpty() && source.random("strict").nextDouble() < STRICT_SHARE;
         final int factor = isStrict ? 2 : 1;
@@ -55,6 +60,6 @@ public record Plan(long seed, Topology topology, Set<Feature> features, Set<Faul
         {
             faults.add(Topology.RAFT_LEADER == topology ? FaultKind.HAND_OVER : FaultKind.CRASH);
         }
-        return new Plan(seed, topology, features, faults);
+        return new Plan(seed, topology, frames, features, faults);
     }
 }

@@ -166,6 +166,16 @@ public record BrokerSwarm(
             TimeUnit.MILLISECONDS.toNanos(250));
     }
 
+    /** The same settings on a network with another longest frame. The broker enlarges a slab that is too short. */
+    public BrokerSwarm withFrameLength(final int lengthBytes)
+    {
+        return new BrokerSwarm(
+            network.withFrameLength(lengthBytes), flushMode, segmentLength, ringCapacity, slabLength, maxInFlight,
+            topicCount, queuesPerTopic, publisherCount, subscriberCount, hasRivals, maxBodyLength, smallBodyLength,
+            largeProbability, batchProbability, faultIntervalNs, powerLossShare, checkpointIntervalNs, checkpointLength,
+            retentionSegments, trustedTailLength, keepAliveIntervalNs);
+    }
+
     /** Set everything that is small or random, so that it wraps, rolls and runs out all the time. */
     void apply(final BrokerContext context)
     {

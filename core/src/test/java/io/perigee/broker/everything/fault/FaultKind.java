@@ -19,6 +19,7 @@ public enum FaultKind
     PARTITION(Partition::new),
     BAD_NETWORK(BadNetwork::new),
     SLOW_NETWORK(SlowNetwork::new),
+    SLOW_LINK(SlowLink::new),
     LOAD_PEAK(LoadPeak::new),
     NAMESERVER_CRASH(NameServerCrash::new),
     CLOCK_STEP(ClockStep::new),

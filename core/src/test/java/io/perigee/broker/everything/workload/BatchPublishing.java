@@ -10,7 +10,7 @@ import java.util.List;
 /** Publishes batches. */
 final class BatchPublishing extends Publishing
 {
-    private final MessageBatch batch = new MessageBatch(2_048);
+    private final MessageBatch batch = new MessageBatch(8_192);
 
     BatchPublishing(final World world)
     {

@@ -18,6 +18,12 @@ final class Claiming extends Publishing
     }
 
     @Override
+    boolean allowsLongMessages()
+    {
+        return false;
+    }
+
+    @Override
     void send()
     {
         final Sent sent = create();

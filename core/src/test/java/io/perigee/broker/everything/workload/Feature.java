@@ -18,6 +18,12 @@ public enum Feature
     BATCH((world) -> List.of(new BatchPublishing(world))),
     STEPS((world) -> members(world, () -> new StepPublishing(world))),
     LARGE((world) -> List.of(new LargePublishing(world))),
+    LONG_MESSAGES((world) ->
+    {
+        world.hasLongMessages = true;
+        return List.of(new AsyncProducing(world, World.ORDERS), new Subscribing(world, Selection.ALL, false));
+    }),
+    SLOW_SENDER((world) -> members(world, () -> new SlowPublishing(world))),
     DELAY((world) -> List.of(new DelayedPublishing(world))),
     TRANSACTION((world) -> TransactionPublishing.group(world)),
     REQUEST((world) -> List.of(new Requesting(world))),

@@ -13,6 +13,7 @@ final class LargePublishing extends Publishing
     @Override
     void send()
     {
-        offer(create(random.nextInt(1_400, 4_000)), random.nextInt(World.QUEUES));
+        final int maxLength = Math.max(4_000, 2 * world.cluster.swarm.network().maxFrameLengthBytes());
+        offer(create(drawLongLength(maxLength)), random.nextInt(World.QUEUES));
     }
 }

@@ -75,7 +75,26 @@ abstract class Sender extends Workload
 
     Sent create()
     {
-        return create(random.nextInt(Long.BYTES, 300));
+        final boolean isLong = world.hasLongMessages && allowsLongMessages() && 0 == random.nextInt(6);
+        return create(isLong ? random.nextInt(1_000, 3_000) : random.nextInt(Long.BYTES, 300));
+    }
+
+    /** False if each message must fit a frame or a low limit. */
+    boolean allowsLongMessages()
+    {
+        return true;
+    }
+
+    /** Whether a batch or a step can have a long message. It must fit twice into a segment, less a page. */
+    final boolean hasRoomForLongChains()
+    {
+        return world.cluster.swarm.segmentLength() >= 16 * 1024;
+    }
+
+    /** Longer than a frame of Ethernet, and a little below the broker's limit. */
+    final int drawLongLength(final int maxLength)
+    {
+        return random.nextInt(1_400, Math.min(maxLength, world.cluster.swarm.segmentLength() / 2 - 96));
     }
 
     Sent create(final int length)
@@ -92,7 +111,9 @@ abstract class Sender extends Workload
 
     List<Sent> createBatch()
     {
-        final List<Sent> batch = Stream.generate(this::create).limit(random.nextInt(2, 4)).toList();
+        final int maxLength = world.hasLongMessages && hasRoomForLongChains() ? 1_500 : 300;
+        final List<Sent> batch =
+            Stream.generate(() -> create(random.nextInt(Long.BYTES, maxLength))).limit(random.nextInt(2, 4)).toList();
         IntStream.range(1, batch.size()).forEach((i) -> batch.get(i).previous = batch.get(i - 1));
         return batch;
     }

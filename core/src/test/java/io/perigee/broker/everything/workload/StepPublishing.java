@@ -40,6 +40,12 @@ final class StepPublishing extends Publishing
     }
 
     @Override
+    boolean allowsLongMessages()
+    {
+        return hasRoomForLongChains();
+    }
+
+    @Override
     void send()
     {
         final List<Sent> messages = fillStep();

@@ -47,6 +47,12 @@ final class ValueProducing extends AsyncProducing
     }
 
     @Override
+    boolean allowsLongMessages()
+    {
+        return false;
+    }
+
+    @Override
     Sent create()
     {
         final Sent sent = super.create();

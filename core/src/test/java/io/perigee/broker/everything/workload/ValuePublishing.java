@@ -45,6 +45,12 @@ final class ValuePublishing extends Publishing
     }
 
     @Override
+    boolean allowsLongMessages()
+    {
+        return false;
+    }
+
+    @Override
     void send()
     {
         // Rare keys outlive the retention.

@@ -47,15 +47,15 @@ public final class Cluster
     private final Simulation simulation;
     private final Map<String, LogObserver> observers = new TreeMap<>();
 
-    Cluster(final Simulation simulation, final Checker checker, final Topology topology)
+    Cluster(final Simulation simulation, final Checker checker, final Topology topology, final FrameLength frames)
     {
         final RandomGenerator random = simulation.random("cluster");
         this.simulation = simulation;
         this.topology = topology;
-        // Some answers to an operator do not fit the shorter frames.
+        // Only these swarms have lengths of bodies and slabs that were drawn for a real frame.
         swarm = Stream.generate(() -> BrokerSwarm.draw(random))
             .filter((drawn) -> NetworkSettings.ETHERNET_FRAME_LENGTH == drawn.network().maxFrameLengthBytes())
-            .findFirst().orElseThrow();
+            .findFirst().orElseThrow().withFrameLength(frames.lengthBytes());
         set = topology.create(simulation, swarm, random);
         set.network.settings(swarm.network().healed());
         set.settings = this::configure;

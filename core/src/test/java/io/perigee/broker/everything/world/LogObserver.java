@@ -161,6 +161,11 @@ public final class LogObserver
         {
             intactRecalls.add(position);
         }
+        else if (RecordType.TIMER_COPY == record.type() && record.reconsumeCount() < 0)
+        {
+            // The copy of a long message that was recalled has no payload, and delivers nothing.
+            checker.note(() -> log.broker + " commits a remnant @" + position);
+        }
         else if (Stored.WAITING == offset || !log.isTapped(record, position))
         {
             log.onRecord(checker.sends.identify(record), record.topicId(), record.queueId(), offset, position);

@@ -30,6 +30,8 @@ public final class World
     public final Operator operator;
     /** Whether the faults have ended. */
     public boolean isHealed;
+    /** Whether senders of every kind have some messages that need several of Ethernet's frames. */
+    public boolean hasLongMessages;
     /** Runs inside the next call of a listener, which is slow therefore; null for none. */
     public Runnable slowCall;
 
@@ -46,13 +48,14 @@ public final class World
     private int blockedCount;
 
     /** @param out gets a line for each event; null for none. */
-    public World(final Simulation simulation, final Topology topology, final Consumer<String> out)
+    public World(
+        final Simulation simulation, final Topology topology, final FrameLength frames, final Consumer<String> out)
     {
         this.simulation = simulation;
         this.out = out;
         random = simulation.random("world");
         checker = new Checker(this::nowMs, this::note);
-        cluster = new Cluster(simulation, checker, topology);
+        cluster = new Cluster(simulation, checker, topology, frames);
         network = cluster.set.network;
         operator = new Operator(this);
     }
