@@ -79,6 +79,18 @@ class LargeMessageTest
     }
 
     @Test
+    void shouldNotLetTheBegunMessagesOfAProcessBlockEachOther()
+    {
+        final List<Sender> longest = ofOneProcess(8);
+        longest.forEach((sender) -> sender.begin(LONGEST, LONGEST / 16));
+        fixture.runUntilIdle();
+        ofOneProcess(16).forEach((sender) -> sender.begin(LONGEST / 4, LONGEST / 4 - 1));
+        fixture.runUntilIdle();
+
+        assertAllStored(longest);
+    }
+
+    @Test
     void shouldLeaveRoomForShorterMessagesBesideManyProcesses()
     {
         final List<Sender> slow = ofManyProcesses(12);

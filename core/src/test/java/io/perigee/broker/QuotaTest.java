@@ -183,6 +183,24 @@ class QuotaTest extends AccessFixture
     }
 
     @Test
+    void shouldLeaveMemoryForPartsBesideTheSlowProcessesOfTheSameUser()
+    {
+        allow(ORDINARY);
+        settings = (ctx) -> ctx.set(BrokerContext.LARGE_MESSAGES, 12);
+        restart(true);
+        use(ANN);
+        for (int i = 0; i < 20; i++)
+        {
+            final TestClient slow = new TestClient(fixture, Lane.REQUEST);
+            slow.processId = 1 + i % 2;
+            slow.open(Lane.REQUEST);
+            slow.sendInParts(new byte[16_000], 1000, 15);
+        }
+
+        expect(OK, ANN, (ann) -> ann.sendInParts(new byte[16_000], 1000, 16));
+    }
+
+    @Test
     void shouldLeaveSearchesAndFiltersToOthers()
     {
         allow(ORDINARY);

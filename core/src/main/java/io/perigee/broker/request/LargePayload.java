@@ -26,7 +26,7 @@ public final class LargePayload
     final ArrayList<UnsafeBuffer> pages = new ArrayList<>();
     /** Whether the budget has refused the next page. */
     boolean isWaiting;
-    /** Whether it has taken its first page of the budget while another payload waited. */
+    /** Whether it has started while another payload waited. */
     boolean isOvertaking;
 
     private final int pageLength;

@@ -1,7 +1,7 @@
 package io.perigee.broker.request;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.session.User;
+import io.perigee.broker.session.PageShare;
 import io.perigee.journal.record.BatchLayout;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -12,15 +12,17 @@ import java.util.HashMap;
 
 /**
  * The memory for sends that come in parts. A payload takes pages as its bytes arrive. Its first page is always granted,
- * so a message that fits a run never waits. Each further page comes from one budget, and is granted only if all missing
- * pages of the payload are free, and these reserves with them:
- * <ul>
- * <li>half of the payload's length, for shorter messages;
- * <li>if its process or user has other unfinished payloads: as much as the process would hold, or two thirds of what
- *     the user would hold, for other clients.
- * </ul>
- * While a payload waits, each process may overtake it with an eighth of the budget at a time, so that a stream of
- * shorter messages does not starve it. Invariants:
+ * so a message that fits a run never waits. Further pages come from one budget:
+ * <ol>
+ * <li>A page is granted only if all missing pages of the payload are free, and half of its length besides, which is
+ *     left for shorter messages.
+ * <li>A payload <em>starts</em> with its second page. If its process has started others, they must together fit half of
+ *     the pages that other processes leave, and likewise for its user. The only payload of a process may take its
+ *     user up to three fifths, so that a user's slow hosts do not stop its fast ones.
+ * <li>While a payload waits, each process may overtake it with an eighth of the budget at a time, so that a stream of
+ *     shorter messages does not starve it.
+ * </ol>
+ * Invariants:
  * <ul>
  * <li>The payload that got the last page can be finished while all others stand still, so they never deadlock.
  * <li>Pages are allocated at their first use, and kept.
@@ -30,6 +32,9 @@ import java.util.HashMap;
 public final class LargePayloadPool
 {
     private static final int OVERTAKING_DIVISOR = 8;
+    /** Shares, in tenths. */
+    private static final int HALF = 5;
+    private static final int THREE_FIFTHS = 6;
 
     private final OneToOneConcurrentArrayQueue<LargePayload> returned;
     private final ArrayDeque<LargePayload> freePayloads = new ArrayDeque<>();
@@ -68,33 +73,28 @@ public final class LargePayloadPool
         }
 
         reclaim();
-        final ProcessShare process = processOf(payload.send.session);
         final int heldCount = payload.pages.size() - 1;
-        final boolean isOvertaking = 0 == heldCount && waitingCount > 0 && !payload.isWaiting;
-        if (isOvertaking && process.overtakingCount > budgetCount / OVERTAKING_DIVISOR)
-        {
-            return false;
-        }
-
         final int neededCount = furtherPages(payload.send.payloadLength);
-        isWaiting(payload, neededCount - heldCount + reserve(payload, process) > budgetCount - usedCount);
-        if (payload.isWaiting)
+        final long roomCount = budgetCount - usedCount - Math.min(neededCount / 2, budgetCount - neededCount);
+        if (0 == heldCount)
+        {
+            if (!tryStart(payload, neededCount, roomCount))
+            {
+                return false;
+            }
+        }
+        else if (waits(payload, neededCount - heldCount > roomCount))
         {
             return false;
         }
 
-        if (isOvertaking)
-        {
-            payload.isOvertaking = true;
-            process.overtakingCount += neededCount;
-        }
         final int count = furtherPages(length) - heldCount;
         for (int i = 0; i < count; i++)
         {
             addPage(payload);
         }
         usedCount += count;
-        charge(payload.send.session, count);
+        charge(payload.send.session, count, 0);
         return true;
     }
 
@@ -137,15 +137,35 @@ public final class LargePayloadPool
         session.process = null;
     }
 
-    private long reserve(final LargePayload payload, final ProcessShare process)
+    private boolean tryStart(final LargePayload payload, final int neededCount, final long roomCount)
     {
-        final User user = payload.send.session.user;
-        final long heldCount = payload.pages.size() - 1;
-        final long neededCount = furtherPages(payload.send.payloadLength);
-        final long ofProcess = process.pageCount > heldCount ? process.pageCount - heldCount + neededCount : 0;
-        final long ofUser = null != user && user.pageCount > heldCount ? user.pageCount - heldCount + neededCount : 0;
+        final ClientSession session = payload.send.session;
+        final ProcessShare process = processOf(session);
+        final boolean isOvertaking = waitingCount > (payload.isWaiting ? 1 : 0);
+        if (isOvertaking && process.overtakingCount > budgetCount / OVERTAKING_DIVISOR)
+        {
+            return false;
+        }
 
-        return Math.min(neededCount / 2, budgetCount - neededCount) + Math.max(ofProcess, 2 * ofUser / 3);
+        final int userTenths = 0 == process.announcedCount ? THREE_FIFTHS : HALF;
+        final boolean fits = neededCount <= roomCount && fitsShare(process, HALF, neededCount, roomCount) &&
+            (null == session.user || fitsShare(session.user.pages, userTenths, neededCount, roomCount));
+        if (waits(payload, !fits))
+        {
+            return false;
+        }
+
+        payload.isOvertaking = isOvertaking;
+        process.overtakingCount += isOvertaking ? neededCount : 0;
+        charge(session, 0, neededCount);
+        return true;
+    }
+
+    private static boolean fitsShare(
+        final PageShare share, final int tenths, final int neededCount, final long roomCount)
+    {
+        return 0 == share.announcedCount ||
+            10 * (share.announcedCount + neededCount) <= tenths * (roomCount + share.heldCount);
     }
 
     private ProcessShare processOf(final ClientSession session)
@@ -159,34 +179,38 @@ public final class LargePayloadPool
         return session.process;
     }
 
-    private void charge(final ClientSession session, final int count)
+    private static void charge(final ClientSession session, final int heldCount, final int announcedCount)
     {
-        session.process.pageCount += count;
+        session.process.heldCount += heldCount;
+        session.process.announcedCount += announcedCount;
         if (null != session.user)
         {
-            session.user.pageCount += count;
+            session.user.pages.heldCount += heldCount;
+            session.user.pages.announcedCount += announcedCount;
         }
     }
 
     private void discharge(final LargePayload payload)
     {
-        isWaiting(payload, false);
+        waits(payload, false);
         if (payload.pages.size() > 1)
         {
             final ClientSession session = payload.send.session;
-            charge(session, 1 - payload.pages.size());
-            session.process.overtakingCount -= payload.isOvertaking ? furtherPages(payload.send.payloadLength) : 0;
-            payload.isOvertaking = false;
+            final int neededCount = furtherPages(payload.send.payloadLength);
+            charge(session, 1 - payload.pages.size(), -neededCount);
+            session.process.overtakingCount -= payload.isOvertaking ? neededCount : 0;
         }
     }
 
-    private void isWaiting(final LargePayload payload, final boolean isWaiting)
+    /** Note whether a payload waits, and return that. */
+    private boolean waits(final LargePayload payload, final boolean isWaiting)
     {
         if (isWaiting != payload.isWaiting)
         {
             payload.isWaiting = isWaiting;
             waitingCount += isWaiting ? 1 : -1;
         }
+        return isWaiting;
     }
 
     private void reclaim()
@@ -221,12 +245,11 @@ public final class LargePayloadPool
         return Math.max(0, length - 1) / pageLength;
     }
 
-    /** The pages of the budget that the sessions of one client process hold. */
-    static final class ProcessShare
+    /** The share of the sessions of one client process. */
+    static final class ProcessShare extends PageShare
     {
         private final String name;
         private int sessionCount;
-        private long pageCount;
         /** All pages that its overtaking payloads will take. */
         private long overtakingCount;
 

@@ -13,11 +13,10 @@ public final class User
 {
     private static final long DEFAULT_WAITING = 1_000_000;
 
+    public final PageShare pages = new PageShare();
     public int pullCount;
     public long filtersLength;
     public long watchBytes;
-    /** Pages of the budget that its unfinished large messages hold. */
-    public long pageCount;
     int sessionCount;
     /** The rate of its {@link Throttle}s, and the time until which they have used it. */
     long bytesPerSecond;
