@@ -11,13 +11,21 @@ import io.perigee.perf.process.Impairment;
 import io.perigee.perf.process.RigCredentials;
 import io.perigee.perf.process.Topology;
 import io.perigee.protocol.access.Principal.Kind;
+import io.perigee.testkit.process.ChildProcess;
 import io.perigee.testkit.process.Deadline;
+import io.perigee.testkit.process.Shell;
 import io.perigee.testkit.process.Shutdown;
 import io.perigee.testkit.process.TemporaryDirectory;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.CloseHelper;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -84,6 +92,42 @@ final class LinkRig implements AutoCloseable
     GroupNetwork network()
     {
         return network;
+    }
+
+    /** Returns the bytes per second of one TCP connection from the first broker's host to that of the client. */
+    double measureTcp(final long durationNs)
+    {
+        final String host = network.host(GroupNetwork.CLIENTS);
+        final int timeoutMs = (int)GroupRig.TIMEOUT.toMillis();
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName(host));
+            ChildProcess sender = new ChildProcess("the TCP sender", Topology.with(network.prefix(1),
+                Shell.path("bash"), "-c", "exec cat /dev/zero > /dev/tcp/" + host + "/" + server.getLocalPort()),
+                directory.resolve("tcp.out")))
+        {
+            server.setSoTimeout(timeoutMs);
+            try (Socket socket = server.accept())
+            {
+                socket.setSoTimeout(timeoutMs);
+                final byte[] bytes = new byte[64 * 1024];
+                final long startNs = System.nanoTime();
+                long count = 0;
+                while (System.nanoTime() - startNs < durationNs)
+                {
+                    sender.checkAlive();
+                    Shutdown.check();
+                    count += Math.max(0, socket.getInputStream().read(bytes));
+                }
+                return 1e9 * count / (System.nanoTime() - startNs);
+            }
+        }
+        catch (final SocketTimeoutException ignored)
+        {
+            return 0; // TCP does not get through a path that drops its segments without an error.
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
     }
 
     void checkAlive()

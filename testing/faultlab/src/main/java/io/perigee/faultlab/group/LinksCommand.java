@@ -69,6 +69,9 @@ public final class LinksCommand extends ExperimentCommand
         description = "the links are clean until the load has run for so long (default: impaired from the start)")
     private long afterNs;
 
+    @Option(names = "--tcp", description = "also measure one TCP connection on the same links")
+    private boolean measuresTcp;
+
     @Mixin
     private LinkOptions links;
 
@@ -162,6 +165,12 @@ public final class LinksCommand extends ExperimentCommand
             rig.awaitEqualLogs(load.endPosition());
             run.counts().add("messages stored and read", load.consumed());
             run.counts().add("terms started", load.termsStarted());
+            if (measuresTcp)
+            {
+                rig.network().impair(impairment);
+                rig.network().takeCounts();
+                print("TCP carries", rig.measureTcp(durationNs), rig.network().takeCounts());
+            }
         }
 
         private void write()
@@ -220,17 +229,21 @@ public final class LinksCommand extends ExperimentCommand
         {
             final double bytesPerSecond = 1e9 * messageCount * bodyLength / (System.nanoTime() - startNs);
             final PacketCounts packets = rig.network().takeCounts();
-            final String share = 0 == impairment.bitsPerSecond() ? "" :
-                String.format(Locale.ROOT, ", %.2f of the link", 8 * bytesPerSecond / impairment.bitsPerSecond());
-            final PrintWriter out = command.commandLine().getOut();
-            out.printf(Locale.ROOT, "run %d: %s %.2f MB/s of bodies%s; %s%n",
-                run.number(), phase, bytesPerSecond / 1e6, share, describe(packets));
-            out.flush();
-
+            print(phase, bytesPerSecond, packets);
             run.counts().add("packets offered", packets.offered());
             run.counts().add("packets dropped", packets.overflowed() + packets.tooLong() + packets.lost());
             run.counts().add("packets reordered", packets.reordered());
             run.counts().add("packets duplicated", packets.duplicated());
+        }
+
+        private void print(final String phase, final double bytesPerSecond, final PacketCounts packets)
+        {
+            final String share = 0 == impairment.bitsPerSecond() ? "" :
+                String.format(Locale.ROOT, ", %.2f of the link", 8 * bytesPerSecond / impairment.bitsPerSecond());
+            final PrintWriter out = command.commandLine().getOut();
+            out.printf(Locale.ROOT, "run %d: %s %.2f MB/s%s; %s%n",
+                run.number(), phase, bytesPerSecond / 1e6, share, describe(packets));
+            out.flush();
         }
 
         private static String describe(final PacketCounts packets)

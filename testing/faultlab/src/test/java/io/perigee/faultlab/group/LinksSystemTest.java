@@ -30,9 +30,10 @@ class LinksSystemTest
     @Test
     void shouldKeepMessagesOfSeveralDatagramsThatAreReorderedAndDoubled()
     {
-        pass("--duration 200ms --body-bytes 5000 --link-reorder 2 --link-dup 2");
+        pass("--duration 200ms --body-bytes 5000 --link-reorder 2 --link-dup 2 --tcp");
 
-        assertTrue(out.toString().matches("(?s).* written .* of up to 1,4\\d\\d bytes.* read .*"), out::toString);
+        assertTrue(out.toString().matches("(?s).* written .* of up to 1,4\\d\\d bytes.* read .* TCP .*"),
+            out::toString);
         assertTrue(out.toString().matches("(?s).* [1-9][\\d,]* packets duplicated.* [1-9][\\d,]* packets reordered.*"),
             out::toString);
     }
