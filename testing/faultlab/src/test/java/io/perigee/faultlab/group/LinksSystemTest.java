@@ -43,7 +43,11 @@ class LinksSystemTest
     @ValueSource(strings = {
         "--link-rate 50m --round-trip 20ms",
         "--link-rate 50m --slaves 1 --link-reorder 2 --link-dup 2 --body-bytes 8k",
-        "--link-rate 50m --nodes 3 --secure --publishers 3 --after 500ms"})
+        "--link-rate 50m --nodes 3 --secure --publishers 3 --after 500ms",
+        "--link-rate 50m --mtu 1420 --body-bytes 2k",
+        "--link-rate 50m --mtu 1300 --after 500ms --slaves 1 --body-bytes 64k",
+        "--link-rate 50m --path-mtu 1300 --after 500ms --body-bytes 1MiB",
+        "--link-rate 20m --publishers 8 --body-bytes 1MiB"})
     void shouldKeepAllMessagesOnImpairedLinks(final String options)
     {
         pass("--duration 2s " + options);
