@@ -149,7 +149,7 @@ public final class NetworkChecks
         if (0 == check.echoedLength())
         {
             return Finding.warning("mtu", name + " returns no test datagrams, so the path's MTU is not known",
-                "upgrade that broker to version 0.6 or later");
+                "upgrade that broker if it is older than version 0.6; one with an external media driver returns none");
         }
 
         final String text = "the path to " + name + " and back carries datagrams of " + check.echoedLength() + " bytes";

@@ -52,8 +52,8 @@ public final class PublishRun
     private final int maxMessageLengthBytes;
     private final boolean isQuiet;
     private final boolean isJson;
-    /** All messages of a run are delayed, or none. */
     private int longestLength;
+    /** All messages of a run are delayed, or none. */
     private boolean areDelayed;
     private boolean isDenied;
     private long offered;

@@ -178,7 +178,7 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         final int transportIndex)
     {
         super.onRttMeasurement(header, buffer, length, srcAddress, transportIndex);
-        if (null != paths)
+        if (null != paths && gaps.hasStream(header.sessionId(), header.streamId()))
         {
             paths.onProbe(header, length, srcAddress, clock.nanoTime());
         }

@@ -38,6 +38,8 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     private SocketSelector.Gate gate;
     /** Null until the first status message. */
     private DriverConductorProxy conductor;
+    /** Keeps the sleep of the driver's thread short while data waits for its path. */
+    private Runnable onHeld = () -> {};
     private QuietStreams quiet = new QuietStreams(() -> 0);
 
     CheckedSendEndpoint(
@@ -174,7 +176,12 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
         final int type = data.headerType();
         if (HeaderFlyweight.HDR_TYPE_PAD == type || HeaderFlyweight.HDR_TYPE_DATA == type && data.frameLength() > 0)
         {
-            return paths.stream(data.sessionId(), data.streamId()).send(datagram, address);
+            final int sentLength = paths.stream(data.sessionId(), data.streamId()).send(datagram, address);
+            if (0 == sentLength)
+            {
+                onHeld.run();
+            }
+            return sentLength;
         }
 
         final boolean isSpare = HeaderFlyweight.HDR_TYPE_SETUP == type ? !onSetup(datagram) : isSpareHeartbeat();
@@ -211,8 +218,9 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
             !quiet.isDue(data.sessionId(), data.streamId(), data.termId(), data.termOffset(), 0);
     }
 
-    CheckedSendEndpoint share(final SocketSelector.Gate newGate, final QuietStreams newQuiet)
+    CheckedSendEndpoint share(final SocketSelector.Gate newGate, final Runnable wakeSoon, final QuietStreams newQuiet)
     {
+        onHeld = wakeSoon;
         quiet = newQuiet;
         gate = newGate;
         return this;

@@ -87,7 +87,7 @@ final class ConductorRest
         waiter.wakeWithin(isServing ? 0 : BURST_NS);
     }
 
-    /** Another thread has sent, so a probe is due soon. Any thread. */
+    /** Another thread has sent, or data waits for its path, so the sender has work soon. Any thread. */
     void onSend()
     {
         if (!hasSend.get())

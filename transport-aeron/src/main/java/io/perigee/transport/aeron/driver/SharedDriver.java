@@ -183,7 +183,7 @@ final class SharedDriver implements AutoCloseable
         {
             final SendChannelEndpoint endpoint = sendEndpoints.newInstance(channel, status, context);
             return endpoint instanceof CheckedSendEndpoint checked ?
-                checked.share(newGate(), new QuietStreams(windows::count)) : endpoint;
+                checked.share(newGate(), rest::onSend, new QuietStreams(windows::count)) : endpoint;
         });
     }
 

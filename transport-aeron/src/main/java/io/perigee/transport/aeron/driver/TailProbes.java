@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  * round trip of the NAK. Receivers of every version understand both.
  * <p>
  * Aeron's sender calls the flow control of a stream in each cycle in which that has nothing to send, so each probe is
- * part of one. That call also lets the {@link SendStream} resend what waits for its path, and reports its end.
+ * part of one. That call also lets the {@link SendStream} resend lost data, and shows that a stream was abandoned.
  */
 final class TailProbes implements FlowControlSupplier
 {
@@ -169,16 +169,18 @@ final class TailProbes implements FlowControlSupplier
             }
 
             final int termOffset = (int)lastPosition & (1 << termBits) - 1;
-            final ByteBuffer last = null == stream ? null : stream.datagramEndingAt(termOffset);
-            if (null == last || 0 == send(last))
+            if (null != stream && stream.tryRepeat(termOffset))
             {
-                send(heartbeatAt(termOffset));
+                return;
             }
-        }
-
-        private int send(final ByteBuffer probe)
-        {
-            return isResponse ? endpoint.send(probe, receiver) : endpoint.send(probe);
+            if (isResponse)
+            {
+                endpoint.send(heartbeatAt(termOffset), receiver);
+            }
+            else
+            {
+                endpoint.send(heartbeatAt(termOffset));
+            }
         }
 
         private ByteBuffer heartbeatAt(final int termOffset)

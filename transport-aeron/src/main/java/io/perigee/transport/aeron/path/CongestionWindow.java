@@ -163,9 +163,9 @@ final class CongestionWindow
 
         roundTrips.add(rttNs, nowNs);
         roundRttNs = Math.min(roundRttNs, rttNs);
-        if (isInUse() && bytes > reducedBytes && rttNs <= roundTrips.targetNs())
+        if (isInUse() && bytes > reducedBytes)
         {
-            resize(length + stepLength() * Math.min(length, bytes - passedBytes) / length);
+            resize(length + stepLength(rttNs) * Math.min(length, bytes - passedBytes) / length);
         }
         passedBytes = bytes;
         if (isDraining)
@@ -318,9 +318,14 @@ final class CongestionWindow
         return Math.min(length, flightPeakBytes());
     }
 
-    /** The growth in a round. */
-    private long stepLength()
+    /** The growth in a round. Beside flows that fill the queue the floor is uncertain, so it never stops there. */
+    private long stepLength(final long rttNs)
     {
+        if (rttNs > roundTrips.targetNs())
+        {
+            return roundTrips.hasLongForeignQueue() ? DATAGRAM_LENGTH : 0;
+        }
+
         final long distance = length < ceilingLength ? (ceilingLength - length) / 2 : length - ceilingLength;
         return Math.max(DATAGRAM_LENGTH, Math.min(length, distance));
     }

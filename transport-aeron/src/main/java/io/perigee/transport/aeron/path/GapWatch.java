@@ -43,6 +43,12 @@ public final class GapWatch
         onGap = wakeConductor;
     }
 
+    /** Whether data of a stream has arrived. */
+    public boolean hasStream(final int sessionId, final int streamId)
+    {
+        return expected.containsKey(Hashing.compoundKey(streamId, sessionId));
+    }
+
     public void onDatagram(final DataHeaderFlyweight header, final int length, final InetSocketAddress source)
     {
         if (expected.size() >= MAX_STREAMS)

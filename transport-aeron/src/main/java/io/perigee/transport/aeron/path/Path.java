@@ -16,11 +16,12 @@ final class Path
     private final InetSocketAddress receiver;
     private final SendPaths socket;
     private final CongestionWindow window;
-    private final PathMtu mtu = new PathMtu();
+    private final PathMtu mtu;
+    private final Turns turns = new Turns();
     private final PathFigures figures;
     private final UnsafeBuffer frames = new UnsafeBuffer();
     private int streamCount;
-    private int dividedCount;
+    private long probeCount;
     private boolean isReported;
 
     Path(final InetSocketAddress receiver, final SendPaths socket, final long nowNs)
@@ -28,6 +29,7 @@ final class Path
         this.receiver = receiver;
         this.socket = socket;
         figures = new PathFigures(receiver.getAddress());
+        mtu = new PathMtu(!receiver.getAddress().isLoopbackAddress());
         window = new CongestionWindow(nowNs);
     }
 
@@ -53,9 +55,31 @@ final class Path
     }
 
     /** Returns whether it was the last one. */
-    boolean removeStream()
+    boolean removeStream(final SendStream stream)
     {
+        turns.onServed(stream);
         return 0 == --streamCount;
+    }
+
+    /** As {@link #trySend}, for data that the stream will offer again until it has left. */
+    boolean trySendInTurn(final SendStream stream, final ByteBuffer datagram, final Urgency urgency, final long nowNs)
+    {
+        if (Urgency.SHORT != urgency && !turns.isTurnOf(stream))
+        {
+            onRefused(stream, nowNs);
+            return false;
+        }
+
+        final boolean isSent = trySend(stream, datagram, urgency, nowNs);
+        if (isSent)
+        {
+            turns.onServed(stream);
+        }
+        else
+        {
+            turns.onRefused(stream);
+        }
+        return isSent;
     }
 
     /** Returns false if the datagram must wait, for the window or for the socket. */
@@ -63,15 +87,13 @@ final class Path
     {
         if (!window.admits(urgency, nowNs))
         {
-            if (window.isFull())
-            {
-                awaitPassing(stream, nowNs);
-            }
+            onRefused(stream, nowNs);
             return false;
         }
 
         final int length = datagram.remaining();
-        if (length <= mtu.length() ? length != socket.send(datagram, receiver) : !trySendDivided(datagram))
+        final boolean isSent = length <= mtu.length() ? trySendWhole(datagram) : trySendDivided(datagram);
+        if (!isSent)
         {
             return false;
         }
@@ -88,10 +110,13 @@ final class Path
         return true;
     }
 
-    /** A stream cannot go on before sent bytes have passed. */
+    /**
+     * A stream cannot go on before sent bytes have passed. If its last probe got no answer, its receiver may be gone,
+     * so the other streams get one cycle in which to repeat the probe.
+     */
     void awaitPassing(final SendStream stream, final long nowNs)
     {
-        if (window.isProbeMissing(nowNs))
+        if (window.isProbeMissing(nowNs) && !stream.tryYieldProbe(probeCount))
         {
             probe(stream, nowNs);
         }
@@ -122,8 +147,18 @@ final class Path
         }
     }
 
+    private void onRefused(final SendStream stream, final long nowNs)
+    {
+        if (window.isFull())
+        {
+            awaitPassing(stream, nowNs);
+        }
+    }
+
     private void probe(final SendStream stream, final long nowNs)
     {
+        probeCount++;
+        stream.onProbe();
         window.onProbe(nowNs);
         socket.send(socket.probes().ofWindow(stream, window.sentBytes(), nowNs, figures), receiver);
     }
@@ -134,6 +169,12 @@ final class Path
         {
             socket.send(socket.probes().ofSearch(stream, length, figures), receiver);
         }
+    }
+
+    private boolean trySendWhole(final ByteBuffer datagram)
+    {
+        final int length = datagram.remaining();
+        return length == socket.send(datagram, receiver);
     }
 
     /** Divides a datagram between its frames. After the first part, a part that the socket refuses is a loss. */
@@ -150,8 +191,8 @@ final class Path
                 to = frameEnd(to, end);
             }
 
-            final boolean isSent = to - from > mtu.length() && mtu.isNarrow() ?
-                trySendPieces(from, to - from) : to - from == socket.send(datagram.limit(to).position(from), receiver);
+            final boolean isSent = mtu.needsPieces(to - from) ?
+                trySendPieces(from, to - from) : trySendWhole(datagram.limit(to).position(from));
             if (!isSent && start == from)
             {
                 return false;
@@ -176,12 +217,10 @@ final class Path
         }
 
         final int pieceLength = Pieces.pieceLength(length, mtu.length());
-        dividedCount++;
         for (int done = 0; done < length; done += pieceLength)
         {
-            final ByteBuffer piece = socket.pieces()
-                .piece(dividedCount, frames, offset, length, done, Math.min(pieceLength, length - done));
-            if (piece.remaining() != socket.send(piece, receiver))
+            final int restLength = Math.min(pieceLength, length - done);
+            if (!trySendWhole(socket.pieces().piece(frames, offset, length, done, restLength)))
             {
                 return false;
             }

@@ -25,13 +25,23 @@ public final class PathMtu
     private static final long LOSS_INTERVAL_NS = SECONDS.toNanos(1);
     private static final long MAX_INTERVAL_NS = SECONDS.toNanos(60);
 
+    private final boolean mayFragment;
     private int length = ETHERNET_LENGTH;
     private int wantedLength;
-    private int answeredLength;
+    /** Of the longest frame that did not fit a narrow path. */
+    private int neededLength;
+    /** What the last search of a narrow path had found before it was repeated. */
+    private int formerLength;
     private boolean isNarrow;
     private int searchCount;
     private long searchNs;
     private long intervalNs;
+
+    /** @param mayFragment whether the kernel may send a long datagram in IP fragments, which it does not report. */
+    PathMtu(final boolean mayFragment)
+    {
+        this.mayFragment = mayFragment;
+    }
 
     /** The next usual length below another; 0 if there is none. */
     public static int usualLengthBelow(final int otherLength)
@@ -52,13 +62,10 @@ public final class PathMtu
         wantedLength = Math.max(wantedLength, mtuLength);
     }
 
-    /**
-     * Longer datagrams than Ethernet's are for paths without loss. The kernel may be sending them in IP fragments,
-     * which it does not report, and then each lost fragment loses the others.
-     */
+    /** Longer datagrams than Ethernet's are for paths without loss, because a lost fragment loses all the others. */
     void onLoss(final long nowNs)
     {
-        if (length > ETHERNET_LENGTH)
+        if (mayFragment && length > ETHERNET_LENGTH)
         {
             length = ETHERNET_LENGTH;
             searchNs = nowNs;
@@ -72,7 +79,7 @@ public final class PathMtu
         if (!isNarrow || length > MIN_LENGTH)
         {
             searchCount = isNarrow ? searchCount : 0;
-            answeredLength = isNarrow ? length : MIN_LENGTH;
+            formerLength = isNarrow ? length : MIN_LENGTH;
             isNarrow = true;
             length = MIN_LENGTH;
             intervalNs = 0;
@@ -99,8 +106,16 @@ public final class PathMtu
         if (probeLength > length && probeLength <= wantedLength)
         {
             length = probeLength;
-            isNarrow &= length < wantedLength;
+            isNarrow &= length < (0 == neededLength ? wantedLength : neededLength);
         }
+    }
+
+    /** Whether a part of a datagram, which is one frame if it is too long, must be sent in pieces. */
+    boolean needsPieces(final int partLength)
+    {
+        final boolean isTooLong = isNarrow && partLength > length;
+        neededLength = isTooLong ? Math.max(neededLength, partLength) : neededLength;
+        return isTooLong;
     }
 
     int length()
@@ -108,10 +123,10 @@ public final class PathMtu
         return length;
     }
 
-    /** As {@link #length()}, but not reduced while a search is repeated for a receiver that drops pieces. */
+    /** The length for a report. A receiver that drops pieces makes {@link #length()} fall again and again. */
     int carriedLength()
     {
-        return Math.max(length, answeredLength);
+        return Math.max(length, formerLength);
     }
 
     int wantedLength()

@@ -13,7 +13,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * version 0.6 drop them.
  * <pre>
  *  0  Aeron's header, with its type for extensions and the flags 1
- *  8  int32   number of the frame on its path
+ *  8  int32   number of the frame at its socket
  * 12  uint16  offset of the piece in the frame
  * 14  uint16  length of the frame
  * 16  the bytes of the piece
@@ -29,6 +29,7 @@ final class Pieces
 
     private final ByteBuffer datagram = ByteBuffer.allocateDirect(PathMtu.ETHERNET_LENGTH);
     private final HeaderFlyweight header = new HeaderFlyweight(new UnsafeBuffer(datagram));
+    private int number;
 
     /** The bytes of a frame in each of its pieces, which are about equally long. */
     static int pieceLength(final int frameLength, final int datagramLength)
@@ -40,13 +41,9 @@ final class Pieces
 
     /** A datagram with so many bytes of a frame from a place on; valid until the next call. */
     ByteBuffer piece(
-        final int number,
-        final DirectBuffer frame,
-        final int frameOffset,
-        final int frameLength,
-        final int place,
-        final int length)
+        final DirectBuffer frame, final int frameOffset, final int frameLength, final int place, final int length)
     {
+        number += 0 == place ? 1 : 0;
         header.version(HeaderFlyweight.CURRENT_VERSION).flags(FLAGS).headerType(HeaderFlyweight.HDR_TYPE_EXT)
             .frameLength(HEADER_LENGTH + length);
         header.putInt(NUMBER_OFFSET, number, LITTLE_ENDIAN);

@@ -76,6 +76,11 @@ final class RoundTrips
         return lastNs - baseNs > SHORT_QUEUE_NS;
     }
 
+    boolean hasLongForeignQueue()
+    {
+        return floorNs - baseNs > MAX_SHARE_NS;
+    }
+
     /** Whether the floor includes a queue, which may have gone since. */
     boolean hasRaisedFloor()
     {

@@ -80,7 +80,7 @@ public final class SendPaths
     void leave(final SendStream stream, final Path path)
     {
         table.remove(stream);
-        if (path.removeStream())
+        if (path.removeStream(stream))
         {
             paths.remove(path.receiver());
         }

@@ -24,6 +24,9 @@ public final class SendStream
         void resend(int termId, int termOffset, int length);
     }
 
+    /** Belongs to {@link Turns}. */
+    boolean isOwedTurn;
+
     private final int sessionId;
     private final int streamId;
     private final Terms terms;
@@ -38,6 +41,8 @@ public final class SendStream
     private Path path;
     private boolean isAbandoned;
     private boolean isHeld;
+    private boolean isUnanswered;
+    private long yieldedCount;
     /** Of the datagram that ended a resend; -1 for none. */
     private int refusedOffset;
     private ByteBuffer lastTerm;
@@ -77,8 +82,7 @@ public final class SendStream
 
         final int offset = datagram.position();
         final int length = datagram.remaining();
-        final Urgency urgency = length <= SHORT_LENGTH ? Urgency.SHORT : Urgency.NEW;
-        isHeld = gaps.hasUnsent() || !path.trySend(this, datagram, urgency, clock.nanoTime());
+        isHeld = gaps.hasUnsent() || !path.trySendInTurn(this, datagram, urgencyOf(length), clock.nanoTime());
         if (isHeld)
         {
             return 0;
@@ -123,6 +127,7 @@ public final class SendStream
     /** A probe of this stream was answered. */
     public void onAnswer(final long echo)
     {
+        isUnanswered = false;
         if (null != path)
         {
             path.onAnswer(echo, clock.nanoTime());
@@ -147,15 +152,16 @@ public final class SendStream
     }
 
     /**
-     * The last new datagram, ready to be sent again. Such a repeat goes beyond the receiver's window, so it is at most
-     * one packet of Ethernet.
+     * Send the last new datagram again. Such a repeat goes beyond the receiver's window, so it is at most one packet of
+     * Ethernet.
      *
-     * @return null if it is longer, or does not end at this offset of its term.
+     * @return false if it is longer, does not end at this offset of its term, or finds no room.
      */
-    public ByteBuffer datagramEndingAt(final int endOffset)
+    public boolean tryRepeat(final int endOffset)
     {
-        return null != lastTerm && endOffset == lastEndOffset && endOffset - lastOffset <= PathMtu.ETHERNET_LENGTH ?
-            lastTerm.limit(endOffset).position(lastOffset) : null;
+        final int length = endOffset - lastOffset;
+        return null != path && endOffset == lastEndOffset && length <= PathMtu.ETHERNET_LENGTH && null != lastTerm &&
+            path.trySend(this, lastTerm.limit(endOffset).position(lastOffset), urgencyOf(length), clock.nanoTime());
     }
 
     /** The stream was closed before it had a receiver. */
@@ -179,6 +185,19 @@ public final class SendStream
         return streamId;
     }
 
+    void onProbe()
+    {
+        isUnanswered = true;
+    }
+
+    /** True once for each probe of the path, if the stream's own last probe has no answer. */
+    boolean tryYieldProbe(final long probeCount)
+    {
+        final boolean isYielding = isUnanswered && probeCount != yieldedCount;
+        yieldedCount = probeCount;
+        return isYielding;
+    }
+
     void leavePath()
     {
         if (null != path)
@@ -187,6 +206,11 @@ public final class SendStream
             path = null;
             gaps.clear();
         }
+    }
+
+    private static Urgency urgencyOf(final int length)
+    {
+        return length <= SHORT_LENGTH ? Urgency.SHORT : Urgency.NEW;
     }
 
     private boolean tryResend(final Gaps.Gap gap)

@@ -73,8 +73,9 @@ class CongestionTest
         final VirtualTcp other = new VirtualTcp(link, packets);
         link.run(3000);
 
-        assertAtLeast(0.25, shareOf(link, () -> other.receivedBytes, 4000), "share of the other program");
-        assertAtLeast(0.15, shareOf(link, sender::receivedBytes, 4000), "own share");
+        final long otherBytes = other.receivedBytes;
+        assertAtLeast(0.15, shareOf(link, sender::receivedBytes, 10_000), "own share");
+        assertAtLeast(0.25, (other.receivedBytes - otherBytes) / 10.0 / link.bytesPerSecond, "the other's share");
 
         other.maxPackets = 0;
         link.run(5000);
@@ -108,13 +109,13 @@ class CongestionTest
     @Test
     void shouldGiveEachStreamOfAPathItsPart()
     {
-        final VirtualLink link = new VirtualLink(20, 0, 256, SEED);
+        final VirtualLink link = new VirtualLink(20, 80, 256, SEED);
         final VirtualSender sender = new VirtualSender(link, 8, FRAME_LENGTH);
         link.run(2000);
 
         for (int i = 0; i < 8; i++)
         {
-            assertAtLeast(0.06, (double)sender.receivedBytes(i) / sender.receivedBytes(), "share of stream " + i);
+            assertAtLeast(0.09, (double)sender.receivedBytes(i) / sender.receivedBytes(), "share of stream " + i);
         }
     }
 
@@ -163,6 +164,17 @@ class CongestionTest
 
         assertAtLeast(0.85, shareOf(link, sender::receivedBytes, 1000), "share of the link");
         assertEquals(List.of(), sender.reports);
+    }
+
+    @Test
+    void shouldNotLetAStreamWhoseReceiverIsGoneStopTheOthers()
+    {
+        final VirtualLink link = new VirtualLink(20, 20, 256, SEED);
+        final VirtualSender sender = new VirtualSender(link, 3, FRAME_LENGTH);
+        link.run(1000);
+        sender.deadCount = 2;
+
+        assertAtLeast(0.1, shareOf(link, () -> sender.receivedBytes(2), 1000), "share of the live stream");
     }
 
     @Test

@@ -89,6 +89,17 @@ class PathMtuTest
     }
 
     @Test
+    void shouldNotReportAPathThatOnlyLacksJumboFramesAndLosesMuch()
+    {
+        link.roundTripNs = VirtualLink.MS;
+        link.lossShare = 0.1;
+        final VirtualSender sender = new VirtualSender(link, 1, JUMBO_LENGTH);
+        link.run(10_000);
+
+        assertEquals(List.of(), sender.reports);
+    }
+
+    @Test
     void shouldReturnToEthernetsLengthWhenJumboFramesStopPassing()
     {
         link.datagramLength = 8972;

@@ -106,7 +106,8 @@ class PieceAssemblerTest
         for (int place = 0; place < frame.length; place += length)
         {
             final ByteBuffer piece = writer.piece(
-                number, new UnsafeBuffer(frame), 0, frame.length, place, Math.min(length, frame.length - place));
+                new UnsafeBuffer(frame), 0, frame.length, place, Math.min(length, frame.length - place));
+            piece.putInt(Pieces.NUMBER_OFFSET, number);
             pieces.add(new byte[piece.remaining()]);
             piece.get(pieces.get(pieces.size() - 1));
         }

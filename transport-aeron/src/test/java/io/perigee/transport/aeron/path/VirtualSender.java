@@ -4,8 +4,8 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
+import io.perigee.transport.HostNames;
 
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 final class VirtualSender
 {
     static final int FRAME_LENGTH = 1408;
-    static final InetSocketAddress PEER = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    static final InetSocketAddress PEER = new InetSocketAddress(HostNames.literal("192.0.2.1"), 1);
     private static final int TERM_LENGTH = 1 << 30;
 
     final List<Throwable> reports = new ArrayList<>();
@@ -31,6 +31,8 @@ final class VirtualSender
     int windowLength = 8 * 1024 * 1024;
     /** Of each stream. */
     int frameLimit = Integer.MAX_VALUE;
+    /** The receiver of so many streams, from the first on, is gone. */
+    int deadCount;
     boolean joinsPieces = true;
     long probeCount;
     long doubledCount;
@@ -49,7 +51,6 @@ final class VirtualSender
         streams.get(nak.sessionId()).sendNak(nak.termOffset(), nak.length());
         return datagram.remaining();
     });
-    private int turn;
 
     VirtualSender(final VirtualLink link, final int streamCount, final int mtuLength)
     {
@@ -86,14 +87,15 @@ final class VirtualSender
         return hasLeft;
     }
 
+    /** Among many other publications, Aeron nearly always visits neighbours in the same order. */
     private void step()
     {
-        for (boolean hasSent = true; hasSent; turn++)
+        for (boolean hasSent = true; hasSent;)
         {
             hasSent = false;
-            for (int i = 0; i < streams.size(); i++)
+            for (final Stream stream : streams)
             {
-                hasSent |= streams.get((i + turn) % streams.size()).step();
+                hasSent |= stream.step();
             }
         }
     }
@@ -115,21 +117,27 @@ final class VirtualSender
         }
 
         final DataHeaderFlyweight header = new DataHeaderFlyweight(received);
-        if (HeaderFlyweight.HDR_TYPE_RTTM == header.headerType())
+        final RttMeasurementFlyweight probe = new RttMeasurementFlyweight(received);
+        final boolean isProbe = HeaderFlyweight.HDR_TYPE_RTTM == header.headerType();
+        final int number = isProbe ? probe.sessionId() : header.sessionId();
+        if (number < deadCount)
         {
-            final RttMeasurementFlyweight probe = new RttMeasurementFlyweight(received);
+            return;
+        }
+        if (isProbe)
+        {
             final long echo = probe.echoTimestampNs();
             probeCount++;
             table.onProbe(probe, received.position(), PEER, link.nowNs);
             link.sendBack(() ->
             {
-                streams.get(0).sender.onAnswer(echo);
+                streams.get(number).sender.onAnswer(echo);
                 step();
             });
         }
-        else if (header.sessionId() >= 0)
+        else
         {
-            streams.get(header.sessionId()).receive(received.position());
+            streams.get(number).receive(received.position());
         }
     }
 
@@ -183,7 +191,7 @@ final class VirtualSender
                 reportedNs = link.nowNs;
                 reportedCount = count;
                 link.sendBack(() -> confirmedCount = count);
-                if (count < highestCount)
+                if (count < highestCount && number >= deadCount)
                 {
                     final int end = arrived.nextSetBit(count) < 0 ? highestCount : arrived.nextSetBit(count);
                     sendNak(count * FRAME_LENGTH, (end - count) * FRAME_LENGTH);
