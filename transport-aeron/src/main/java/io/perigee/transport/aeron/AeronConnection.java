@@ -239,12 +239,18 @@ final class AeronConnection implements AutoCloseable
 
         try
         {
-            return isOverdue || !aeron.hasActiveCommands() ? aeron.getExclusivePublication(registrationId) : null;
+            return mayAsk(isOverdue) ? aeron.getExclusivePublication(registrationId) : null;
         }
         finally
         {
             clientLock.unlock();
         }
+    }
+
+    /** Asking while a command is active does the conductor's work. An interrupt would close the file that it maps. */
+    private boolean mayAsk(final boolean isOverdue)
+    {
+        return !aeron.hasActiveCommands() || isOverdue && !Thread.currentThread().isInterrupted();
     }
 
     long tryAddSubscription(final String channel, final int streamId)
@@ -273,7 +279,7 @@ final class AeronConnection implements AutoCloseable
 
         try
         {
-            return isOverdue || !aeron.hasActiveCommands() ? aeron.getSubscription(registrationId) : null;
+            return mayAsk(isOverdue) ? aeron.getSubscription(registrationId) : null;
         }
         finally
         {
