@@ -23,6 +23,7 @@ final class MasterLookup implements SourceLookup
     /** In the place of an id: each of the other slaves in turn. */
     static final int OTHER_SLAVES = Integer.MIN_VALUE;
 
+    private static final int MAX_DOUBLINGS = 3;
     private static final Pattern ADDRESS = Pattern.compile("([!-~]{1,255}) ([0-9]{1,5}) ([0-9]{1,5})");
 
     private final MasterAccess access;
@@ -36,6 +37,8 @@ final class MasterLookup implements SourceLookup
     private BrokerAddress address;
     private int nextServer;
     private int lookupCount;
+    /** A NameServer may be far away, so each silence doubles the timeout until a broker answers. */
+    private int doublings;
 
     MasterLookup(final BrokerContext ctx)
     {
@@ -62,7 +65,8 @@ final class MasterLookup implements SourceLookup
         {
             final InetSocketAddress nameServer = access.nameServers().get(nextServer);
             nextServer = (nextServer + 1) % access.nameServers().size();
-            query = new NameServerQuery<>(access.datagrams(), List.of(nameServer), () -> nowNs, timeoutNs, timeoutNs,
+            query = new NameServerQuery<>(access.datagrams(), List.of(nameServer), () -> nowNs,
+                timeoutNs << doublings, timeoutNs,
                 0 == brokerId ? RouteScope.NAMED_MASTER : RouteScope.REPLICAS,
                 (broker, name, found) -> Map.entry(0 == brokerId || matches(broker.brokerId()) ? name : "", found));
             query.begin(0 == brokerId ? brokerName : "", nowNs);
@@ -78,6 +82,10 @@ final class MasterLookup implements SourceLookup
         // Each NameServer is queried for each turn, as some may not answer.
         final int turn = OTHER_SLAVES == brokerId ? lookupCount++ / access.nameServers().size() : 0;
         address = named.isEmpty() ? address : named.get(turn % named.size());
+        if (ErrorCode.NAMESERVER_UNREACHABLE == query.result())
+        {
+            doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
+        }
         close();
         return true;
     }
@@ -85,6 +93,7 @@ final class MasterLookup implements SourceLookup
     @Override
     public ErrorCode check(final boolean hasName, final SessionHandshake handshake)
     {
+        doublings = 0;
         return hasName && matches(handshake.brokerId()) ? ErrorCode.OK : ErrorCode.BROKER_UNREACHABLE;
     }
 

@@ -18,6 +18,7 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.ReplicaRole;
+import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.TraceKind;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,22 @@ class ReplicationTest extends ReplicationFixture
         set.await(() -> 10 == reader.readCount(), "the messages stay hidden");
         send(1);
         assertEquals(1, set.history.acknowledgedCount());
+    }
+
+    @Test
+    void shouldFindTheMasterAtANameServerThatIsFarAway()
+    {
+        set.settings = (ctx) -> ctx.set(BrokerContext.SESSION_TIMEOUT, 5 * SECOND_NS)
+            .set(BrokerContext.SLOW_CLIENT_TIMEOUT, 10 * SECOND_NS)
+            .set(BrokerContext.SLAVE_TIMEOUT, 2 * SECOND_NS)
+            .set(BrokerContext.KEEP_ALIVE_INTERVAL, SECOND_NS * 3 / 10);
+        master.close();
+        send(1);
+        set.network.settings(new NetworkSettings(SECOND_NS / 5, 1, NetworkSettings.ETHERNET_FRAME_LENGTH, 64 * 1024,
+            0, 0, 5 * SECOND_NS, SECOND_NS, 0, Long.MAX_VALUE, 0, 0, 0, 0));
+        final SimulatedReplica slave = set.add(ReplicaRole.SLAVE, (ctx) -> {});
+
+        set.await(slave::isFollowing, "the slave does not follow");
     }
 
     @Test
