@@ -15,6 +15,8 @@ final class InFlightLimit
 {
     /** One send, in a number whose lower bits are the bytes. */
     private static final long SEND = 1L << 40;
+    /** Shorter sends are not worth a write to a shared field. */
+    private static final int LONG_SEND_BYTES = 64 * 1024;
 
     private final AtomicLong inFlight = new AtomicLong();
     private final ReentrantLock lock = new ReentrantLock();
@@ -23,6 +25,8 @@ final class InFlightLimit
     private final long maxBytes;
     /** Set by a thread before it checks and waits; cleared with the signal. */
     private volatile boolean isAwaited;
+    /** The longest of the long sends in flight, or less. A race between threads only affects the pace. */
+    private volatile int longestBytes;
 
     InFlightLimit(final int maxSends, final long maxBytes)
     {
@@ -36,10 +40,22 @@ final class InFlightLimit
         return tryAcquire(lengthBytes, maxBytes);
     }
 
-    /** Take room if there is some below a further limit of bytes. */
-    boolean tryAcquire(final int lengthBytes, final long byteLimit)
+    /**
+     * Take room if there is some below a further limit of bytes. The longest send does not count for that limit, so a
+     * long send and a stream of short ones do not lock each other out.
+     */
+    boolean tryAcquire(final int lengthBytes, final long pacedBytes)
     {
-        return tryAcquire(lengthBytes, maxSends, Math.min(maxBytes, byteLimit));
+        final int longest = lengthBytes < LONG_SEND_BYTES ? longestBytes : Math.max(longestBytes, lengthBytes);
+        if (!tryAcquire(lengthBytes, maxSends, Math.min(maxBytes - longest, pacedBytes) + longest))
+        {
+            return false;
+        }
+        if (longest == lengthBytes && 0 != longest)
+        {
+            longestBytes = longest;
+        }
+        return true;
     }
 
     /** Take room in a reserve, which is as large as the limits. */
@@ -95,6 +111,10 @@ final class InFlightLimit
 
     void release(final int lengthBytes)
     {
+        if (lengthBytes >= LONG_SEND_BYTES && lengthBytes == longestBytes)
+        {
+            longestBytes = 0;
+        }
         inFlight.addAndGet(-SEND - lengthBytes);
         if (isAwaited)
         {

@@ -31,6 +31,22 @@ class InFlightLimitTest
     }
 
     @Test
+    void shouldLeaveTheLongestSendOutOfThePace()
+    {
+        final int mib = 1024 * 1024;
+        final InFlightLimit limit = new InFlightLimit(10, 100 * mib);
+        assertTrue(limit.tryAcquire(1000, 2 * mib));
+        assertTrue(limit.tryAcquire(4 * mib, 2 * mib));
+        assertTrue(limit.tryAcquire(1000, 2 * mib));
+        assertFalse(limit.tryAcquire(3 * mib, 2 * mib));
+
+        limit.release(4 * mib);
+        assertTrue(limit.tryAcquire(mib, 2 * mib));
+        assertTrue(limit.tryAcquire(mib, 2 * mib));
+        assertFalse(limit.tryAcquire(mib, 2 * mib));
+    }
+
+    @Test
     void shouldWakeEachWaitingThread() throws Exception
     {
         final InFlightLimit limit = new InFlightLimit(1, 100);

@@ -416,7 +416,7 @@ class MessageSenderTest
         settings.setCompressMsgBodyOverHowmuch(Integer.MAX_VALUE);
         settings.setBackPressureForAsyncSendSize(MessageSender.DEFAULT_MAX_BYTES + (isPaced ? 0 : 1));
         start(false);
-        final Message message = new Message("TopicTest", new byte[(int)SendPace.MIN_BYTES * 3 / 4]);
+        final Message message = new Message("TopicTest", new byte[(int)SendPace.MIN_BYTES * 5 / 4]);
         final Outcomes outcomes = new Outcomes();
 
         sender.sendAsync(message, Destination.ANY, 60_000, outcomes);
