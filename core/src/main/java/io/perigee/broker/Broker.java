@@ -479,8 +479,8 @@ public final class Broker implements AutoCloseable
             ctx, logId(), commitLog.identity().ancestorIds(), new WindowGrant(ctx, tables.producers));
         final Duty ack = new AckStage(ctx, stages[1], ring, role.ackPolicy(), sessions, replyPool, slowClients);
         final ThreadAllocations allocations = new ThreadAllocations(ctx.counters());
-        final Housekeeping housekeeping = new Housekeeping(
-            ctx, commitLog, consumeQueues, ring, allocations, slowClients, stalledClients, damaged);
+        final Housekeeping housekeeping = new Housekeeping(ctx, commitLog, consumeQueues, ring, allocations,
+            slowClients, new PartNotices(ctx, stalledClients, largePayloads), damaged);
         final Duty preparer = new Preparer(
             ctx, commitLog.preparer(), space, commitLog.retention()::refusesMessages, housekeeping::isFull);
         keyIndex = new KeyIndex(commitLog);

@@ -30,7 +30,7 @@ import static io.perigee.broker.config.BrokerContext.FULL_DISK_PAUSE_NS;
 public final class Housekeeping implements Duty
 {
     private static final long GAUGE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long NOTICE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long REMOVAL_NOTICE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final LogRetention retention;
     private final LogScrub scrub;
@@ -41,15 +41,13 @@ public final class Housekeeping implements Duty
     private final AtomicCounter repairedBlocks;
     private final ThreadAllocations allocations;
     private final DeferredReporter<String> slowClients;
-    private final DeferredReporter<String> stalledClients;
+    private final PartNotices partNotices;
     private final DamagedRecordReporter damaged;
-    private final Consumer<String> onStalledClient = this::reportStalledClient;
     private final ErrorHandler errorHandler;
     private final Consumer<String> noticeHandler;
     private boolean hasReportedMissing;
     private long nextGaugeNs;
     private long nextRemovalNoticeNs;
-    private long nextStallNoticeNs;
     private long reportedEarlyCount;
     private long fullUntilNs;
     private volatile boolean isFull;
@@ -61,7 +59,7 @@ public final class Housekeeping implements Duty
         final EventRing<BrokerEvent> ring,
         final ThreadAllocations allocations,
         final DeferredReporter<String> slowClients,
-        final DeferredReporter<String> stalledClients,
+        final PartNotices partNotices,
         final DamagedRecordReporter damaged)
     {
         this.retention = commitLog.retention();
@@ -74,7 +72,7 @@ public final class Housekeeping implements Duty
         this.repairedBlocks = ctx.counters().repairedBlocks();
         this.allocations = allocations;
         this.slowClients = slowClients;
-        this.stalledClients = stalledClients;
+        this.partNotices = partNotices;
         this.damaged = damaged;
         this.errorHandler = ctx.errorHandler();
         this.noticeHandler = ctx.noticeHandler();
@@ -88,7 +86,7 @@ public final class Housekeeping implements Duty
         nextGaugeNs = nowNs + GAUGE_INTERVAL_NS;
         fullUntilNs = nowNs;
         nextRemovalNoticeNs = nowNs;
-        nextStallNoticeNs = nowNs;
+        partNotices.onStart(nowNs);
     }
 
     @Override
@@ -106,7 +104,7 @@ public final class Housekeeping implements Duty
             nextGaugeNs = nowNs + GAUGE_INTERVAL_NS;
             ringUsed.setRelease(ring.used());
             workCount += slowClients.report(this::reportSlowClient) + damaged.report(errorHandler) + reportRepairs();
-            workCount += stalledClients.report(onStalledClient);
+            workCount += partNotices.report(nowNs);
             reportEarlyRemovals(nowNs);
             allocations.publish();
         }
@@ -128,24 +126,13 @@ public final class Housekeeping implements Duty
             clientId.replaceAll("\\p{Cc}", "?")));
     }
 
-    /** One notice stands for all clients that stall within its interval. */
-    private void reportStalledClient(final String clientId)
-    {
-        if (nextGaugeNs - nextStallNoticeNs >= 0)
-        {
-            nextStallNoticeNs = nextGaugeNs + NOTICE_INTERVAL_NS;
-            noticeHandler.accept(ErrorCode.MESSAGE_UNFINISHED.label() + " " + ErrorCode.MESSAGE_UNFINISHED.sentence() +
-                ", and its session was ended: " + clientId.replaceAll("\\p{Cc}", "?"));
-        }
-    }
-
     private void reportEarlyRemovals(final long nowNs)
     {
         final long count = retention.earlyCount() - reportedEarlyCount;
         if (count > 0 && nowNs - nextRemovalNoticeNs >= 0)
         {
             reportedEarlyCount += count;
-            nextRemovalNoticeNs = nowNs + NOTICE_INTERVAL_NS;
+            nextRemovalNoticeNs = nowNs + REMOVAL_NOTICE_INTERVAL_NS;
             noticeHandler.accept("retention has removed " + count + (1 == count ? " segment" : " segments") +
                 " early, because the disk was nearly full; unread messages and snapshots of services may be gone: " +
                 "free some space, or set " + JournalContext.RETENTION_LENGTH);

@@ -197,6 +197,25 @@ class LargeMessageTest
         assertTrue(waiting.isStored());
         assertAllStored(List.of(moving));
         assertEquals(ErrorCode.MESSAGE_UNFINISHED.status(), holders.get(1).closeStatus());
+        assertEquals(1, notices.stream().filter((notice) -> notice.endsWith("raise " + LARGE_MESSAGES)).count());
+    }
+
+    @Test
+    void shouldNotHurryOthersWhileAMessageWaitsOnlyForItsProcess()
+    {
+        final Sender crawling = new Sender(++lastProcessId);
+        crawling.begin(LONGEST, LONGEST * 7 / 8);
+        final List<Sender> senders = new ArrayList<>(ofOneProcess(2));
+        senders.forEach((sender) -> sender.begin(LONGEST, LONGEST / 8));
+        senders.add(crawling);
+        for (int second = 0; second < 15; second++)
+        {
+            senders.forEach((sender) -> sender.advance(300));
+            fixture.pass(SECOND_NS);
+        }
+
+        assertAllStored(senders);
+        assertEquals(List.of(), notices.stream().filter((notice) -> notice.contains("parts")).toList());
     }
 
     @Test

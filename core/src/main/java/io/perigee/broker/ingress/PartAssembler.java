@@ -15,9 +15,9 @@ import java.util.ArrayList;
  * ingress.
  * <p>
  * A send makes <em>progress</em> with each {@value #MIN_PROGRESS_LENGTH} bytes, so with each part of a real client.
- * While other sends wait for memory, progress takes at least a sixteenth of the bytes that the send holds. A send has
- * <em>stalled</em> after a timeout without progress, whatever its age. The time in which the broker holds its parts up
- * does not count.
+ * While other sends wait for the budget, progress takes at least a sixteenth of the bytes that the send holds. A send
+ * has <em>stalled</em> after a timeout without progress, whatever its age. The time in which the broker holds its parts
+ * up does not count.
  */
 final class PartAssembler
 {

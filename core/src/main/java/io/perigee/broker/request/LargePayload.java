@@ -24,8 +24,7 @@ public final class LargePayload
     public long heldUpNs;
 
     final ArrayList<UnsafeBuffer> pages = new ArrayList<>();
-    /** Whether the budget has refused the next page. */
-    boolean isWaiting;
+    LargePayloadPool.Wait wait = LargePayloadPool.Wait.NONE;
     /** Whether it has started while another payload waited. */
     boolean isOvertaking;
 

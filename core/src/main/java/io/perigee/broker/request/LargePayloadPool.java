@@ -3,6 +3,7 @@ package io.perigee.broker.request;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.session.PageShare;
 import io.perigee.journal.record.BatchLayout;
+import io.perigee.protocol.ClientName;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -19,22 +20,22 @@ import java.util.HashMap;
  * <li>A payload <em>starts</em> with its second page. If its process has started others, they must together fit half of
  *     the pages that other processes leave, and likewise for its user. The only payload of a process may take its
  *     user up to three fifths, so that a user's slow hosts do not stop its fast ones.
- * <li>While a payload waits, each process may overtake it with an eighth of the budget at a time, so that a stream of
- *     shorter messages does not starve it.
+ * <li>While a payload waits, a process that competes with it starts others only until they exceed an eighth of the
+ *     budget, so that a stream of shorter messages does not starve it. If it waits only for its shares, just its own
+ *     process and user compete with it.
  * </ol>
  * Invariants:
  * <ul>
  * <li>The payload that got the last page can be finished while all others stand still, so they never deadlock.
  * <li>Pages are allocated at their first use, and kept.
  * </ul>
- * Belongs to ingress, except for {@link #release}.
+ * Belongs to ingress, except for {@link #release} and {@link #isShort}.
  */
 public final class LargePayloadPool
 {
     private static final int OVERTAKING_DIVISOR = 8;
-    /** Shares, in tenths. */
-    private static final int HALF = 5;
-    private static final int THREE_FIFTHS = 6;
+    private static final int SHARE_TENTHS = 5;
+    private static final int ONLY_PAYLOAD_TENTHS = 6;
 
     private final OneToOneConcurrentArrayQueue<LargePayload> returned;
     private final ArrayDeque<LargePayload> freePayloads = new ArrayDeque<>();
@@ -43,7 +44,8 @@ public final class LargePayloadPool
     private final int pageLength;
     private final long budgetCount;
     private long usedCount;
-    private int waitingCount;
+    /** Payloads that wait for the budget. */
+    private volatile int waitingCount;
 
     public LargePayloadPool(final BrokerContext ctx)
     {
@@ -83,7 +85,7 @@ public final class LargePayloadPool
                 return false;
             }
         }
-        else if (waits(payload, neededCount - heldCount > roomCount))
+        else if (waits(payload, neededCount - heldCount > roomCount ? Wait.BUDGET : Wait.NONE))
         {
             return false;
         }
@@ -98,7 +100,7 @@ public final class LargePayloadPool
         return true;
     }
 
-    /** Whether a payload waits for pages. */
+    /** Whether a payload waits for pages that the budget lacks, and not only for its shares. */
     public boolean isShort()
     {
         return waitingCount > 0;
@@ -141,16 +143,18 @@ public final class LargePayloadPool
     {
         final ClientSession session = payload.send.session;
         final ProcessShare process = processOf(session);
-        final boolean isOvertaking = waitingCount > (payload.isWaiting ? 1 : 0);
+        final int ownCount = Wait.SHARE == payload.wait ? 1 : 0;
+        final boolean isOvertaking = waitingCount > (Wait.BUDGET == payload.wait ? 1 : 0) ||
+            process.waitingCount > ownCount || null != session.user && session.user.pages.waitingCount > ownCount;
         if (isOvertaking && process.overtakingCount > budgetCount / OVERTAKING_DIVISOR)
         {
             return false;
         }
 
-        final int userTenths = 0 == process.announcedCount ? THREE_FIFTHS : HALF;
-        final boolean fits = neededCount <= roomCount && fitsShare(process, HALF, neededCount, roomCount) &&
+        final int userTenths = 0 == process.announcedCount ? ONLY_PAYLOAD_TENTHS : SHARE_TENTHS;
+        final boolean fitsShares = fitsShare(process, SHARE_TENTHS, neededCount, roomCount) &&
             (null == session.user || fitsShare(session.user.pages, userTenths, neededCount, roomCount));
-        if (waits(payload, !fits))
+        if (waits(payload, neededCount > roomCount ? Wait.BUDGET : fitsShares ? Wait.NONE : Wait.SHARE))
         {
             return false;
         }
@@ -172,8 +176,10 @@ public final class LargePayloadPool
     {
         if (null == session.process)
         {
-            session.process = processes.computeIfAbsent(
-                session.info.link().address() + " " + session.info.client().processId(), ProcessShare::new);
+            // Containers behind one NAT have the same address, and often the same process id.
+            final ClientName client = session.info.client();
+            session.process = processes.computeIfAbsent(session.info.link().address() + " " + client.host() + " " +
+                client.processId() + " " + client.user(), ProcessShare::new);
             session.process.sessionCount++;
         }
         return session.process;
@@ -192,7 +198,7 @@ public final class LargePayloadPool
 
     private void discharge(final LargePayload payload)
     {
-        waits(payload, false);
+        waits(payload, Wait.NONE);
         if (payload.pages.size() > 1)
         {
             final ClientSession session = payload.send.session;
@@ -202,15 +208,33 @@ public final class LargePayloadPool
         }
     }
 
-    /** Note whether a payload waits, and return that. */
-    private boolean waits(final LargePayload payload, final boolean isWaiting)
+    /** Note what a payload waits for. Returns whether it waits. */
+    private boolean waits(final LargePayload payload, final Wait wait)
     {
-        if (isWaiting != payload.isWaiting)
+        if (wait != payload.wait)
         {
-            payload.isWaiting = isWaiting;
-            waitingCount += isWaiting ? 1 : -1;
+            countWaiting(payload, -1);
+            payload.wait = wait;
+            countWaiting(payload, 1);
         }
-        return isWaiting;
+        return Wait.NONE != wait;
+    }
+
+    private void countWaiting(final LargePayload payload, final int added)
+    {
+        final ClientSession session = payload.send.session;
+        if (Wait.BUDGET == payload.wait)
+        {
+            waitingCount += added;
+        }
+        else if (Wait.SHARE == payload.wait)
+        {
+            session.process.waitingCount += added;
+            if (null != session.user)
+            {
+                session.user.pages.waitingCount += added;
+            }
+        }
     }
 
     private void reclaim()
@@ -243,6 +267,12 @@ public final class LargePayloadPool
     private int furtherPages(final int length)
     {
         return Math.max(0, length - 1) / pageLength;
+    }
+
+    /** What has refused the next page of a payload. */
+    enum Wait
+    {
+        NONE, SHARE, BUDGET
     }
 
     /** The share of the sessions of one client process. */

@@ -10,4 +10,6 @@ public class PageShare
     public long heldCount;
     /** Pages that they will hold when they are complete. */
     public long announcedCount;
+    /** Messages that cannot start because of the share of their process or user. */
+    public int waitingCount;
 }
