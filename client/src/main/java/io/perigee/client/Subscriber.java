@@ -140,8 +140,8 @@ public interface Subscriber extends AutoCloseable
 
     /**
      * The reason why the most recent session with the broker was lost. Until the subscriber has reconnected, this is
-     * the reason that the client has observed. Afterwards it is the reason that the broker reports, such as
-     * SESSION_EXPIRED if this process was paused for too long.
+     * the reason that the client has observed. Afterwards it is the reason that the broker reports. A timeout is
+     * SESSION_EXPIRED if this process has paused for too long, and otherwise CONNECTION_SILENT.
      *
      * @return OK if no session was lost yet.
      */

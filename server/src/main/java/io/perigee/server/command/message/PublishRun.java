@@ -249,12 +249,16 @@ public final class PublishRun
         }
     }
 
-    /** A connected broker answers a long message only when a slow link has carried all of it. */
     private boolean isStuck(final Publisher publisher, final long sinceNs)
     {
-        final long transferNs =
-            publisher.isConnected() ? TimeUnit.SECONDS.toNanos(longestLength / SLOWEST_BYTES_PER_SECOND) : 0;
-        return System.nanoTime() - sinceNs > STUCK_TIMEOUT_NS + transferNs;
+        return System.nanoTime() - sinceNs > stuckTimeoutNs(publisher);
+    }
+
+    /** A connected broker answers a long message only when a slow link has carried all of it. */
+    private long stuckTimeoutNs(final Publisher publisher)
+    {
+        return STUCK_TIMEOUT_NS +
+            (publisher.isConnected() ? TimeUnit.SECONDS.toNanos(longestLength / SLOWEST_BYTES_PER_SECOND) : 0);
     }
 
     private CommandException stuck(final Publisher publisher)
@@ -262,7 +266,7 @@ public final class PublishRun
         final ErrorCode fault = publisher.fault();
         final ErrorCode code = ErrorCode.OK == fault ? ErrorCode.BROKER_UNREACHABLE : fault;
         return new CommandException(code, code.sentence() + " for " +
-            TimeUnit.NANOSECONDS.toSeconds(STUCK_TIMEOUT_NS) + " s; " + stored + " messages were stored, " +
+            TimeUnit.NANOSECONDS.toSeconds(stuckTimeoutNs(publisher)) + " s; " + stored + " messages were stored, " +
             queues.brokers().stream().mapToInt((broker) -> broker.publisher().inFlight()).sum() + " have no result");
     }
 

@@ -75,7 +75,8 @@ public record RelayFault(ErrorCode code, String cause, String fix, Reset reset)
     /** The usual hints for a lost session are meant for the author of a program. */
     private static String hint(final ErrorCode code)
     {
-        return ErrorCode.OUTCOME_UNKNOWN == code || ErrorCode.SESSION_EXPIRED == code ?
+        return ErrorCode.OUTCOME_UNKNOWN == code || ErrorCode.SESSION_EXPIRED == code ||
+            ErrorCode.CONNECTION_SILENT == code ?
             "Check that the broker runs. The relay connects again, and continues at its bookmark." : code.hint();
     }
 
