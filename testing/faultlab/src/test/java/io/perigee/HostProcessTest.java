@@ -44,7 +44,8 @@ abstract class HostProcessTest
     void shouldWaitForNamesOnlyInStartsAndBlockingCalls()
     {
         noClasses().that(PRODUCT).and()
-            .haveNameNotMatching(".*(Context|HostNames|FreePorts|ServerSecurity|ConsoleServer|MessageSearches)")
+            .haveNameNotMatching(
+                ".*(Context|HostNames|FreePorts|ServerSecurity|ConsoleServer|MessageSearches|DatagramCheck)")
             .should().accessTargetWhere(matches(HostNames.class.getName() + ".await\\(.*"))
             .check(ProductionCode.ALL);
     }

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.classic.producer;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -16,6 +17,7 @@ final class SendPace
     static final long REVIEW_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final AtomicLong storedBytes = new AtomicLong();
+    private final AtomicBoolean isReviewing = new AtomicBoolean();
     private final long windowNs;
     private final long outageNs;
     private volatile long maxBytes = MIN_BYTES;
@@ -42,14 +44,15 @@ final class SendPace
     /** Call only when more than {@link #MIN_BYTES} would be in flight: an idle producer has no outage. */
     long maxBytes(final long nowNs)
     {
-        if (nowNs - reviewNs >= 0)
+        if (nowNs - reviewNs >= 0 && isReviewing.compareAndSet(false, true))
         {
             review(nowNs);
+            isReviewing.set(false);
         }
         return maxBytes;
     }
 
-    private synchronized void review(final long nowNs)
+    private void review(final long nowNs)
     {
         final long bytes = storedBytes.get();
         if (bytes != seenBytes)
