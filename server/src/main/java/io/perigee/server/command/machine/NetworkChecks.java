@@ -9,6 +9,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.server.terminal.Failures;
+import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronClientTransport;
 import io.perigee.transport.aeron.ChannelPreference;
@@ -18,8 +19,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 import static io.perigee.client.ClientContext.NAMESERVER_TIMEOUT;
@@ -30,12 +34,17 @@ import static io.perigee.client.ClientContext.NAMESERVER_TIMEOUT;
 public final class NetworkChecks
 {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
+    /** For a replica that returns test datagrams, and so runs. A session takes up to ten round trips. */
+    private static final Duration DISTANT_TIMEOUT = Duration.ofSeconds(10);
 
     private final PerigeeClient client;
     private final boolean areRequired;
     private final Map<String, BrokerInfo> brokers = new TreeMap<>();
     /** By name and address. */
     private final Map<String, BrokerInfo> replicas = new TreeMap<>();
+    /** The same keys, for the replicas that are reached over UDP. */
+    private final Map<String, Finding> mtuFindings = new TreeMap<>();
+    private final Set<String> echoingNames = new HashSet<>();
 
     /**
      * Create the checks.
@@ -53,10 +62,11 @@ public final class NetworkChecks
     {
         final List<Finding> findings = new ArrayList<>();
         client.context().nameServerAddresses().forEach((address) -> findings.add(nameServer(address)));
+        replicas.forEach(this::sendDatagrams);
         brokers.values().forEach((broker) -> findings.add(broker(broker)));
         List.copyOf(replicas.values()).stream().filter((replica) -> !replica.isMaster())
             .forEach((replica) -> findings.add(follower(replica)));
-        replicas.forEach((name, replica) -> findings.addAll(datagrams(name, replica)));
+        replicas.keySet().stream().map(mtuFindings::get).filter(Objects::nonNull).forEach(findings::add);
         replicas.forEach((name, replica) -> findings.addAll(access(name, replica)));
         return findings;
     }
@@ -95,9 +105,8 @@ public final class NetworkChecks
 
     private Finding broker(final BrokerInfo broker)
     {
-        final int port = broker.address().requestPort();
         final String name = name(broker);
-        try (Admin admin = client.admin(broker.name()).timeout(ANSWER_TIMEOUT))
+        try (Admin admin = client.admin(broker.name()).timeout(timeoutOf(broker)))
         {
             admin.listTopics();
             final String other = otherName(admin, broker);
@@ -112,8 +121,21 @@ public final class NetworkChecks
             replicas.remove(name);
             return Finding.failed("broker", name + ": " + ex.getMessage(),
                 Failures.isRefusal(ex.code()) ? ex.code().hint() :
-                "start it, or let UDP pass to its ports " + port + " and " + broker.address().controlPort());
+                fixForSilence(broker.address(), echoingNames.contains(name)));
         }
+    }
+
+    static String fixForSilence(final BrokerAddress address, final boolean isEchoing)
+    {
+        return isEchoing ?
+            "its port " + address.requestPort() + " answers; let UDP also pass to " + address.controlPort() :
+            "start it, or let UDP pass to its ports " + address.requestPort() + " and " + address.controlPort() +
+            "; if this host does not reach it as " + address.host() + ", start it with another --advertise";
+    }
+
+    private Duration timeoutOf(final BrokerInfo replica)
+    {
+        return echoingNames.contains(name(replica)) ? DISTANT_TIMEOUT : ANSWER_TIMEOUT;
     }
 
     private String usedWay(final BrokerInfo broker)
@@ -126,20 +148,25 @@ public final class NetworkChecks
         return isUdp ? "UDP" : wayTo(broker);
     }
 
-    private List<Finding> datagrams(final String name, final BrokerInfo replica)
+    private void sendDatagrams(final String name, final BrokerInfo replica)
     {
         if (!usedWay(replica).startsWith("UDP"))
         {
-            return List.of();
+            return;
         }
 
         try
         {
-            return List.of(finding(name, DatagramCheck.run(new AeronClientContext(), replica.address())));
+            final DatagramCheck check = DatagramCheck.run(new AeronClientContext(), replica.address());
+            mtuFindings.put(name, finding(name, check));
+            if (check.echoedLength() > 0)
+            {
+                echoingNames.add(name);
+            }
         }
         catch (final IOException ex)
         {
-            return List.of(Finding.warning("mtu", name + ": no datagrams could be sent: " + ex.getMessage(),
+            mtuFindings.put(name, Finding.warning("mtu", name + ": no datagrams could be sent: " + ex.getMessage(),
                 "check the name of its host, and the route there"));
         }
     }
@@ -159,7 +186,8 @@ public final class NetworkChecks
         }
         return Finding.warning("mtu",
             text + " and drops those of " + check.frameLength() + ", which must travel in pieces",
-            check.echoedLength() < DatagramCheck.MIN_FRAME_LENGTH ? "raise the MTU of the path to at least 1280" :
+            check.echoedLength() < DatagramCheck.MIN_FRAME_LENGTH ?
+            "raise the MTU of the path and of the interfaces to at least 1280" :
             "correct the MTU of the interface, or set " + AeronClientContext.UDP_MTU_LENGTH + "=" +
             check.echoedLength());
     }
@@ -167,7 +195,7 @@ public final class NetworkChecks
     /** Clients need it after a failover. */
     private Finding follower(final BrokerInfo replica)
     {
-        try (Admin admin = client.admin(replica).timeout(ANSWER_TIMEOUT))
+        try (Admin admin = client.admin(replica).timeout(timeoutOf(replica)))
         {
             admin.describeReplica();
             final String otherName = otherName(admin, replica);
@@ -226,7 +254,7 @@ public final class NetworkChecks
 
     private List<Finding> access(final String name, final BrokerInfo replica)
     {
-        try (Admin admin = client.admin(replica).timeout(ANSWER_TIMEOUT))
+        try (Admin admin = client.admin(replica).timeout(timeoutOf(replica)))
         {
             return CredentialsChecks.broker(name, admin.accessStatus());
         }

@@ -1,9 +1,12 @@
 package io.perigee.server.command.machine;
 
+import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.aeron.DatagramCheck;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class DatagramFindingTest
@@ -20,5 +23,14 @@ class DatagramFindingTest
         final String finding = NetworkChecks.finding("b0", new DatagramCheck(1408, echoedLength)).toString();
 
         assertTrue(finding.contains("result=" + verdict) && finding.contains(text), finding);
+    }
+
+    @Test
+    void shouldNameOnlyTheSecondPortOfABrokerThatReturnsDatagrams()
+    {
+        final BrokerAddress address = new BrokerAddress(0, 0, "", "10.0.1.2", 10911, 10912);
+
+        assertEquals("its port 10911 answers; let UDP also pass to 10912", NetworkChecks.fixForSilence(address, true));
+        assertTrue(NetworkChecks.fixForSilence(address, false).endsWith("10.0.1.2, start it with another --advertise"));
     }
 }
