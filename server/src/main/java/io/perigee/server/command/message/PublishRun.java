@@ -34,6 +34,8 @@ public final class PublishRun
 {
     public static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     static final long STUCK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
+    /** The process ends 10 s after a signal. */
+    private static final long INTERRUPTED_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(8);
     private static final int SLOWEST_BYTES_PER_SECOND = 16 * 1024;
 
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -53,6 +55,8 @@ public final class PublishRun
     private final boolean isQuiet;
     private final boolean isJson;
     private int longestLength;
+    /** The last time at which no signal had come. */
+    private long uninterruptedNs;
     /** All messages of a run are delayed, or none. */
     private boolean areDelayed;
     private boolean isDenied;
@@ -100,6 +104,7 @@ public final class PublishRun
                 send(message);
             }
         }
+        uninterruptedNs = System.nanoTime();
         queues.brokers().forEach((broker) -> awaitResults(broker.publisher()));
         terminal.out().println(isJson ?
             new JsonText().beginObject().field("published", stored).field("failed", failed).endObject() :
@@ -245,6 +250,17 @@ public final class PublishRun
             else if (isStuck(publisher, lastProgressNs))
             {
                 throw stuck(publisher);
+            }
+
+            if (!terminal.shutdownSignal().isRequested())
+            {
+                uninterruptedNs = System.nanoTime();
+            }
+            else if (publisher.inFlight() > 0 && System.nanoTime() - uninterruptedNs > INTERRUPTED_TIMEOUT_NS)
+            {
+                terminal.err().println("interrupted: " + publisher.inFlight() + " messages for broker " +
+                    publisher.broker().name() + " have no result, and may be stored or not");
+                return;
             }
         }
     }
