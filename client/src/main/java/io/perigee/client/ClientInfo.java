@@ -138,7 +138,8 @@ public record ClientInfo(
         return parts.stream().filter((part) -> null != part.path)
             .max(Comparator.comparingLong((final ClientInfo part) ->
                 part.traffic.writtenPerSecond() + part.traffic.readPerSecond())
-                .thenComparingLong((part) -> part.traffic.written() + part.traffic.read()))
+                .thenComparingLong((part) -> part.traffic.written() + part.traffic.read())
+                .thenComparingInt((part) -> part.reads.size() + part.writes.size()))
             .map(ClientInfo::path).orElse(null);
     }
 
