@@ -199,8 +199,10 @@ final class Registration implements AutoCloseable
         }
         else if (SILENT_COUNT == unansweredCount)
         {
-            context.warningHandler().accept(sentence(ErrorCode.NAMESERVER_UNREACHABLE, null == fault ?
-                "does not answer" : "does not answer TLS on that TCP port, for which it needs --credentials"));
+            final ErrorCode code = ErrorCode.NAMESERVER_UNREACHABLE;
+            context.warningHandler().accept(null == fault ? sentence(code, "does not answer") :
+                sentence(code, "does not answer TLS on that TCP port", "Start it with --credentials, and open the " +
+                "port for TCP. If a tunnel drops long packets, correct the MTU of this host's interface."));
         }
     }
 
@@ -398,8 +400,13 @@ final class Registration implements AutoCloseable
 
     private String sentence(final ErrorCode code, final String predicate)
     {
-        return code.label() + ": NameServer " + HostPort.text(nameServer.getHostString(), nameServer.getPort()) + ' ' +
-            predicate + ". " + (ErrorCode.CREDENTIALS_REQUIRED == code ?
+        return sentence(code, predicate, ErrorCode.CREDENTIALS_REQUIRED == code ?
             "Start the broker with --credentials and a file from 'access issue broker'." : code.hint());
+    }
+
+    private String sentence(final ErrorCode code, final String predicate, final String fix)
+    {
+        return code.label() + ": NameServer " + HostPort.text(nameServer.getHostString(), nameServer.getPort()) + ' ' +
+            predicate + ". " + fix;
     }
 }

@@ -76,7 +76,7 @@ public final class AeronClientContext extends Settings<AeronClientContext> imple
         checkSettings();
         final int udpMtuLength = 0 == get(UDP_MTU_LENGTH) ? Hosts.LOOPBACK_MTU_LENGTH : get(UDP_MTU_LENGTH);
         final int mtuLength = Math.max(AeronServerContext.IPC_MTU_LENGTH, udpMtuLength);
-        require(Limits.isMtuLength(udpMtuLength), UDP_MTU_LENGTH, "at least 512 and a multiple of 32");
+        require(Limits.isMtuLength(udpMtuLength), UDP_MTU_LENGTH, Hosts.MTU_LENGTH_RULE);
         require(Limits.isTermLength(get(SEND_TERM_LENGTH), mtuLength), SEND_TERM_LENGTH,
             "at least eight of the longest frames");
         if (UdpThreading.INVOKER == get(UDP_THREADING))

@@ -113,7 +113,7 @@ public final class AeronServerContext extends Settings<AeronServerContext> imple
             set(UDP_MTU_LENGTH, udpLengths.frameLength());
         }
         final int mtuLength = Math.max(IPC_MTU_LENGTH, get(UDP_MTU_LENGTH));
-        require(Limits.isMtuLength(get(UDP_MTU_LENGTH)), UDP_MTU_LENGTH, "at least 512 and a multiple of 32");
+        require(Limits.isMtuLength(get(UDP_MTU_LENGTH)), UDP_MTU_LENGTH, Hosts.MTU_LENGTH_RULE);
         require(Limits.isTermLength(get(ACK_TERM_LENGTH), mtuLength), ACK_TERM_LENGTH,
             "at least eight of the longest frames");
         require(Limits.isTermLength(get(DELIVERY_TERM_LENGTH), mtuLength), DELIVERY_TERM_LENGTH,

@@ -20,7 +20,7 @@ public record DatagramCheck(int frameLength, int echoedLength)
     /** No setting makes frames shorter. */
     public static final int MIN_FRAME_LENGTH = Hosts.SHORTEST_MTU_LENGTH;
 
-    /** Longer than a round trip around the earth. */
+    /** Of each of three attempts, which also take the late echoes of earlier ones. */
     private static final Duration TIMEOUT = Duration.ofMillis(400);
 
     /** Takes a round trip if the path carries the longest datagram, and otherwise more than a second. */

@@ -22,6 +22,9 @@ final class Hosts
     static final int NETWORK_MTU_LENGTH = PathMtu.ETHERNET_LENGTH;
     /** Holds the longest request or answer that is not sent in parts, on a shared link with TLS. */
     static final int SHORTEST_MTU_LENGTH = 1216;
+    /** People enter the MTU of an interface, which counts the headers of IP and UDP too. */
+    static final String MTU_LENGTH_RULE =
+        "at least 512 and a multiple of 32: the length of a datagram, such as 1408 for an MTU of 1500";
 
     private static final int ETHERNET_MTU = 1500;
     /** Of IP and UDP. */
