@@ -28,10 +28,12 @@ public final class SlaveQuorum implements FetchRule
     /** After a start the required slaves get one timeout to connect, from the first commit of the term on. */
     private boolean isStarting;
     private long startNs;
-    /** A durable position that the required slaves are to reach, and since when. */
+    /** A durable position that the required slaves are to reach. */
     private long awaitedPosition;
+    /** The most {@link #progress} towards it, and since when. */
+    private long awaitedProgress;
     private long awaitedNs;
-    /** The same for all slaves; -1 while they have everything. */
+    /** A durable position that all slaves are to reach, and since when; -1 while they have everything. */
     private long timedPosition = -1;
     private long timedNs;
 
@@ -158,7 +160,7 @@ public final class SlaveQuorum implements FetchRule
             counters.slaves().setRelease(count);
             awaitedPosition = replica.lacksSlaves ? durablePosition : awaitedPosition;
         }
-        checkTimeout(visiblePosition, durablePosition, nowNs);
+        checkTimeout(fetches, visiblePosition, durablePosition, nowNs);
         measureLag(slowestPosition, durablePosition, nowNs);
     }
 
@@ -192,7 +194,8 @@ public final class SlaveQuorum implements FetchRule
         return count;
     }
 
-    private void checkTimeout(final long visiblePosition, final long durablePosition, final long nowNs)
+    private void checkTimeout(
+        final FetchSession[] fetches, final long visiblePosition, final long durablePosition, final long nowNs)
     {
         if (isStarting)
         {
@@ -205,17 +208,34 @@ public final class SlaveQuorum implements FetchRule
         }
 
         final boolean isReached = visiblePosition >= awaitedPosition;
-        final boolean lacksSlaves = replica.peerCount < requiredSlaves ||
-            !isReached && (replica.lacksSlaves || nowNs - awaitedNs > timeoutNs);
-        if (isReached)
+        awaitedPosition = isReached ? durablePosition : awaitedPosition;
+        final long progress = progress(fetches);
+        if (isReached || progress > awaitedProgress)
         {
-            awaitedPosition = durablePosition;
+            awaitedProgress = progress;
             awaitedNs = nowNs;
         }
+        final boolean lacksSlaves = replica.peerCount < requiredSlaves ||
+            !isReached && (replica.lacksSlaves || nowNs - awaitedNs > timeoutNs);
         if (lacksSlaves != replica.lacksSlaves)
         {
             replica.lacksSlaves = lacksSlaves;
         }
+    }
+
+    /** Grows while slaves approach the awaited position. Sent bytes count, as one record can outlast the timeout. */
+    private long progress(final FetchSession[] fetches)
+    {
+        long sum = 0;
+        for (final FetchSession fetch : fetches)
+        {
+            if (fetch.isCounted())
+            {
+                sum += Math.min(fetch.sentPosition, awaitedPosition) +
+                    Math.min(fetch.acknowledgedPosition, awaitedPosition);
+            }
+        }
+        return sum;
     }
 
     private void measureLag(final long slowestPosition, final long durablePosition, final long nowNs)

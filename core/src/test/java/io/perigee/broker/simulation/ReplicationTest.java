@@ -58,6 +58,19 @@ class ReplicationTest extends ReplicationFixture
     }
 
     @Test
+    void shouldWaitForASlaveWhileItsSlowLinkCarriesTheLog()
+    {
+        set.requiredSlaves = 1;
+        final SimulatedReplica slave = addSlave();
+        master.close();
+        send(1);
+        set.network.limitRate(slave.address(), 8 * 1024);
+        send(300);
+
+        assertEquals(301, set.history.acknowledgedCount());
+    }
+
+    @Test
     void shouldFindTheMasterAtANameServerThatIsFarAway()
     {
         set.settings = (ctx) -> ctx.set(BrokerContext.SESSION_TIMEOUT, 5 * SECOND_NS)
