@@ -234,6 +234,20 @@ class LargeMessageTest
     }
 
     @Test
+    void shouldDropTheMessagesOfSessionsThatTheirClientHasReplaced()
+    {
+        final List<Sender> lost = ofOneProcess(2);
+        lost.forEach((sender) -> sender.begin(LONGEST, LONGEST / 2));
+        fixture.runUntilIdle();
+        final List<Sender> renewed = lost.stream().map((it) -> new Sender(it.processId, it.sessionId)).toList();
+        renewed.forEach((sender) -> sender.begin(LONGEST, LONGEST));
+
+        assertAllStored(renewed);
+        fixture.pass(SECOND_NS);
+        assertEquals(1, notices.stream().filter((notice) -> notice.startsWith("PG-2010 the parts of")).count());
+    }
+
+    @Test
     void shouldNotBlameClientsWhileTheRingIsFull()
     {
         final Sender slow = new Sender(1);
@@ -355,8 +369,14 @@ class LargeMessageTest
 
         Sender(final long ofProcessId)
         {
+            this(ofProcessId, 0);
+        }
+
+        Sender(final long ofProcessId, final long replacedId)
+        {
             super(fixture, Lane.REQUEST);
             processId = ofProcessId;
+            previousSessionId = replacedId;
             open(Lane.REQUEST);
         }
 

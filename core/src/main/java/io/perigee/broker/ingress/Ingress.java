@@ -156,7 +156,6 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
             ClientSession stalled;
             while (null != (stalled = parts.stalled(servedNs)))
             {
-                stalledClients.add(stalled.clientId);
                 end(stalled, ErrorCode.MESSAGE_UNFINISHED);
             }
             checkSessions();
@@ -206,6 +205,12 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         session.clientId = connect.clientId();
         session.schemaVersion = connect.actingVersion();
         session.isStandby = connect.standby() > 0;
+        // A session that waits for memory has unread frames, so it would not expire before it has had its turn.
+        final ClientSession replaced = ErrorCode.OK == status ? parts.replacedBy(session) : null;
+        if (null != replaced)
+        {
+            end(replaced, ErrorCode.SESSION_EXPIRED);
+        }
         final BrokerEvent event = claim(session);
         event.kind = EventKind.CONNECT;
         event.status = status.status();
@@ -262,6 +267,11 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         if (session == runs.session())
         {
             endRun();
+        }
+        if (null != session.largePayload &&
+            (ErrorCode.MESSAGE_UNFINISHED == status || ErrorCode.SESSION_EXPIRED == status))
+        {
+            stalledClients.add(session.clientId);
         }
         parts.onEnd(session);
         closing.add(session);

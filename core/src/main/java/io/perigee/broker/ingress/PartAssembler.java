@@ -123,6 +123,21 @@ final class PartAssembler
         pool.onEnd(session);
     }
 
+    /** The session that a new one replaces, if it has an unfinished send; otherwise null. */
+    ClientSession replacedBy(final ClientSession successor)
+    {
+        for (int i = 0; i < unfinished.size(); i++)
+        {
+            final ClientSession session = unfinished.get(i);
+            if (session.id == successor.previousId && session.user == successor.user &&
+                session.clientId.equals(successor.clientId))
+            {
+                return session;
+            }
+        }
+        return null;
+    }
+
     /** A session whose send has stalled; null if there is none. */
     ClientSession stalled(final long nowNs)
     {

@@ -51,7 +51,7 @@ public abstract class Session
     public long id;
     long incarnation;
     /** The session that the client had before; 0 if none. */
-    long previousId;
+    public long previousId;
     public int maxInFlight;
     long timeoutNs;
     /** Whether both sides exchange Trace frames. */
