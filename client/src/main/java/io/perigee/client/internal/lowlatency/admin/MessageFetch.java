@@ -23,6 +23,8 @@ final class MessageFetch implements SubscriptionListener, MessageHandler
 {
     /** The broker sends one message, and the next one only after the next seek. */
     private static final int CREDIT_BYTES = 1;
+    private static final String TOO_SLOW =
+        "it is connected, but the link is too slow for the messages that were found; read them with a subscriber";
 
     private final ClientContext context;
     private final Function<Subscription, Subscriber> subscribers;
@@ -126,7 +128,8 @@ final class MessageFetch implements SubscriptionListener, MessageHandler
             final int workCount = subscriber.poll(this, 1);
             if (null == found && !isGone)
             {
-                deadline.check(subscriber.fault(), subscriber.faultDetail());
+                final boolean isArriving = ErrorCode.OK == subscriber.fault() && subscriber.isConnected();
+                deadline.check(subscriber.fault(), isArriving ? TOO_SLOW : subscriber.faultDetail());
                 deadline.idle(workCount);
             }
         }
