@@ -184,7 +184,7 @@ abstract class ProducerSettings extends MQAdminMethods
     /**
      * Set the total length of the messages that may be in flight; further sends wait. With the default of 100 MiB,
      * sends also wait when more is in flight than the brokers store in a third of the send timeout, and more than
-     * 2 MiB. Any other value switches that off.
+     * 512 KiB. Any other value switches that off.
      *
      * @param backPressureForAsyncSendSize bytes.
      */

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class SendPace
 {
-    /** These bytes may always be in flight. */
-    static final long MIN_BYTES = 2 * 1024 * 1024;
+    /** These bytes may always be in flight. They fill the default window of a link. */
+    static final long MIN_BYTES = 512 * 1024;
     /** A limit is valid for this time. */
     static final long REVIEW_NS = TimeUnit.MILLISECONDS.toNanos(5);
 

@@ -28,7 +28,7 @@ class SendPaceTest
         assertEquals(SendPace.MIN_BYTES, afterMs(60_000, 0));
         assertEquals(SendPace.MIN_BYTES, afterMs(1_400, 0));
         assertEquals(Long.MAX_VALUE, afterMs(100, 0));
-        assertEquals(SendPace.MIN_BYTES, afterMs(100, 1));
+        assertEquals(MIB, afterMs(100, 1));
     }
 
     private long afterMs(final long durationMs, final int storedMib)
