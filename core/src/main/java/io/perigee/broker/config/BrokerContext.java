@@ -92,7 +92,7 @@ public class BrokerContext extends Settings<BrokerContext>
         "perigee.broker.max.attributes.length", "32k", "0", "65535",
         "Longest keys and properties of a message together.");
     public static final Setting<Integer> LARGE_MESSAGES = count(
-        "perigee.broker.large.messages", 4, 1, 1024,
+        "perigee.broker.large.messages", 16, 1, 1024,
         "Memory for the parts of messages that are arriving, as a number of longest messages. Each message takes " +
         "the bytes that have arrived; its first 16 KiB do not count.");
     public static final Setting<Integer> MAX_SESSIONS = count(
@@ -160,7 +160,7 @@ public class BrokerContext extends Settings<BrokerContext>
         "perigee.broker.required.slaves", 0, 0, BrokerContext.MAX_SLAVES,
         "Slaves that must have a message before the master acknowledges and delivers it.");
     public static final Setting<Long> SLAVE_TIMEOUT = duration("perigee.broker.slave.timeout", "2s", "1ms", "1h",
-        "How long a master waits for its slaves, and a slave for a sign of its master.");
+        "How long a master waits for slaves that make no progress, and a slave for a sign of its master.");
     public static final Setting<Long> SLAVE_COPY_RATE = longSize(
         "perigee.broker.slave.copy.rate", "0", "0", "1000g",
         "Bytes per second that a master reads from its disk for each slave that is far behind; 0 for no limit.");
