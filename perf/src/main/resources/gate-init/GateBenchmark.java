@@ -119,7 +119,7 @@ public final class GateBenchmark
     private void sendAndReceive(final long startNs)
     {
         final int length = encode();
-        boolean isSent = publisher.offer(order, 0, length) > 0;
+        boolean isSent = tryOffer(length);
         while (0 == subscriber.poll(handler, 1))
         {
             if (System.nanoTime() - startNs > TIMEOUT.toNanos())
@@ -129,7 +129,18 @@ public final class GateBenchmark
             // The broker shares this core.
             Thread.yield();
             publisher.poll();
-            isSent = isSent || publisher.offer(order, 0, length) > 0;
+            isSent = isSent || tryOffer(length);
         }
+    }
+
+    /** Returns false if the offer should be repeated, and throws on a permanent result. */
+    private boolean tryOffer(final int length)
+    {
+        final long result = publisher.offer(order, 0, length);
+        if (result < 0 && Publisher.BACK_PRESSURED != result && Publisher.NOT_CONNECTED != result)
+        {
+            throw new IllegalStateException("offer returned " + result + ": " + publisher.fault());
+        }
+        return result > 0;
     }
 }
