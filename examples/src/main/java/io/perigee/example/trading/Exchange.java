@@ -1,5 +1,6 @@
 package io.perigee.example.trading;
 
+import io.perigee.client.common.ClientErrorCode;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.consumer.listener.ConsumeOrderlyContext;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
@@ -19,10 +20,13 @@ import io.perigee.example.trading.codec.EndOrderEncoder;
 import io.perigee.example.trading.codec.EndReason;
 import io.perigee.example.trading.codec.MessageHeaderDecoder;
 import io.perigee.example.trading.codec.MessageHeaderEncoder;
+import io.perigee.remoting.exception.RemotingException;
+import io.perigee.remoting.protocol.ResponseCode;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +35,8 @@ import java.util.concurrent.TimeoutException;
 /**
  * Fills orders at fixed prices. An order that is not filled rests until it is cancelled, or until its time-out arrives
  * as a delayed message. All messages of an order have its id as their key and go to one queue, so it has one outcome.
+ * An order is tried again after a temporary failure. A permanent failure stops the exchange, and leaves the order in
+ * its queue.
  */
 final class Exchange implements MessageListenerOrderly, AutoCloseable
 {
@@ -38,6 +44,10 @@ final class Exchange implements MessageListenerOrderly, AutoCloseable
     static final long TIME_IN_FORCE_MS = 2_000;
 
     private static final long TIMEOUT_MS = 30_000;
+    /** SYSTEM_ERROR includes a change of the leader and an unknown outcome. */
+    private static final Set<Integer> TEMPORARY_CODES = Set.of(
+        ResponseCode.SYSTEM_ERROR, ResponseCode.SYSTEM_BUSY, ResponseCode.SERVICE_NOT_AVAILABLE,
+        ClientErrorCode.CONNECT_BROKER_EXCEPTION, ClientErrorCode.NO_NAME_SERVER_EXCEPTION);
 
     /** The recall handle of the time-out of each resting order. */
     private final Map<String, String> resting = new ConcurrentHashMap<>();
@@ -45,6 +55,7 @@ final class Exchange implements MessageListenerOrderly, AutoCloseable
     private final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("exchange");
     private final DefaultMQProducer producer;
     private final Map<String, Long> prices;
+    private volatile Exception permanentFailure;
 
     Exchange(final DefaultMQProducer producer, final Map<String, Long> prices) throws MQClientException
     {
@@ -70,9 +81,15 @@ final class Exchange implements MessageListenerOrderly, AutoCloseable
         send(end(orderId, EndReason.CANCELLED));
     }
 
+    /** Throws an {@link IllegalStateException} as soon as the exchange has stopped. */
     void awaitOutcomes(final int count) throws InterruptedException, TimeoutException
     {
-        if (!outcomes.tryAcquire(count, TIMEOUT_MS, TimeUnit.MILLISECONDS))
+        final boolean isComplete = outcomes.tryAcquire(count, TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        if (null != permanentFailure)
+        {
+            throw new IllegalStateException("the exchange has stopped: " + permanentFailure, permanentFailure);
+        }
+        if (!isComplete)
         {
             throw new TimeoutException("orders without an outcome: " + resting.keySet());
         }
@@ -81,6 +98,11 @@ final class Exchange implements MessageListenerOrderly, AutoCloseable
     @Override
     public ConsumeOrderlyStatus consumeMessage(final List<MessageExt> messages, final ConsumeOrderlyContext context)
     {
+        if (null != permanentFailure)
+        {
+            return ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT;
+        }
+
         try
         {
             for (final MessageExt message : messages)
@@ -91,7 +113,14 @@ final class Exchange implements MessageListenerOrderly, AutoCloseable
         }
         catch (final Exception ex)
         {
-            System.err.println("an order is tried again: " + ex.getMessage());
+            if (isTemporary(ex))
+            {
+                System.err.println("an order is tried again: " + ex.getMessage());
+            }
+            else
+            {
+                stop(ex);
+            }
             return ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT;
         }
     }
@@ -100,6 +129,29 @@ final class Exchange implements MessageListenerOrderly, AutoCloseable
     public void close()
     {
         consumer.shutdown();
+    }
+
+    /** Whether a retry can help: the broker was away or busy, or its answer is missing. */
+    static boolean isTemporary(final Exception failure)
+    {
+        if (failure instanceof final MQBrokerException refusal)
+        {
+            return TEMPORARY_CODES.contains(refusal.getResponseCode());
+        }
+        if (failure instanceof final MQClientException refusal)
+        {
+            return TEMPORARY_CODES.contains(refusal.getResponseCode());
+        }
+        return failure instanceof RemotingException;
+    }
+
+    private synchronized void stop(final Exception failure)
+    {
+        if (null == permanentFailure)
+        {
+            permanentFailure = failure;
+            outcomes.release(Integer.MAX_VALUE / 2); // ends any wait for outcomes
+        }
     }
 
     /** The header of an SBE message names its type. A type of a newer schema is left out. */
@@ -120,7 +172,12 @@ final class Exchange implements MessageListenerOrderly, AutoCloseable
     private void onOrder(final BuyOrderDecoder order) throws Exception
     {
         final String orderId = order.orderId();
-        final long price = prices.get(order.instrument());
+        final Long price = prices.get(order.instrument());
+        if (null == price)
+        {
+            throw new IllegalArgumentException("order " + orderId + " is for " + order.instrument() +
+                ", which has no price");
+        }
         if (order.limitCents() >= price)
         {
             report(orderId, "is filled at " + price);
