@@ -91,7 +91,7 @@ public final class Bridge
         while (read < TICKS && !Thread.currentThread().isInterrupted())
         {
             tick.putLong(0, sent + 1);
-            if (sent < TICKS && feed.offer(tick) > 0)
+            if (sent < TICKS && tryOffer(feed, tick))
             {
                 sent++;
             }
@@ -102,6 +102,17 @@ public final class Bridge
         }
         publisher.awaitAnswers(TIMEOUT);
         return sum.get();
+    }
+
+    /** Returns false if the offer should be repeated. */
+    private static boolean tryOffer(final Publication feed, final UnsafeBuffer tick)
+    {
+        final long result = feed.offer(tick);
+        if (Publication.CLOSED == result || Publication.MAX_POSITION_EXCEEDED == result)
+        {
+            throw new IllegalStateException("the offer to Aeron returned " + result);
+        }
+        return result > 0;
     }
 
     private static void throwIfPermanent(final long result, final Publisher publisher)
