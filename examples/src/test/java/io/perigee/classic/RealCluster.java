@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 /**
  * Servers with real Aeron and real files, in the test's process.
  */
-final class RealCluster implements TestCluster, AutoCloseable
+public final class RealCluster implements TestCluster, AutoCloseable
 {
     private static final String HOST = "127.0.0.1";
     private static final int PORTS_OF_A_BROKER = 2;
@@ -50,7 +50,7 @@ final class RealCluster implements TestCluster, AutoCloseable
     private NameServerProcess nameServer;
 
     /** Returns when all brokers are ready. */
-    RealCluster(final Topology topology, final ChannelPreference channel, final Path directory)
+    public RealCluster(final Topology topology, final ChannelPreference channel, final Path directory)
     {
         this(topology, channel, directory, null);
     }

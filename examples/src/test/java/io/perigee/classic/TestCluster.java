@@ -11,7 +11,7 @@ import java.util.concurrent.Callable;
 /**
  * Running brokers and NameServers. Used by the test's thread.
  */
-interface TestCluster
+public interface TestCluster
 {
     /** The shape of a cluster. */
     enum Topology
