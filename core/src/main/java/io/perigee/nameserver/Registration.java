@@ -243,7 +243,7 @@ final class Registration implements AutoCloseable
         while (pageEnd < changes.size())
         {
             length += BrokerRegisterEncoder.TopicsEncoder.sbeBlockLength() + textLength(changes.get(pageEnd).name());
-            if (length > DatagramPort.MAX_DATAGRAM_LENGTH)
+            if (length > (pageEnd == acknowledgedChanges ? DatagramPort.MAX_DATAGRAM_LENGTH : ReplyEncoder.PAGE_LENGTH))
             {
                 break;
             }

@@ -31,6 +31,9 @@ import java.util.function.Predicate;
  */
 final class ReplyEncoder
 {
+    /** Of a page of brokers or topics, unless its only entry is longer. Each path with an MTU of 1,280 carries it. */
+    static final int PAGE_LENGTH = 1216;
+
     private static final int MAX_NAME_LENGTH = 127;
     private static final int MAX_TEXT_LENGTH = 255;
     private static final int TEXT_HEADER_LENGTH = 2;
@@ -167,10 +170,10 @@ final class ReplyEncoder
         {
             if (isInScope.test(entry) && (topicName.isEmpty() || null != entry.topic(topicName)))
             {
-                if (brokerCount >= firstBroker && length <= DatagramPort.MAX_DATAGRAM_LENGTH)
+                if (brokerCount >= firstBroker && length <= PAGE_LENGTH)
                 {
                     length += routeLength(entry);
-                    if (length <= DatagramPort.MAX_DATAGRAM_LENGTH)
+                    if (length <= (brokerCount == firstBroker ? DatagramPort.MAX_DATAGRAM_LENGTH : PAGE_LENGTH))
                     {
                         named.add(entry);
                     }

@@ -22,6 +22,9 @@ import java.util.function.Predicate;
  */
 final class FakeDatagrams implements DatagramTransport
 {
+    /** Longer datagrams are dropped, as on a path with an MTU of 1,280 and the headers of IPv6. */
+    private static final int TUNNEL_LENGTH = 1232;
+
     private static final int FIRST_PORT = 40_000;
 
     private record Datagram(InetSocketAddress sender, byte[] bytes)
@@ -147,7 +150,7 @@ final class FakeDatagrams implements DatagramTransport
 
             sentCount++;
             final Port port = ports.get(target);
-            if (null != port && !isDropped.test(target))
+            if (null != port && length <= TUNNEL_LENGTH && !isDropped.test(target))
             {
                 final DirectBuffer sent = isPreviousVersion ?
                     PreviousVersion.of(buffer, offset, length) : new UnsafeBuffer(buffer, offset, length);
