@@ -258,6 +258,8 @@ public final class Fetch implements AutoCloseable
             ctx.noticeHandler().accept("waiting for " + session + ": " + switch (code)
             {
                 case NO_BROKER -> "no NameServer has named it";
+                case NAMESERVER_UNREACHABLE -> "no NameServer answers; with credentials it needs TCP, and a path " +
+                    "with the MTU of this host's interface";
                 case NOT_AUTHORIZED -> "members on different hosts need the same " + ADMIN_TOKEN;
                 case NOT_IN_GROUP -> "it leads a group without this broker; add a new one with 'cluster add-member', " +
                     "and stop one that was removed";

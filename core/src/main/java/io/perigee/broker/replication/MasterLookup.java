@@ -39,6 +39,8 @@ final class MasterLookup implements SourceLookup
     private int lookupCount;
     /** A NameServer may be far away, so each silence doubles the timeout until a broker answers. */
     private int doublings;
+    /** Whether any NameServer has ever answered. */
+    private boolean hasAnswer;
 
     MasterLookup(final BrokerContext ctx)
     {
@@ -86,8 +88,18 @@ final class MasterLookup implements SourceLookup
         {
             doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
         }
+        else
+        {
+            hasAnswer = true;
+        }
         close();
         return true;
+    }
+
+    @Override
+    public ErrorCode failure()
+    {
+        return MAX_DOUBLINGS == doublings && !hasAnswer ? ErrorCode.NAMESERVER_UNREACHABLE : ErrorCode.NO_BROKER;
     }
 
     @Override

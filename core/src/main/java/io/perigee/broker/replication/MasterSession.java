@@ -215,7 +215,7 @@ public final class MasterSession implements AutoCloseable
         // NameServers may still name an earlier process at this address.
         if (null == master || own.host().equals(master.host()) && own.requestPort() == master.requestPort())
         {
-            end(ErrorCode.NO_BROKER);
+            end(null == master ? lookup.failure() : ErrorCode.NO_BROKER);
             return;
         }
 

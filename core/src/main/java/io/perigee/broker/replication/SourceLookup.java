@@ -26,6 +26,12 @@ public interface SourceLookup extends AutoCloseable
     /** Null while none is known. */
     BrokerAddress address();
 
+    /** Why no address is known. */
+    default ErrorCode failure()
+    {
+        return ErrorCode.NO_BROKER;
+    }
+
     /** OK if the broker that has answered is a source, and otherwise why its session ends. */
     ErrorCode check(boolean hasName, SessionHandshake handshake);
 
