@@ -42,6 +42,8 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
     private final AtomicCounter bytesReceived;
     private final AtomicCounter invalidPackets;
     private int streak;
+    /** When the socket was last found empty. */
+    private long emptyNs;
     /** Null if the socket is read in each step. */
     private SocketSelector.Gate gate;
     /** Null if the figures of senders are not kept. */
@@ -85,6 +87,7 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
             source = read(buffer);
         }
         streak = null == source ? 0 : Math.min(BACKLOG, streak + 1);
+        emptyNs = null == source ? clock.nanoTime() : emptyNs;
         return source;
     }
 
@@ -182,6 +185,21 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         {
             paths.onProbe(header, length, srcAddress, clock.nanoTime());
         }
+    }
+
+    /** An answer says how long its probe can have waited in a backlog, which is no queue of the network. */
+    @Override
+    public final void sendRttMeasurement(
+        final int transportIndex,
+        final InetSocketAddress sender,
+        final int sessionId,
+        final int streamId,
+        final long echo,
+        final long receptionDelta,
+        final boolean isReplyRequested)
+    {
+        super.sendRttMeasurement(transportIndex, sender, sessionId, streamId, echo,
+            BACKLOG == streak ? clock.nanoTime() - emptyNs : receptionDelta, isReplyRequested);
     }
 
     @Override

@@ -148,7 +148,7 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
         final SendStream stream = paths.stream(frame.sessionId(), frame.streamId());
         if (null != stream && 0 == (frame.flags() & RttMeasurementFlyweight.REPLY_FLAG))
         {
-            stream.onAnswer(frame.echoTimestampNs());
+            stream.onAnswer(frame.echoTimestampNs(), frame.receptionDelta());
         }
         else
         {

@@ -16,7 +16,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * <li>A loss behind a queue is congestion. The window loses a fifth, once in a round, and the lost bytes.</li>
  * <li>A loss without a queue is noise, unless such losses are frequent. Then the window loses the lost bytes.</li>
  * <li>If all round trips of an interval miss the target, the window shrinks to meet it. So votes, beats and other
- *     programs find a short queue.</li>
+ *     programs find a short queue. A backlog in the receiver's socket does not count: flow control limits it, and it
+ *     keeps the receiver busy while the sender's thread pauses.</li>
  * <li>If the queue may be that of other flows, the path <em>drains</em> instead: it lets its bytes pass, to measure
  *     the floor.</li>
  * </ol>
@@ -39,6 +40,8 @@ final class CongestionWindow
     private static final int MISSES_FOR_DRAIN = 2;
     /** A raised floor is measured again after this time. */
     private static final long RAISED_FLOOR_NS = SECONDS.toNanos(3);
+    /** A receiver that is never idle overstates its backlog, and must not hide a longer queue of the network. */
+    private static final long MAX_BACKLOG_NS = MILLISECONDS.toNanos(15);
     private static final int FREQUENT_LOSS_PPM = 20_000;
     /** The share of losses is that of about so many bytes, or of so much time. */
     private static final int RECENT_LENGTH = 1024 * 1024;
@@ -153,15 +156,19 @@ final class CongestionWindow
         probeNs = nowNs;
     }
 
-    /** @param bytes that were sent before the probe. */
-    void onAnswer(final long bytes, final long rttNs, final long nowNs)
+    /**
+     * @param bytes     that were sent before the probe.
+     * @param backlogNs the longest time that it can have waited in the receiver's socket.
+     */
+    void onAnswer(final long bytes, final long fullRttNs, final long backlogNs, final long nowNs)
     {
         if (bytes < passedBytes || bytes > probedBytes)
         {
             return;
         }
 
-        roundTrips.add(rttNs, nowNs);
+        roundTrips.add(fullRttNs, nowNs);
+        final long rttNs = Math.max(roundTrips.floorNs(), fullRttNs - Math.max(0, Math.min(backlogNs, MAX_BACKLOG_NS)));
         roundRttNs = Math.min(roundRttNs, rttNs);
         if (isInUse() && bytes > reducedBytes)
         {

@@ -122,7 +122,7 @@ final class Path
         }
     }
 
-    void onAnswer(final long echo, final long nowNs)
+    void onAnswer(final long echo, final long backlogNs, final long nowNs)
     {
         if (Probes.isOfSearch(echo))
         {
@@ -131,7 +131,7 @@ final class Path
         }
         else if (Probes.rttNs(echo, nowNs) > 0)
         {
-            window.onAnswer(Probes.sentBytes(echo, window.sentBytes()), Probes.rttNs(echo, nowNs), nowNs);
+            window.onAnswer(Probes.sentBytes(echo, window.sentBytes()), Probes.rttNs(echo, nowNs), backlogNs, nowNs);
         }
         figures.set((int)(window.rttNs() / 1000), window.length(), window.lossPpm(),
             Math.min(mtu.length(), mtu.wantedLength()), nowNs);

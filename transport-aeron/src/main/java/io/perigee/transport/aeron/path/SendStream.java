@@ -124,13 +124,17 @@ public final class SendStream
         resend();
     }
 
-    /** A probe of this stream was answered. */
-    public void onAnswer(final long echo)
+    /**
+     * A probe of this stream was answered.
+     *
+     * @param backlogNs the longest time that it can have waited in the receiver's socket.
+     */
+    public void onAnswer(final long echo, final long backlogNs)
     {
         isUnanswered = false;
         if (null != path)
         {
-            path.onAnswer(echo, clock.nanoTime());
+            path.onAnswer(echo, backlogNs, clock.nanoTime());
             resend();
         }
     }

@@ -48,6 +48,17 @@ class CongestionTest
         assertEquals(0, link.droppedCount);
     }
 
+    @ParameterizedTest
+    @CsvSource({"8, 7, 14", "1000, 14, 25", "-1000, 0, 6"})
+    void shouldAllowALimitedBacklogAtTheReceiver(final long backlogMs, final long leastMs, final long mostMs)
+    {
+        final VirtualLink link = new VirtualLink(100, 0, 1024, SEED);
+        new VirtualSender(link, 1, FRAME_LENGTH).backlogNs = backlogMs * MS;
+        link.run(3000);
+
+        assertTrue(link.queueNs() >= leastMs * MS && link.queueNs() <= mostMs * MS, link.queueNs() + " ns");
+    }
+
     @Test
     void shouldSpreadABurstAfterAPause()
     {

@@ -33,6 +33,8 @@ final class VirtualSender
     int frameLimit = Integer.MAX_VALUE;
     /** The receiver of so many streams, from the first on, is gone. */
     int deadCount;
+    /** The time that the receiver reports for the backlog of its socket. */
+    long backlogNs;
     boolean joinsPieces = true;
     long probeCount;
     long doubledCount;
@@ -131,7 +133,7 @@ final class VirtualSender
             table.onProbe(probe, received.position(), PEER, link.nowNs);
             link.sendBack(() ->
             {
-                streams.get(number).sender.onAnswer(echo);
+                streams.get(number).sender.onAnswer(echo, backlogNs);
                 step();
             });
         }
