@@ -53,7 +53,8 @@ class CongestionTest
     void shouldAllowALimitedBacklogAtTheReceiver(final long backlogMs, final long leastMs, final long mostMs)
     {
         final VirtualLink link = new VirtualLink(100, 0, 1024, SEED);
-        new VirtualSender(link, 1, FRAME_LENGTH).backlogNs = backlogMs * MS;
+        final VirtualSender sender = new VirtualSender(link, 1, FRAME_LENGTH);
+        sender.backlogNs = backlogMs * MS;
         link.run(3000);
 
         assertTrue(link.queueNs() >= leastMs * MS && link.queueNs() <= mostMs * MS, link.queueNs() + " ns");
