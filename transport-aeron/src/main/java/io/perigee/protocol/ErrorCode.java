@@ -410,6 +410,9 @@ public enum ErrorCode
     /** A follower got a request for the leader. */
     NOT_LEADER(6014, "only the leader of the Raft group can serve this request",
         "Clients follow the leader by themselves. If there is none, start a majority of the members."),
+    /** A replica has lost contact with its leader or master, so its readers may be missing new messages. */
+    REPLICA_STALE(6015, "the replica is cut off from its leader or master, and may lack new messages",
+        "Start a majority of the members or the master, or repair the network to them. Readers go on by themselves."),
 
     /** A credentials file cannot be used. */
     CREDENTIALS_INVALID(7001, "the credentials file cannot be used",
