@@ -62,7 +62,9 @@ final class CongestionWindow
     private long ceilingLength;
     private long sentBytes;
     private long passedBytes;
-    private long sentNs;
+    /** The last time at which a pause ended, or a datagram's length had been sent; and the bytes up to then. */
+    private long markNs;
+    private long markBytes;
     private long nextSendNs;
     /** The bytes before the last probe. */
     private long probedBytes;
@@ -89,7 +91,7 @@ final class CongestionWindow
 
     CongestionWindow(final long nowNs)
     {
-        sentNs = nowNs;
+        markNs = nowNs;
         nextSendNs = nowNs;
         halvedNs = nowNs;
         intervalStartNs = nowNs;
@@ -113,14 +115,19 @@ final class CongestionWindow
     void onSent(final int bytes, final long nowNs)
     {
         final long rttNs = roundTrips.smoothNs();
-        if (0 != rttNs && nowNs - sentNs > 2 * rttNs && passedBytes >= probedBytes)
+        final boolean isPause = 0 != rttNs && nowNs - markNs > 2 * rttNs;
+        if (isPause && passedBytes >= probedBytes)
         {
-            // A pause is as good as an answer, which saves sparse traffic most probes. No queue has lasted through it.
+            // Less than a datagram in two round trips builds no queue. Such a pause saves sparse traffic most probes.
             passedBytes = sentBytes;
             startInterval(nowNs);
         }
-        sentNs = nowNs;
         sentBytes += bytes;
+        if (isPause || sentBytes - markBytes >= DATAGRAM_LENGTH)
+        {
+            markNs = nowNs;
+            markBytes = sentBytes;
+        }
         recentBytes += bytes;
         peakBytes = Math.max(peakBytes, sentBytes - passedBytes);
 

@@ -216,6 +216,27 @@ class CongestionTest
         assertTrue(sender.probeCount <= 15, sender.probeCount + " probes");
     }
 
+    /** Ten thousand short datagrams in a second, whose pauses are shorter than two round trips. */
+    @Test
+    void shouldSendFewProbesForASteadyStreamOfShortDatagrams()
+    {
+        final CongestionWindow window = new CongestionWindow(0);
+        int probeCount = 0;
+        for (long nowNs = 0; nowNs < 1_000_000_000; nowNs += 100_000)
+        {
+            assertTrue(window.admits(Urgency.NEW, nowNs), "at " + nowNs);
+            window.onSent(400, nowNs);
+            if (window.isProbeDue(nowNs))
+            {
+                probeCount++;
+                window.onProbe(nowNs);
+                window.onAnswer(window.sentBytes(), 60_000, 0, nowNs + 60_000);
+            }
+        }
+
+        assertTrue(probeCount <= 35, probeCount + " probes");
+    }
+
     @Test
     void shouldNeverHoldBackASteadyStreamOnADistantLink()
     {
