@@ -106,7 +106,7 @@ public final class EmbeddedDriver implements AutoCloseable
             // Tests may set their own endpoints, which lose packets.
             final boolean isChecked = null == settings.receiveChannelEndpointSupplier();
             final PathTable paths = isChecked ? addEndpoints(settings, receiveEndpoints, errorHandler) : null;
-            final ReceiverWindows windows = addWindows(TailProbes.addTo(settings));
+            final ReceiverWindows windows = addWindows(TailProbes.addTo(settings), paths);
             final SharedDriver.Kind kind = sharedKind(context, threads, isChecked);
             shared = null == kind ? null : new SharedDriver(
                 settings, kind, () -> datagramBytes(settings.systemCounters()), windows, threads.hasOtherWork());
@@ -274,12 +274,13 @@ public final class EmbeddedDriver implements AutoCloseable
         return paths;
     }
 
-    private static ReceiverWindows addWindows(final MediaDriver.Context driver)
+    private static ReceiverWindows addWindows(final MediaDriver.Context driver, final PathTable paths)
     {
         final ReceiverWindows windows = new ReceiverWindows(driver.initialWindowLength());
         driver.congestControlSupplier(
             (id, channel, streamId, sessionId, termLength, mtuLength, control, source, clock, context, counters) ->
-            windows.open(channel.canonicalForm(), termLength, mtuLength, clock.nanoTime()));
+            windows.open(channel.canonicalForm(), termLength, mtuLength,
+                () -> null == paths ? 0 : paths.rttNs(source), clock.nanoTime()));
         return windows;
     }
 

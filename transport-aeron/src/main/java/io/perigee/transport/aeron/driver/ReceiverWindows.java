@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Divides the window of each socket among the streams that arrive there, so that they do not overflow its buffer
@@ -23,7 +24,7 @@ final class ReceiverWindows
     static final int QUIET_DIVISOR = 8;
     /** Of a window over the recent traffic: the first streams of a common burst must not each get most of it. */
     private static final int MAX_GROWTH = 4;
-    /** Less than a quarter of a window is reported after this time, from this length on. */
+    /** On longer round trips, less than a quarter of a window is reported after this time, from this length on. */
     private static final long REPORT_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int MIN_REPORT_LENGTH = 16 * 1024;
 
@@ -39,11 +40,16 @@ final class ReceiverWindows
         this.socketLength = socketLength;
     }
 
-    /** The window of a new stream, which Aeron closes with it. */
-    CongestionControl open(final String socketName, final int termLength, final int mtuLength, final long nowNs)
+    /**
+     * The window of a new stream, which Aeron closes with it.
+     *
+     * @param rttNs the round trip to its sender; zero while that is unknown.
+     */
+    CongestionControl open(
+        final String socketName, final int termLength, final int mtuLength, final LongSupplier rttNs, final long nowNs)
     {
         final Window window = new Window(
-            sockets.computeIfAbsent(socketName, (name) -> new Socket()), termLength / 2, mtuLength, nowNs);
+            sockets.computeIfAbsent(socketName, (name) -> new Socket()), termLength / 2, mtuLength, rttNs, nowNs);
         window.socket.windows.add(window);
         onChange();
         return window;
@@ -88,6 +94,7 @@ final class ReceiverWindows
         private final Socket socket;
         private final int maxLength;
         private final int minLength;
+        private final LongSupplier rttNs;
         private long lastPosition = -1;
         private long lastReportedPosition;
         private long reportedNs;
@@ -95,11 +102,13 @@ final class ReceiverWindows
         private long halvedNs;
         private int length;
 
-        Window(final Socket socket, final int maxLength, final int minLength, final long nowNs)
+        Window(
+            final Socket socket, final int maxLength, final int minLength, final LongSupplier rttNs, final long nowNs)
         {
             this.socket = socket;
             this.maxLength = maxLength;
             this.minLength = minLength;
+            this.rttNs = rttNs;
             this.halvedNs = nowNs;
             this.reportedNs = nowNs;
         }
@@ -132,7 +141,8 @@ final class ReceiverWindows
                 reportedNs = nowNs;
             }
             final boolean isForced = unreportedBytes > 0 && newLength - unreportedBytes < minLength ||
-                unreportedBytes > Math.max(MIN_REPORT_LENGTH, newLength / 32) && nowNs - reportedNs >= REPORT_NS;
+                unreportedBytes > Math.max(MIN_REPORT_LENGTH, newLength / 32) && nowNs - reportedNs >= REPORT_NS &&
+                !isNear();
             hasStatus |= isForced || newLength != length ||
                 consumedPosition > reportedPosition + CongestionControl.threshold(newLength);
             length = newLength;
@@ -173,6 +183,12 @@ final class ReceiverWindows
             add(-recentBytes);
             socket.windows.remove(this);
             onChange();
+        }
+
+        private boolean isNear()
+        {
+            final long knownNs = rttNs.getAsLong();
+            return 0 != knownNs && knownNs < REPORT_NS;
         }
 
         private int dueLength()

@@ -62,6 +62,13 @@ public final class PathTable
         return statusOf(figuresBySource.get(source));
     }
 
+    /** The round trip that a sending socket has reported; zero if it has not. It does not allocate. */
+    public long rttNs(final InetSocketAddress source)
+    {
+        final PathFigures figures = figuresBySource.get(source);
+        return null == figures ? 0 : TimeUnit.MICROSECONDS.toNanos(figures.rttUs());
+    }
+
     /** For each host and direction the path that was measured last, which is usually the busiest. */
     public List<Peer> peers(final long nowNs)
     {

@@ -63,7 +63,7 @@ class ReceiverWindowsTest
     @Test
     void shouldKeepAWindowBetweenOneDatagramAndHalfATerm()
     {
-        assertEquals(64 * 1024, new Sender(windows.open("other", 128 * 1024, MTU_LENGTH, nowNs)).sendAll());
+        assertEquals(64 * 1024, new Sender(windows.open("other", 128 * 1024, MTU_LENGTH, () -> 0, nowNs)).sendAll());
 
         final List<Sender> senders = open(1000);
         assertEquals(MTU_LENGTH, senders.get(0).send(0));
@@ -80,7 +80,8 @@ class ReceiverWindowsTest
         final int mtuLength = 8 * 1024;
         final ReceiverWindows small = new ReceiverWindows(104 * 1024);
         final List<Sender> senders =
-            Stream.generate(() -> new Sender(small.open("socket", TERM_LENGTH, mtuLength, nowNs))).limit(16).toList();
+            Stream.generate(() -> new Sender(small.open("socket", TERM_LENGTH, mtuLength, () -> 0, nowNs)))
+                .limit(16).toList();
         assertTrue(senders.stream().mapToLong((sender) -> sender.send(0)).sum() <= 208 * 1024);
 
         final CongestionControl window = senders.get(0).window;
@@ -88,9 +89,25 @@ class ReceiverWindowsTest
         assertFalse(CongestionControl.shouldForceStatusMessage(window.onTrackRebuild(nowNs, 64, 64, 64, 0, 64, false)));
     }
 
+    @Test
+    void shouldReportASmallPartOfTheWindowUnlessTheSenderIsNear()
+    {
+        assertTrue(reportsEarly(0));
+        assertTrue(reportsEarly(80_000_000));
+        assertFalse(reportsEarly(100_000));
+    }
+
+    private boolean reportsEarly(final long rttNs)
+    {
+        final long position = LENGTH / 16;
+        final CongestionControl window = windows.open("to " + rttNs, TERM_LENGTH, MTU_LENGTH, () -> rttNs, 0);
+        return CongestionControl.shouldForceStatusMessage(
+            window.onTrackRebuild(10_000_000, position, 0, position, 0, position, false));
+    }
+
     private List<Sender> open(final int count)
     {
-        return Stream.generate(() -> new Sender(windows.open("socket", TERM_LENGTH, MTU_LENGTH, nowNs)))
+        return Stream.generate(() -> new Sender(windows.open("socket", TERM_LENGTH, MTU_LENGTH, () -> 0, nowNs)))
             .limit(count).toList();
     }
 
