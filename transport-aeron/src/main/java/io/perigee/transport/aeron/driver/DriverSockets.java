@@ -44,6 +44,8 @@ public final class DriverSockets implements Sockets
     private volatile Runnable[] flushes = {};
     /** Each thread compares it only with itself. */
     private Thread flusher;
+    /** Whether the last poll has found the sockets empty, and no wait has followed. Guarded by the receiver's turn. */
+    private boolean wasEmpty;
 
     /** @param hasOtherWork whether work can come without a datagram or a ring; called by the serving thread. */
     DriverSockets(
@@ -121,6 +123,7 @@ public final class DriverSockets implements Sockets
 
         try
         {
+            wasEmpty = false;
             return selector.await(timeoutNs);
         }
         finally
@@ -227,7 +230,7 @@ public final class DriverSockets implements Sockets
             {
                 flush();
             }
-            return drain(sender);
+            return drain(sender, MAX_STEPS);
         }
         finally
         {
@@ -252,7 +255,10 @@ public final class DriverSockets implements Sockets
             {
                 selector.select();
             }
-            return drain(receiver);
+            // A datagram after an empty poll is probably alone, and would wait for a read that finds nothing.
+            final int steps = drain(receiver, wasEmpty ? 1 : MAX_STEPS);
+            wasEmpty = 0 == steps;
+            return steps;
         }
         catch (final IOException ex)
         {
@@ -344,12 +350,12 @@ public final class DriverSockets implements Sockets
     }
 
     /** With one datagram in a duty cycle, a backlog would never become a run. */
-    private int drain(final Agent agent)
+    private int drain(final Agent agent, final int maxSteps)
     {
         int steps = 0;
         try
         {
-            while (steps < MAX_STEPS && (int)doWork.invokeExact(agent) > 0)
+            while (steps < maxSteps && (int)doWork.invokeExact(agent) > 0)
             {
                 steps++;
             }

@@ -282,6 +282,16 @@ class DriverSocketsTest implements Blocker
     }
 
     @Test
+    void shouldPassOnTheFirstDatagramAfterAnEmptyPollWithoutAnotherRead()
+    {
+        assertEquals(0, sockets.receive());
+        receiver.waiting = 10;
+
+        assertEquals(1, sockets.receive());
+        assertEquals(9, sockets.receive());
+    }
+
+    @Test
     void shouldReturnFromAFloodOfDatagrams()
     {
         receiver.waiting = 1000;
