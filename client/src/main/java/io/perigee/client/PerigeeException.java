@@ -2,6 +2,8 @@ package io.perigee.client;
 
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ErrorKind;
+import io.perigee.remoting.exception.RemotingException;
 import io.perigee.transport.TransportException;
 
 /**
@@ -68,19 +70,33 @@ public class PerigeeException extends RuntimeException
         return getClass().getName() + ": " + describe();
     }
 
-    /** Whether an error is permanent, so that a retry cannot help. */
+    /**
+     * Whether a wait such as {@code awaitConnected} throws this error at once, as {@link ErrorKind#endsWait()}. A
+     * running client outlasts many of these errors: see {@link #isTemporary}.
+     */
     public static boolean isFinal(final ErrorCode code)
     {
-        return switch (code)
+        return code.kind().endsWait();
+    }
+
+    /**
+     * Whether a call of either API that has thrown this exception can succeed if it is repeated later, as
+     * {@link ErrorKind#isTemporary()}. After a timeout or PG-2008, a repeated send may store a duplicate.
+     */
+    public static boolean isTemporary(final Throwable failure)
+    {
+        for (Throwable cause = failure; null != cause; cause = cause.getCause())
         {
-            case NAMESERVER_UNREACHABLE, TOPIC_NOT_FOUND, TOPIC_NAME_INVALID, QUEUE_NOT_FOUND, GROUP_TAKEN,
-                GROUP_USES_STEPS, GROUP_WITHOUT_STEPS,
-                SUBSCRIPTION_DIFFERS, GROUP_NAME_INVALID, VERSION_UNSUPPORTED, TOO_MANY_SESSIONS, LIMIT_REACHED,
-                REQUEST_INVALID, SHARED_MEMORY_TOO_SMALL, DRIVER_DIRECTORY_NOT_WRITABLE, LIBRARY_UNSUPPORTED,
-                FILTER_INVALID, FILTER_TOO_COMPLEX, TOO_MANY_FILTERS, PATTERN_INVALID, TOO_MANY_PATTERNS,
-                CLIENT_CLOSED -> true;
-            default -> AccessRefusals.contains(code);
-        };
+            if (cause instanceof final PerigeeException known)
+            {
+                return known.code.kind().isTemporary();
+            }
+            if (cause instanceof RemotingException)
+            {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static String message(final ErrorCode code, final String detail)

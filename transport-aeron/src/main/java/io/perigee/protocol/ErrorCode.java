@@ -503,6 +503,12 @@ public enum ErrorCode
         return status;
     }
 
+    /** The row of the table that decides whether a client waits or stops at this error. */
+    public ErrorKind kind()
+    {
+        return ErrorKind.of(this);
+    }
+
     /**
      * What happened, as the beginning of a sentence.
      *

@@ -4,6 +4,8 @@ import org.junit.jupiter.api.Test;
 import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,13 +28,40 @@ class ProtocolPageTest
     private static final String ERRORS = """
         # Error codes
 
-        <!-- ProtocolPageTest generates this page from ErrorCode. -->
+        <!-- ProtocolPageTest generates this page from ErrorCode and ErrorKind. -->
 
         Commands and exceptions report these codes. The number of a code is also the `status` in [frames](frames.md) and
         callbacks, where 0 means success.
 
-        | code | meaning and fix |
-        |---|---|
+        ## Wait or stop
+
+        Each code has a kind, which decides what all clients do. `ErrorCode.kind()` returns it, and
+        `PerigeeException.isTemporary(exception)` tells a program whether to repeat a failed call of either API.
+
+        | kind | cause | a running client | `awaitConnected`, `awaitReady` | a classic send |
+        |---|---|---|---|---|
+        %s
+        A client that **waits** reports the reason in `fault()` and in its log, and continues by itself once the cause
+        is gone. If a client **stops**, the effect depends on the client:
+
+        | client | effect of `FINAL` | particular rules |
+        |---|---|---|
+        | publisher, classic producer | That send fails. | A publisher repeats no refused send. A producer repeats \
+        none whose queue was chosen, or that may be stored (PG-2008). |
+        | subscriber, classic consumer | The queue or subscription is not read. | A consumer's `start()` throws if all \
+        brokers answer `BLOCKED`, `DENIED` or `FINAL`. |
+        | subscriber in log order | Each `poll` throws. | |
+        | processor | `poll` throws, and [the input's queue waits](steps.md#refusals). | It does the same for an \
+        output that is `DENIED`, or whose topic or queue is missing. |
+        | service | The instance ends, [unless a snapshot helps](../services.md#failures). | It also ends if the topic \
+        or queue of an output is missing. |
+        | relay | It [waits for an operator](relay.md#faults). | |
+        | command | It exits. | It starts like `awaitConnected`, and always exits at `DENIED`. `pub` waits for 15 s. |
+
+        ## Codes
+
+        | code | kind | meaning and fix |
+        |---|---|---|
         """;
     private static final String FRAMES = """
         # Frames
@@ -50,7 +79,8 @@ class ProtocolPageTest
     @Test
     void shouldDescribeEveryError() throws IOException
     {
-        final StringBuilder page = new StringBuilder(ERRORS);
+        final StringBuilder page = new StringBuilder(
+            ERRORS.formatted(Stream.of(ErrorKind.values()).map(ProtocolPageTest::row).collect(Collectors.joining())));
         appendErrors(page);
         assertPage("errors.md", page);
     }
@@ -76,6 +106,24 @@ class ProtocolPageTest
             "-Dsurefire.failIfNoSpecifiedTests=false -Dwrite.docs=true");
     }
 
+    private static String row(final ErrorKind kind)
+    {
+        final String cause = switch (kind)
+        {
+            case NOTICE -> "The code reports an event or a result.";
+            case BUSY -> "The broker can execute the request in a moment.";
+            case FAILOVER -> "The session or the leader has changed.";
+            case OUTAGE -> "The broker lacks room or replicas, or is closed for the request.";
+            case ABSENT -> "A NameServer or a topic is missing, or others hold what the client needs.";
+            case BLOCKED -> "An operator must renew credentials, raise a limit or change the setup.";
+            case DENIED -> "The policy lacks the user or a right.";
+            case FINAL -> "The program, its settings or the data must change.";
+        };
+        return "| `%s` | %s | %s | %s | %s |\n".formatted(kind, cause,
+            kind.stopsClient() ? "stops" : kind.isTemporary() ? "waits" : "continues",
+            kind.endsWait() ? "throws at once" : "waits", kind.isTemporary() ? "is retried" : "is not retried");
+    }
+
     private static void appendErrors(final StringBuilder page)
     {
         for (final ErrorCode code : ErrorCode.values())
@@ -83,7 +131,8 @@ class ProtocolPageTest
             if (ErrorCode.OK != code)
             {
                 final String text = sentence(code.sentence()) + " " + code.hint();
-                page.append("| %s `%s` | %s |\n".formatted(code.label(), code.name(), text.replace("|", "\\|")));
+                page.append("| %s `%s` | `%s` | %s |\n"
+                    .formatted(code.label(), code.name(), code.kind(), text.replace("|", "\\|")));
             }
         }
     }

@@ -9,6 +9,7 @@ import io.perigee.client.internal.shared.reply.Replies;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.message.SubscriptionReporter;
 import io.perigee.server.command.message.TopicReader;
 import io.perigee.server.command.print.MessagePrinter;
 import io.perigee.server.command.print.MessageText;
@@ -89,8 +90,8 @@ final class ReplyCommand implements Callable<Integer>
         {
             for (final String broker : brokers.request((admin) -> admin.describeTopic(topic)).keySet())
             {
-                final Responder responder =
-                    perigee.addResponder(new Subscription().broker(broker).topic(topic).fromLatest());
+                final Responder responder = perigee.addResponder(new Subscription().broker(broker).topic(topic)
+                    .fromLatest().listener(new SubscriptionReporter(terminal.err(), "")));
                 responders.add(responder);
                 responder.awaitConnected(Admin.TIMEOUT_DEFAULT);
             }

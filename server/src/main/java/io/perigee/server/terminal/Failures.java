@@ -2,6 +2,7 @@ package io.perigee.server.terminal;
 
 import io.perigee.broker.config.FailureCode;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
@@ -70,8 +71,7 @@ public final class Failures
     /** Whether access control has refused a client, or a client a server. */
     public static boolean isRefusal(final ErrorCode code)
     {
-        return code.status() >= ErrorCode.CREDENTIALS_INVALID.status() &&
-            code.status() <= ErrorCode.SERVER_NOT_SECURED.status();
+        return AccessRefusals.contains(code);
     }
 
     /** Removes the details of Aeron's messages; the log has them. */

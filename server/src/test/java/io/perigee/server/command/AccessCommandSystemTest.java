@@ -14,6 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -105,18 +107,30 @@ class AccessCommandSystemTest
     {
         run("topics create orders").expect(ExitCode.OK);
         run("pub orders hello").expect(ExitCode.OK);
-        try (ChildCommand sub = start(List.of(), "sub orders --raw --credentials ./risk.pem -n " + nameServer))
+        offline("access issue user feed --dir ./ --out ./feed.pem").expect(ExitCode.OK);
+        Files.writeString(directory.resolve("policy.conf"), "\nusers.feed.write = [orders]", StandardOpenOption.APPEND);
+        run("access apply ./policy.conf").expect(ExitCode.OK);
+        try (ChildCommand sub = start(List.of(), "sub orders --raw --credentials ./risk.pem -n " + nameServer);
+            ChildCommand pub = start(List.of(), "pub orders --credentials ./feed.pem -n " + nameServer))
         {
-            sub.awaitLine("hello");
+            pub.send("world");
+            sub.awaitLine("world");
             final String status = run("access status --dir ./").expect(ExitCode.OK).lines().get(1);
-            assertTrue(status.matches("b7 +master +\\S+ +required +1 +\\w{16} +0 .* user risk"), status);
+            assertTrue(status.matches("b7 +master +\\S+ +required +2 +\\w{16} +0 .* user risk"), status);
             assertTrue(run("doctor --data ./scratch").lines().stream()
                 .anyMatch((line) -> line.matches("warning +credentials .*user risk.* expires in 8 days")));
 
             revoke("risk.pem").expect(ExitCode.OK);
+            revoke("feed.pem").expect(ExitCode.OK);
+            final String refusal = ErrorCode.CREDENTIALS_REVOKED.label();
+            sub.await(() -> sub.errors().contains(refusal), Duration.ofSeconds(30));
+            assertError(ExitCode.FAILED, refusal, run("sub orders --credentials ./risk.pem"));
+            pub.send("again");
+            pub.await(() -> pub.errors().contains(refusal), Duration.ofSeconds(10));
 
-            assertEquals(ExitCode.FAILED, sub.awaitExit());
-            assertTrue(sub.errors().contains("error " + ErrorCode.CREDENTIALS_REVOKED.label()), sub::errors);
+            offline("access issue user risk --dir ./ --out ./risk.pem").expect(ExitCode.OK);
+            offline("access issue user feed --dir ./ --out ./feed.pem").expect(ExitCode.OK);
+            sub.awaitLine("again");
         }
     }
 

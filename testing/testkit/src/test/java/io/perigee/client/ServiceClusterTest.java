@@ -83,19 +83,12 @@ class ServiceClusterTest
         final Publisher orders = connect(null).addPublisher("orders", 0);
         orders.awaitConnected(TIMEOUT);
         orders.offer(ClientFixture.bytes("x"), 0, 1);
-        assertDenied("fills", () -> takeOver(cluster, start(user, "")));
-        grant(cluster, List.of("orders", "counter%*"), List.of("counter%*", "fills"));
-        takeOver(cluster, start(user, ""));
-    }
+        final ServiceInstance instance = start(user, "");
+        cluster.poll(clients.get(clients.size() - 1), instance::poll);
+        cluster.await(TIMEOUT, () -> ErrorCode.ACCESS_DENIED == instance.fault());
 
-    private static void takeOver(final SimulatedCluster cluster, final ServiceInstance instance)
-    {
-        for (int i = 0; i < 1_000 && Role.ACTIVE != instance.role(); i++)
-        {
-            cluster.advance(Duration.ofMillis(1));
-            instance.poll();
-        }
-        assertEquals(Role.ACTIVE, instance.role());
+        grant(cluster, List.of("orders", "counter%*"), List.of("counter%*", "fills"));
+        cluster.await(TIMEOUT, () -> Role.ACTIVE == instance.role() && ErrorCode.OK == instance.fault());
     }
 
     private static void grant(final SimulatedCluster cluster, final List<String> read, final List<String> write)

@@ -98,12 +98,8 @@ public final class OwnTopicCreation implements AutoCloseable
     private boolean onAnswer(final ErrorCode status)
     {
         close();
-        refusal = switch (status)
-        {
-            case TOPIC_NOT_FOUND, NOT_AUTHORIZED, LIMIT_REACHED, TOPIC_NAME_INVALID, ACCESS_DENIED, QUOTA_EXCEEDED ->
-                status;
-            default -> ErrorCode.OK;
-        };
-        return ErrorCode.OK == status || ErrorCode.TOPIC_EXISTS == status;
+        final boolean exists = ErrorCode.OK == status || ErrorCode.TOPIC_EXISTS == status;
+        refusal = !exists && status.kind().endsWait() ? status : ErrorCode.OK;
+        return exists;
     }
 }

@@ -7,6 +7,7 @@ import io.perigee.client.Publisher;
 import io.perigee.client.internal.classic.producer.RecallHandle;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ErrorKind;
 import io.perigee.protocol.OffsetMessageId;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
@@ -19,6 +20,7 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -50,6 +52,7 @@ public final class PublishRun
     private final Map<TargetQueues.Broker, Results> results = new IdentityHashMap<>();
     private final Set<TargetQueues.Broker> probed = new HashSet<>();
     private final Map<ErrorCode, Long> failedByCode = new EnumMap<>(ErrorCode.class);
+    private final Set<ErrorCode> awaitedRefusals = EnumSet.noneOf(ErrorCode.class);
     private final long createdNs = System.nanoTime();
     private final int maxMessageLengthBytes;
     private final boolean isQuiet;
@@ -139,7 +142,7 @@ public final class PublishRun
         message.queueId(message.queueId() - broker.firstIndex());
         long result =
             message.bodyLength() > maxMessageLengthBytes ? Publisher.MESSAGE_TOO_LARGE : publisher.offer(message);
-        while (Publisher.BACK_PRESSURED == result || Publisher.NOT_CONNECTED == result)
+        while (Publisher.BACK_PRESSURED == result || Publisher.NOT_CONNECTED == result || isBlocked(publisher, result))
         {
             if (terminal.shutdownSignal().isRequested())
             {
@@ -208,6 +211,19 @@ public final class PublishRun
     private boolean isUnreachable(final Publisher publisher)
     {
         return 0 == publisher.topic().queueCount() && System.nanoTime() - createdNs > CONNECT_TIMEOUT_NS;
+    }
+
+    /** Whether a broker that was connected refuses new sessions until an operator acts. Prints each reason once. */
+    private boolean isBlocked(final Publisher publisher, final long result)
+    {
+        final ErrorCode code = Publisher.REFUSED == result ? publisher.topic().refusal() : ErrorCode.OK;
+        final boolean isBlocked = ErrorKind.BLOCKED == code.kind() && publisher.topic().queueCount() > 0;
+        if (isBlocked && awaitedRefusals.add(code))
+        {
+            terminal.err().println("waiting up to " + TimeUnit.NANOSECONDS.toSeconds(STUCK_TIMEOUT_NS) + " s: " +
+                new PerigeeException(code, publisher.topic().explanation(code)).describe());
+        }
+        return isBlocked;
     }
 
     private void onRejected(final Publisher publisher, final long result, final int bodyLength)

@@ -5,6 +5,7 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ErrorKind;
 import org.agrona.CloseHelper;
 
 import java.util.HashMap;
@@ -53,11 +54,11 @@ public final class TopicReader implements AutoCloseable
         this.tags = TagFilter.ofExpressions(tags);
     }
 
-    /** Throw if access control refuses a subscriber, which by itself would wait for a change of the policy. */
+    /** Throw if the policy denies the topic. The subscriber outlasts other refusals, such as expired credentials. */
     public static void checkAllowed(final Subscriber subscriber, final String topic)
     {
         final PerigeeException refusal = subscriber.refusal(topic);
-        if (null != refusal)
+        if (null != refusal && ErrorKind.DENIED == refusal.code().kind())
         {
             throw refusal;
         }

@@ -42,9 +42,10 @@ final class SendFailure
         final int responseCode = ResponseCode.forError(code);
         if (ErrorCode.MESSAGE_TOO_LARGE == code)
         {
-            return new MQClientException(responseCode, describe(code));
+            return causedBy(code, new MQClientException(responseCode, describe(code)));
         }
-        return new MQBrokerException(responseCode, describe(code), brokerName.isEmpty() ? null : brokerName);
+        return causedBy(
+            code, new MQBrokerException(responseCode, describe(code), brokerName.isEmpty() ? null : brokerName));
     }
 
     /** Access control has refused the message, its topic or the session. */
@@ -55,17 +56,17 @@ final class SendFailure
             ErrorCode.ACCESS_DENIED == code && topic.isResolved() && null != send.message().producerGroup();
         final String detail = topic.explanation(code) +
             (mayLackGroup ? ", and '" + Right.GROUPS + "' for " + send.message().producerGroup() : "");
-        return new MQBrokerException(ResponseCode.NO_PERMISSION,
+        return causedBy(code, new MQBrokerException(ResponseCode.NO_PERMISSION,
             MQAdminMethods.failure(new PerigeeException(code, detail)).getErrorMessage(),
-            send.target().broker().name());
+            send.target().broker().name()));
     }
 
     /** The session has ended before the answer, and access control refuses the next one. */
     static MQBrokerException shutOut(final SendOperation send)
     {
         final MQBrokerException refusal = denied(send, send.target().topic().refusal());
-        return new MQBrokerException(refusal.getResponseCode(),
-            refusal.getErrorMessage() + "; " + describe(ErrorCode.OUTCOME_UNKNOWN), refusal.getBrokerAddr());
+        return causedBy(ErrorCode.OUTCOME_UNKNOWN, new MQBrokerException(refusal.getResponseCode(),
+            refusal.getErrorMessage() + "; " + describe(ErrorCode.OUTCOME_UNKNOWN), refusal.getBrokerAddr()));
     }
 
     /** The message exceeds a limit that the broker has announced. */
@@ -137,14 +138,24 @@ final class SendFailure
     {
         final int responseCode = isNameServerFault(reason) ?
             ClientErrorCode.NO_NAME_SERVER_EXCEPTION : ClientErrorCode.NOT_FOUND_TOPIC_EXCEPTION;
+        final PerigeeException cause =
+            new PerigeeException(ErrorCode.OK == reason ? ErrorCode.ROUTE_INCOMPLETE : reason, details);
+
         return new MQClientException("No route info of this topic: " + topic +
-            (ErrorCode.OK == reason ? "" : ", " + describe(reason)) + suffix(details), null)
+            (ErrorCode.OK == reason ? "" : ", " + describe(reason)) + suffix(details), cause)
             .setResponseCode(responseCode);
     }
 
     static String describe(final ErrorCode code)
     {
         return code.withHint(code.sentence()) + " (" + code.label() + ")";
+    }
+
+    /** {@link PerigeeException#isTemporary} finds the code among the causes. */
+    private static <E extends Exception> E causedBy(final ErrorCode code, final E failure)
+    {
+        failure.initCause(new PerigeeException(code, ""));
+        return failure;
     }
 
     private static String suffix(final String details)

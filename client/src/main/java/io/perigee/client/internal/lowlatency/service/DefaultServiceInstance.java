@@ -4,6 +4,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
 import io.perigee.client.ServiceInstance;
 import io.perigee.client.internal.lowlatency.session.Deadline;
+import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.client.internal.shared.CallGuard;
 import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.protocol.ErrorCode;
@@ -139,8 +140,11 @@ public final class DefaultServiceInstance implements ServiceInstance
         {
             return fault;
         }
-        return ErrorCode.OK == publisher.fault() && null != snapshots && snapshots.isExpired() ?
-            ErrorCode.SNAPSHOT_MISSING : publisher.fault();
+        if (ErrorCode.OK != publisher.fault() || null == snapshots)
+        {
+            return publisher.fault();
+        }
+        return snapshots.isExpired() ? ErrorCode.SNAPSHOT_MISSING : presence.connection().refusal();
     }
 
     @Override
@@ -149,9 +153,9 @@ public final class DefaultServiceInstance implements ServiceInstance
         final Deadline deadline = new Deadline(setup.context(), timeout);
         for (int workCount = poll(); Role.STARTING == role(); workCount = poll())
         {
-            if (null == replica)
+            if (null == replica || AccessRefusals.contains(fault()))
             {
-                deadline.check(fault(), startup.faultDetail());
+                deadline.check(fault(), faultDetail());
             }
             else
             {
@@ -206,7 +210,8 @@ public final class DefaultServiceInstance implements ServiceInstance
     {
         if (null == replica)
         {
-            return startup.faultDetail();
+            final boolean isOfPublisher = ErrorCode.OK == startup.fault() && ErrorCode.OK != fault();
+            return isOfPublisher && null != publisher ? "it " + publisher.faultDetail() : startup.faultDetail();
         }
         if (ErrorCode.OK != replica.fault())
         {
@@ -218,6 +223,10 @@ public final class DefaultServiceInstance implements ServiceInstance
         if (ErrorCode.OK != publisher.fault())
         {
             parts.add("it " + publisher.faultDetail());
+        }
+        else if (null != presence && presence.connection().isRefused())
+        {
+            parts.add("it cannot watch retention: " + presence.connection().refusalExplanation());
         }
         if (!outputs.isEmpty())
         {

@@ -64,6 +64,10 @@ final class OutputSender
     {
         final boolean hasProgress = seenEnd != replica.progressEnd();
         seenEnd = replica.progressEnd();
+        if (hasProgress && NO_TENURE == tenure)
+        {
+            publisher.clearOutputFault();
+        }
         if (NO_TENURE != tenure)
         {
             if (breakCount != publisher.breakCount() || hasProgress && tenure != replica.lastTenure())

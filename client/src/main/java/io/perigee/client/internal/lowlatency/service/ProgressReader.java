@@ -71,10 +71,6 @@ final class ProgressReader implements SubscriptionListener, AutoCloseable
         {
             topicId = subscriber.topicId(topic);
         }
-        if (ErrorCode.ACCESS_DENIED == subscriber.fault())
-        {
-            throw new PerigeeException(subscriber.fault(), subscriber.faultDetail());
-        }
         if (null != stop)
         {
             throw stop;
@@ -85,6 +81,11 @@ final class ProgressReader implements SubscriptionListener, AutoCloseable
     ErrorCode fault()
     {
         return subscriber.fault();
+    }
+
+    String faultDetail()
+    {
+        return "reading " + topic + (subscriber.faultDetail().isEmpty() ? "" : ": " + subscriber.faultDetail());
     }
 
     /** The last one in which a broker had all progress that was read; null without a connection to the master. */

@@ -109,7 +109,8 @@ public record Replay(long inputs, long outputs, Difference difference)
             }
             else
             {
-                deadline.check(replica.fault(), "replaying service '" + setup.names().service() + "'");
+                deadline.check(
+                    replica.fault(), "replaying service '" + setup.names().service() + "', " + replica.faultDetail());
                 deadline.idle(0);
             }
         }

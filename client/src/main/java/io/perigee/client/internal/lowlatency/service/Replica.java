@@ -246,7 +246,7 @@ final class Replica implements AutoCloseable
 
     String faultDetail()
     {
-        return ErrorCode.OK != inputs.fault() ? inputs.faultDetail() : "reading " + setup.names().progress();
+        return ErrorCode.OK != inputs.fault() ? inputs.faultDetail() : records.faultDetail();
     }
 
     /** In which the log holds all that both subscribers have read; null while they do not agree on one. */

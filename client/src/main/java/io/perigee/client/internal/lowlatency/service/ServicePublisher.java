@@ -13,7 +13,8 @@ import java.util.Set;
 
 /**
  * The one publisher of an instance, for steps, ticks and snapshots. It repeats nothing: after any failure its users
- * start again from the contents of the log. A refusal that needs another program or an operator is thrown.
+ * start again from the contents of the log. A final refusal is thrown, and so is the lack of an output's topic or
+ * queue. Any other refusal is its {@link #fault()} until a send succeeds.
  */
 final class ServicePublisher implements AckHandler, AutoCloseable
 {
@@ -25,7 +26,12 @@ final class ServicePublisher implements AckHandler, AutoCloseable
     private final Set<PublishedTopic> topics = new LinkedHashSet<>();
     private final ServiceSetup setup;
     private final Publisher publisher;
-    private ErrorCode lastStatus = ErrorCode.OK;
+    /** The last answer to outputs or a tick. */
+    private ErrorCode outputStatus = ErrorCode.OK;
+    /** The last answer to a part of a snapshot. */
+    private ErrorCode snapshotStatus = ErrorCode.OK;
+    /** The last topic that access control has refused; null if there was none. */
+    private PublishedTopic refusedTopic;
     private PerigeeException refusal;
     private Listener listener;
     private long awaitedSequence;
@@ -67,21 +73,22 @@ final class ServicePublisher implements AckHandler, AutoCloseable
     {
         final ErrorCode code = ErrorCode.of(status);
         final boolean isStored = ErrorCode.OK == code || ErrorCode.SLAVE_NOT_AVAILABLE == code;
+        final boolean isAwaited = null != listener && awaitedSequence >= sequence && awaitedSequence < sequence + count;
         switch (code)
         {
-            case CONDITION_FAILED, TERM_CHANGED, LOG_CHANGED, OUTCOME_UNKNOWN -> lastStatus = ErrorCode.OK;
-            case ACCESS_DENIED, MESSAGE_TOO_LARGE, KEY_MISSING, VALUE_TOO_LARGE, TOO_MANY_KEYS, REQUEST_INVALID ->
-                refusal = refusal(code);
+            case STEP_AFTER_REFUSAL -> {}
+            // Another instance or a new session is no fault.
+            case OK, CONDITION_FAILED, TERM_CHANGED, LOG_CHANGED, OUTCOME_UNKNOWN -> onStatus(ErrorCode.OK, isAwaited);
             // The lookups name the topic, unless it was created again.
             case TOPIC_NOT_FOUND, QUEUE_NOT_FOUND -> topics.forEach(PublishedTopic::forgetId);
-            default -> lastStatus = ErrorCode.STEP_AFTER_REFUSAL == code ? lastStatus : code;
+            default -> onStatus(code, isAwaited);
         }
         if (!isStored)
         {
             isBroken = true;
             breakCount++;
         }
-        if (null != listener && awaitedSequence >= sequence && awaitedSequence < sequence + count)
+        if (isAwaited)
         {
             listener.onAnswer(isStored ? ErrorCode.OK : code, queueOffset + awaitedSequence - sequence);
             listener = null;
@@ -159,12 +166,38 @@ final class ServicePublisher implements AckHandler, AutoCloseable
 
     ErrorCode fault()
     {
-        return publisher.isConnected() ? lastStatus : publisher.fault();
+        if (!publisher.isConnected())
+        {
+            return publisher.fault();
+        }
+        if (isTopicRefused())
+        {
+            return refusedTopic.refusal();
+        }
+        return ErrorCode.OK == outputStatus ? snapshotStatus : outputStatus;
     }
 
     String faultDetail()
     {
-        return "cannot write to one of " + topics.stream().map(PublishedTopic::name).toList();
+        if (publisher.isConnected() && isTopicRefused())
+        {
+            return "cannot write: " + refusedTopic.explanation(refusedTopic.refusal());
+        }
+        final String reason = publisher.isConnected() ? "" : progress.explanation();
+        return "cannot write to one of " + topics.stream().map(PublishedTopic::name).toList() +
+            (reason.isEmpty() ? "" : ": " + reason);
+    }
+
+    /** Another instance has stored the outputs, so no further answer would end their fault. */
+    void clearOutputFault()
+    {
+        outputStatus = ErrorCode.OK;
+    }
+
+    /** The snapshot is stored or abandoned. */
+    void clearSnapshotFault()
+    {
+        snapshotStatus = ErrorCode.OK;
     }
 
     /** Returns false while the topic of an output is looked up. */
@@ -216,6 +249,21 @@ final class ServicePublisher implements AckHandler, AutoCloseable
         return null != listener;
     }
 
+    private void onStatus(final ErrorCode code, final boolean isOfSnapshot)
+    {
+        snapshotStatus = isOfSnapshot ? code : snapshotStatus;
+        outputStatus = isOfSnapshot ? outputStatus : code;
+        if (code.kind().stopsClient())
+        {
+            refusal = refusal(code);
+        }
+    }
+
+    private boolean isTopicRefused()
+    {
+        return null != refusedTopic && ErrorCode.OK != refusedTopic.refusal();
+    }
+
     private boolean isResolved(final PublishedTopic topic)
     {
         if (topic.isResolved())
@@ -224,9 +272,9 @@ final class ServicePublisher implements AckHandler, AutoCloseable
         }
         if (ErrorCode.OK != topic.refusal())
         {
-            throw new PerigeeException(topic.refusal(), topic.explanation(topic.refusal()));
+            refusedTopic = topic;
         }
-        if (ErrorCode.TOPIC_NOT_FOUND == topic.fault() || ErrorCode.TOPIC_NAME_INVALID == topic.fault())
+        else if (ErrorCode.TOPIC_NOT_FOUND == topic.fault() || topic.fault().kind().stopsClient())
         {
             throw setup.failure(topic.fault(), "sends to " + topic.name() + ", which must exist at broker " +
                 publisher.broker().name() + ", the broker of its inputs" + input(), null);

@@ -74,7 +74,7 @@ final class SnapshotReader implements SubscriptionListener, AutoCloseable
     {
         final int count =
             null == manifest ? subscriber.poll(this::onManifest, 1) : subscriber.poll(this::onChunk, CHUNK_LIMIT);
-        if (AccessRefusals.contains(subscriber.fault()) || ErrorCode.MESSAGE_TOO_LARGE == subscriber.fault())
+        if (subscriber.fault().kind().stopsClient())
         {
             throw new PerigeeException(subscriber.fault(), subscriber.faultDetail());
         }
@@ -87,7 +87,7 @@ final class SnapshotReader implements SubscriptionListener, AutoCloseable
             subscribe(setup.names().snapshots(), 0, manifest.firstChunk());
         }
 
-        heardNs = count > 0 ? nowNs : heardNs;
+        heardNs = count > 0 || ErrorCode.OK != fault() ? nowNs : heardNs;
         if (nowNs - heardNs > 2 * setup.context().sessionTimeoutNs())
         {
             end(Outcome.INTERRUPTED);
@@ -98,6 +98,17 @@ final class SnapshotReader implements SubscriptionListener, AutoCloseable
     Outcome outcome()
     {
         return outcome;
+    }
+
+    /** Why access control keeps it waiting; OK if it does not. Other faults end in {@link Outcome#INTERRUPTED}. */
+    ErrorCode fault()
+    {
+        return AccessRefusals.contains(subscriber.fault()) ? subscriber.fault() : ErrorCode.OK;
+    }
+
+    String faultDetail()
+    {
+        return subscriber.faultDetail();
     }
 
     Manifest manifest()

@@ -43,6 +43,7 @@ final class Snapshots
         intervalNs = setup.context().get(ClientContext.SERVICE_SNAPSHOT_INTERVAL);
         distanceBytes = setup.context().get(ClientContext.SERVICE_SNAPSHOT_DISTANCE);
         watch = new SnapshotWatch(connection, replica.chunksTopicId, nowNs);
+        publisher.clearSnapshotFault();
         pauseEndNs = nowNs;
         notDueNs = nowNs;
     }
@@ -106,6 +107,7 @@ final class Snapshots
         if (writer.isEnded())
         {
             writer = null;
+            publisher.clearSnapshotFault();
             pauseEndNs = nowNs + pauseNs;
         }
         return workCount;

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.lowlatency.service;
 
 import io.perigee.client.MessageHandler;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.QueueOffsets;
 import io.perigee.client.Subscriber;
 import io.perigee.client.TopicInfo;
@@ -26,6 +27,8 @@ final class Startup implements AutoCloseable
 {
     private static final MessageHandler NO_HANDLER = (message) -> {};
     private static final long RETRY_NS = MILLISECONDS.toNanos(100);
+    /** After a refusal that needs an operator. */
+    private static final long REFUSED_RETRY_NS = MILLISECONDS.toNanos(1_000);
     /** A running instance replaces a snapshot that retention has removed, so a start queries again so often. */
     private static final int MAX_REMOVED_RETRIES = 20;
     /** After this time a topic of a new service counts as removed, and not as unknown to a NameServer. */
@@ -55,7 +58,8 @@ final class Startup implements AutoCloseable
     private boolean hasLostTopics;
     private int damagedCount;
     private int removedRetries;
-    private ErrorCode refusal = ErrorCode.OK;
+    /** Of the last query; null unless it was refused. */
+    private PerigeeException refusal;
 
     private enum Stage
     {
@@ -128,13 +132,28 @@ final class Startup implements AutoCloseable
 
     ErrorCode fault()
     {
-        return null != probe ? probe.fault() :
-            null != session && ErrorCode.OK == refusal ? session.connection().fault() : refusal;
+        return switch (stage)
+        {
+            case LOCATING, FOUNDING -> null == probe ? ErrorCode.OK : probe.fault();
+            case QUERYING -> null == session ? ErrorCode.OK :
+                null == refusal || session.connection().isRefused() ? session.connection().fault() : refusal.code();
+            case READING -> null == reader ? ErrorCode.OK : reader.fault();
+        };
     }
 
     String faultDetail()
     {
-        return null != probe ? probe.faultDetail() : "starting service '" + names.service() + "'";
+        if (null != probe)
+        {
+            return probe.faultDetail();
+        }
+        if (null != refusal && refusal.code() == fault())
+        {
+            return refusal.getMessage();
+        }
+        final String reason =
+            null != reader ? reader.faultDetail() : null == session ? "" : session.connection().explanation();
+        return "starting service '" + names.service() + "'" + (reason.isEmpty() ? "" : ": " + reason);
     }
 
     @Override
@@ -197,10 +216,11 @@ final class Startup implements AutoCloseable
 
         final Result<Queues> result = query.result();
         query = null;
-        refusal = result.status();
-        if (Retry.OUTAGE.covers(refusal))
+        refusal = result.isOk() ? null : result.failure();
+        final boolean isMissing = null == founder && ErrorCode.TOPIC_NOT_FOUND == result.status();
+        if (!result.isOk() && !isMissing && !result.status().kind().stopsClient())
         {
-            retryNs = nowNs + RETRY_NS;
+            retryNs = nowNs + (result.status().kind().endsWait() ? REFUSED_RETRY_NS : RETRY_NS);
             enter(Stage.QUERYING);
             return 1;
         }

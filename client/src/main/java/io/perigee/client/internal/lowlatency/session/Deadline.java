@@ -49,7 +49,7 @@ public final class Deadline
     public void check(final ErrorCode code, final String explanation)
     {
         checkInterrupt();
-        if (PerigeeException.isFinal(code) || isOver())
+        if (code.kind().endsWait() || isOver())
         {
             throw new PerigeeException(ErrorCode.OK == code ? ErrorCode.BROKER_UNREACHABLE : code, explanation);
         }

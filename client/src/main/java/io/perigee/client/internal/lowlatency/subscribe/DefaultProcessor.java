@@ -19,6 +19,7 @@ import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.client.internal.shared.StepSubscriber;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ErrorKind;
 
 import java.time.Duration;
 import java.util.List;
@@ -421,25 +422,17 @@ public final class DefaultProcessor implements Processor, StepSubscriber
         }
     }
 
-    /** A refusal that needs a change of the program or of the broker's setup must not look like an idle queue. */
+    /**
+     * A refusal that needs a change of the program must not look like an idle queue. A denied output is thrown too, so
+     * that the program can skip its input.
+     */
     private void throwRefusal()
     {
         final PerigeeException refusal = commits.takeRefusal();
-        if (null != refusal && isLasting(refusal.code()))
+        if (null != refusal && (refusal.code().kind().stopsClient() || ErrorKind.DENIED == refusal.code().kind()))
         {
             throw refusal;
         }
-    }
-
-    private static boolean isLasting(final ErrorCode code)
-    {
-        return switch (code)
-        {
-            case MESSAGE_TOO_LARGE, KEY_MISSING, VALUE_TOO_LARGE -> true;
-            // A topic has changed under the step. The next session looks it up again.
-            case TOPIC_NOT_FOUND, QUEUE_NOT_FOUND -> false;
-            default -> PerigeeException.isFinal(code);
-        };
     }
 
     private PublishedTopic refusedOutput()
