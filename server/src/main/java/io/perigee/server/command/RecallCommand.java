@@ -5,6 +5,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.classic.producer.RecallHandle;
+import io.perigee.client.internal.shared.OfferResults;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.message.TargetQueues;
 import io.perigee.server.terminal.CommandException;
@@ -90,8 +91,7 @@ final class RecallCommand implements Callable<Integer>, AckHandler
         }
         else
         {
-            result = Publisher.REFUSED == sequence ? publisher.topic().refusal() :
-                Publisher.DELAY_UNSUPPORTED == sequence ? ErrorCode.DELAY_UNSUPPORTED : ErrorCode.BROKER_UNREACHABLE;
+            result = OfferResults.codeOf(sequence, publisher.topic());
         }
     }
 }

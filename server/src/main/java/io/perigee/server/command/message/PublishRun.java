@@ -5,6 +5,7 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.classic.producer.RecallHandle;
+import io.perigee.client.internal.shared.OfferResults;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorKind;
@@ -142,7 +143,7 @@ public final class PublishRun
         message.queueId(message.queueId() - broker.firstIndex());
         long result =
             message.bodyLength() > maxMessageLengthBytes ? Publisher.MESSAGE_TOO_LARGE : publisher.offer(message);
-        while (Publisher.BACK_PRESSURED == result || Publisher.NOT_CONNECTED == result || isBlocked(publisher, result))
+        while (OfferResults.isPending(result) || isBlocked(publisher, result))
         {
             if (terminal.shutdownSignal().isRequested())
             {
@@ -228,11 +229,12 @@ public final class PublishRun
 
     private void onRejected(final Publisher publisher, final long result, final int bodyLength)
     {
-        if (Publisher.REFUSED == result)
+        final ErrorCode code = OfferResults.codeOf(result, publisher.topic());
+        if (Failures.isRefusal(code))
         {
-            refuse(publisher, publisher.topic().refusal(), 1);
+            refuse(publisher, code, 1);
         }
-        else if (Publisher.MESSAGE_TOO_LARGE == result)
+        else if (ErrorCode.MESSAGE_TOO_LARGE == code)
         {
             final int maxBodyLength = Math.min(maxMessageLengthBytes, publisher.maxMessageLengthBytes());
             final boolean isBody = bodyLength > maxBodyLength;
@@ -244,9 +246,6 @@ public final class PublishRun
         }
         else
         {
-            final ErrorCode code = Publisher.TOPIC_NOT_FOUND == result ? ErrorCode.TOPIC_NOT_FOUND :
-                Publisher.DELAY_UNSUPPORTED == result ? ErrorCode.DELAY_UNSUPPORTED :
-                Publisher.QUEUE_NOT_FOUND == result ? ErrorCode.QUEUE_NOT_FOUND : ErrorCode.BROKER_UNREACHABLE;
             fail(code, code.sentence(), 1);
         }
     }

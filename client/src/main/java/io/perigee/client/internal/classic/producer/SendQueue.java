@@ -3,6 +3,7 @@ package io.perigee.client.internal.classic.producer;
 import io.perigee.client.AckHandler;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
+import io.perigee.client.internal.shared.OfferResults;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.ArrayDeque;
@@ -244,22 +245,8 @@ public abstract class SendQueue<S extends SendQueue.Entry> implements AckHandler
         }
         else if (REMOVED != result)
         {
-            onRefused(send, refusal(send, result));
+            onRefused(send, OfferResults.codeOf(result, listOf(send).topic));
         }
-    }
-
-    private ErrorCode refusal(final S send, final long result)
-    {
-        return switch ((int)result)
-        {
-            case (int)Publisher.TOPIC_NOT_FOUND -> ErrorCode.TOPIC_NOT_FOUND;
-            case (int)Publisher.QUEUE_NOT_FOUND -> ErrorCode.QUEUE_NOT_FOUND;
-            case (int)Publisher.MESSAGE_TOO_LARGE -> ErrorCode.MESSAGE_TOO_LARGE;
-            case (int)Publisher.DELAY_UNSUPPORTED -> ErrorCode.DELAY_UNSUPPORTED;
-            case (int)Publisher.TRANSACTIONS_UNSUPPORTED -> ErrorCode.TRANSACTIONS_UNSUPPORTED;
-            case (int)Publisher.REFUSED -> listOf(send).topic.refusal();
-            default -> ErrorCode.SHUTTING_DOWN;
-        };
     }
 
     /** Let the subclass end sends. There can be too many to check each, so a list must be due or unable to send. */

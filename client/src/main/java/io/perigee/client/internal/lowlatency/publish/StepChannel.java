@@ -7,6 +7,7 @@ import io.perigee.client.Publisher;
 import io.perigee.client.Step;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.shared.NameChecks;
+import io.perigee.client.internal.shared.OfferResults;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.ArrayList;
@@ -88,7 +89,7 @@ public final class StepChannel
     /** Explain the last result; null unless it is a refusal. */
     public PerigeeException refusal(final long result)
     {
-        if (result >= 0 || Publisher.BACK_PRESSURED == result || Publisher.NOT_CONNECTED == result)
+        if (result >= 0 || OfferResults.isPending(result))
         {
             return null;
         }

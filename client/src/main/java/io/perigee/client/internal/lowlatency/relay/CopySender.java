@@ -3,9 +3,9 @@ package io.perigee.client.internal.lowlatency.relay;
 import io.perigee.client.AckHandler;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
-import io.perigee.client.Publisher;
 import io.perigee.client.Step;
 import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
+import io.perigee.client.internal.shared.OfferResults;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
@@ -266,24 +266,11 @@ final class CopySender implements AckHandler, AutoCloseable
         {
             sealed.clear();
         }
-        else if (Publisher.BACK_PRESSURED != result && Publisher.NOT_CONNECTED != result)
+        else if (!OfferResults.isPending(result))
         {
-            onRefused(codeOf(result));
+            onRefused(OfferResults.codeOf(result, bookmarkTopic));
         }
         return result > 0;
-    }
-
-    private static ErrorCode codeOf(final long result)
-    {
-        if (Publisher.MESSAGE_TOO_LARGE == result)
-        {
-            return ErrorCode.MESSAGE_TOO_LARGE;
-        }
-        if (Publisher.QUEUE_NOT_FOUND == result)
-        {
-            return ErrorCode.QUEUE_NOT_FOUND;
-        }
-        return Publisher.STEPS_UNSUPPORTED == result ? ErrorCode.VERSION_UNSUPPORTED : ErrorCode.BROKER_UNREACHABLE;
     }
 
     private void onRefused(final ErrorCode code)

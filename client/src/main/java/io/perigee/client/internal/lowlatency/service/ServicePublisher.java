@@ -6,6 +6,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.Step;
+import io.perigee.client.internal.shared.OfferResults;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.LinkedHashSet;
@@ -284,16 +285,16 @@ final class ServicePublisher implements AckHandler, AutoCloseable
 
     private boolean onOffered(final long result)
     {
-        if (Publisher.MESSAGE_TOO_LARGE == result)
+        final ErrorCode code = result > 0 ? ErrorCode.OK : OfferResults.codeOf(result, progress);
+        if (ErrorCode.MESSAGE_TOO_LARGE == code)
         {
             throw setup.failure(ErrorCode.MESSAGE_TOO_LARGE, "has an output that does not fit a step of " +
                 maxLength() + " bytes, with " + publisher.maxAttributesLengthBytes() + " of keys and properties" +
                 input(), null);
         }
-        if (Publisher.QUEUE_NOT_FOUND == result || Publisher.STEPS_UNSUPPORTED == result)
+        if (ErrorCode.QUEUE_NOT_FOUND == code || code.kind().stopsClient())
         {
-            throw refusal(
-                Publisher.QUEUE_NOT_FOUND == result ? ErrorCode.QUEUE_NOT_FOUND : ErrorCode.VERSION_UNSUPPORTED);
+            throw refusal(code);
         }
         lastSequence = result;
         inputPosition = -1;
