@@ -5,6 +5,7 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Step;
 import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
+import io.perigee.client.internal.shared.FencedQueue;
 import io.perigee.client.internal.shared.OfferResults;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordView;
@@ -16,8 +17,8 @@ import org.agrona.collections.LongArrayQueue;
 import java.util.stream.Stream;
 
 /**
- * Sends the copies of one {@link Phase} in steps, each with the bookmark after them. A step expects the term in which
- * the bookmark was read, and the end of the bookmark's queue. The first failure ends the sender.
+ * Sends the copies of one {@link Phase} in steps, each with the bookmark after them. The bookmark's queue is a
+ * {@link FencedQueue}. The first failure ends the sender.
  * <p>
  * The messages of a step share their born time, so another born time starts a new step.
  */
@@ -34,18 +35,17 @@ final class CopySender implements AckHandler, AutoCloseable
     private final LongArrayQueue unanswered = new LongArrayQueue();
     private final RelaySetup setup;
     private final RelayStatus status;
-    private final TargetState target;
     private final BookmarkMessage bookmark;
     private final DefaultPublisher publisher;
     private final PublishedTopic[] topics;
     private final PublishedTopic bookmarkTopic;
+    private final FencedQueue bookmarks;
 
     private Step open = new Step();
     private long openBornMs;
     /** Empty unless the publisher has had no room for it. */
     private Step sealed = new Step();
     private long sealedBornMs;
-    private long nextEnd;
     private int maxLength;
     private boolean isResolved;
     /** So many further messages travel alone and one at a time, to find one that the target refuses. */
@@ -68,15 +68,14 @@ final class CopySender implements AckHandler, AutoCloseable
     {
         this.setup = setup;
         this.status = status;
-        this.target = target;
         this.bookmark = bookmark;
         singleCount = sendsSingly ? SINGLE_COUNT : 0;
-        nextEnd = end;
         publisher = new DefaultPublisher(setup.target(), "", setup.targetBroker(), 0, false);
         publisher.ackHandler(this);
         topics = Stream.concat(setup.topics().stream().map(RelaySetup.Topic::target), Stream.of(setup.bookmarkTopic()))
             .map(publisher::addTopic).toArray(PublishedTopic[]::new);
         bookmarkTopic = topics[topics.length - 1];
+        bookmarks = new FencedQueue(bookmarkTopic, 0, target.logId(), target.term(), end);
     }
 
     int poll()
@@ -153,8 +152,8 @@ final class CopySender implements AckHandler, AutoCloseable
         unanswered.offerLong(bookmark.position);
         unanswered.offerLong(bookmark.completeMs);
         unanswered.offerLong(copies > 0 || isProgress ? copies : NO_PROGRESS);
-        step.send(bookmarkTopic, 0, bookmark.encode()).expectTerm(target.logId(), target.term());
-        step.expectEnd(bookmarkTopic, 0, nextEnd++);
+        bookmarks.seal(step, bookmark.encode());
+        bookmarks.advance();
         open = sealed;
         sealed = step;
         sealedBornMs = copies > 0 ? openBornMs : setup.target().epochClock().time();

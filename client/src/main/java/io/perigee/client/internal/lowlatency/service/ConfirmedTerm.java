@@ -4,7 +4,7 @@ import io.perigee.client.Subscriber;
 
 /**
  * A term of a log, within which no record is lost. Each step expects the term in which its inputs and the progress were
- * confirmed: after a lost tail, the progress queue can reach the expected end again with other contents.
+ * confirmed.
  *
  * @param logId  of the broker.
  * @param number of the term.

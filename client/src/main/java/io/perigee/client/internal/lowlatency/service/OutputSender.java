@@ -4,6 +4,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Step;
+import io.perigee.client.internal.shared.FencedQueue;
 import io.perigee.protocol.ServiceNames;
 
 import java.util.ArrayList;
@@ -11,8 +12,8 @@ import java.util.List;
 
 /**
  * Publishes the outputs during a <i>tenure</i>. One begins when inputs have waited for the grace time without any
- * progress, and ends at the first refusal or foreign step. Each step expects the end of the progress queue, so the
- * broker decides between instances, and a wrong suspicion costs refused steps only.
+ * progress, and ends at the first refusal or foreign step. The progress queue is a {@link FencedQueue}, so a wrong
+ * suspicion costs refused steps only.
  */
 final class OutputSender
 {
@@ -34,12 +35,11 @@ final class OutputSender
     private final long graceNs;
     private long nextTenure;
     private long tenure = NO_TENURE;
-    private ConfirmedTerm term;
+    private FencedQueue progressQueue;
     private int breakCount;
     private long seenEnd;
     private long waitingSinceNs;
     private boolean isWaiting;
-    private long nextEnd;
     private long nextAddress;
     private long nextNumber;
     private long sentPosition;
@@ -106,10 +106,9 @@ final class OutputSender
     private void takeOver(final long nowNs)
     {
         tenure = nextTenure++;
-        term = replica.term();
+        progressQueue = publisher.fenced(ServiceNames.PROGRESS_QUEUE, replica.term(), replica.progressEnd());
         breakCount = publisher.breakCount();
         isWaiting = false;
-        nextEnd = replica.progressEnd();
         nextAddress = outputs.head();
         nextNumber = outputs.removedCount();
         sentPosition = replica.confirmedPosition();
@@ -125,7 +124,7 @@ final class OutputSender
 
     private boolean sendStep()
     {
-        final Step step = publisher.newStep(term).expectEnd(publisher.progress, ServiceNames.PROGRESS_QUEUE, nextEnd);
+        final Step step = publisher.newStep();
         final long end = endOfStep();
         progress.begin(tenure, nextNumber);
         for (long address = nextAddress; address < end; address = outputs.next(address))
@@ -141,11 +140,11 @@ final class OutputSender
         }
 
         final long through = Math.min(replica.state().position(), outputs.position(end) - 1);
-        if (!publisher.send(step.send(publisher.progress, ServiceNames.PROGRESS_QUEUE, progress.end(through))))
+        if (!publisher.send(progressQueue.seal(step, progress.end(through))))
         {
             return false;
         }
-        nextEnd++;
+        progressQueue.advance();
         nextAddress = end;
         nextNumber += progress.count();
         sentPosition = through;

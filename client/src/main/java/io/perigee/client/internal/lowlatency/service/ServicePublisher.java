@@ -6,6 +6,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.Step;
+import io.perigee.client.internal.shared.FencedQueue;
 import io.perigee.client.internal.shared.OfferResults;
 import io.perigee.protocol.ErrorCode;
 
@@ -221,9 +222,15 @@ final class ServicePublisher implements AckHandler, AutoCloseable
     }
 
     /** Valid until the next call. */
-    Step newStep(final ConfirmedTerm term)
+    Step newStep()
     {
-        return step.clear().expectTerm(term.logId(), term.number());
+        return step.clear();
+    }
+
+    /** A queue of the progress topic, with its end in a term. */
+    FencedQueue fenced(final int queueId, final ConfirmedTerm term, final long end)
+    {
+        return new FencedQueue(progress, queueId, term.logId(), term.number(), end);
     }
 
     boolean send(final Step filled)

@@ -2,8 +2,8 @@ package io.perigee.client.internal.lowlatency.service;
 
 import io.perigee.client.Bookmark;
 import io.perigee.client.OutgoingMessage;
-import io.perigee.client.Step;
 import io.perigee.client.Subscriber;
+import io.perigee.client.internal.shared.FencedQueue;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ServiceNames;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -141,12 +141,11 @@ final class SnapshotPublisher
         final UnsafeBuffer body = new Manifest(bookmark, null == replica ? 0 : replica.markedProgressEnd(),
             firstChunk, lastChunk, id, bytes.length(), crc, setup.topicsHash()).encode();
         // A start takes the last manifest, so this one must not follow a newer one that is still unread.
-        final Step step = publisher.newStep(term)
-            .expectEnd(publisher.progress, ServiceNames.MANIFEST_QUEUE, null == replica ? 0 : replica.manifestEnd());
+        final FencedQueue manifests =
+            publisher.fenced(ServiceNames.MANIFEST_QUEUE, term, null == replica ? 0 : replica.manifestEnd());
         final boolean decompresses = null == replica ? setup.inputs().decompressesOr(true) : replica.decompresses;
         message.clear().userFlag(decompresses ? Manifest.DECOMPRESSES : 0).body(body, 0, body.capacity());
-        step.send(publisher.progress, ServiceNames.MANIFEST_QUEUE, message);
-        if (!publisher.send(step))
+        if (!publisher.send(manifests.seal(publisher.newStep(), message)))
         {
             return 0;
         }
