@@ -8,9 +8,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
+import io.perigee.client.Admin;
 import io.perigee.client.ClientConfig;
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
 import io.perigee.example.batch.BatchProducer;
 import io.perigee.example.lowlatency.LowLatencyPublisher;
 import io.perigee.example.lowlatency.LowLatencySubscriber;
@@ -23,6 +28,9 @@ import io.perigee.example.simple.AsyncProducer;
 import io.perigee.example.simple.OnewayProducer;
 import io.perigee.example.simple.PushConsumer;
 import io.perigee.example.trading.Market;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.JavaCommand;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -97,6 +105,26 @@ class ExamplesSystemTest
                 assertEquals(1, count(text, "A is filled at "), text);
                 assertEquals(1, count(text, "B is cancelled"), text);
                 assertEquals(1, count(text, "has expired"), text);
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void shouldEndTheMarketWithOneLineAfterAFailure() throws Exception
+    {
+        try (ServerFixture server = new ServerFixture(directory, 0);
+            PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(server.nameServer()));
+            Admin admin = client.admin())
+        {
+            admin.createTopic("orders", 7);
+            final List<String> command = JavaCommand.of(
+                List.of("-Dperigee.namesrv.addr=" + server.nameServer()), Market.class.getName(), List.of());
+            try (ChildProcess market = new ChildProcess("market", command, directory.resolve("market.out")))
+            {
+                assertEquals(1, market.awaitExit(Duration.ofSeconds(60)));
+                final String text = String.join("\n", market.lines());
+                assertTrue(text.contains(ErrorCode.TOPIC_EXISTS.label()) && !text.contains("\tat "), text);
             }
         }
     }

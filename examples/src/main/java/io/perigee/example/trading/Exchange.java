@@ -1,6 +1,6 @@
 package io.perigee.example.trading;
 
-import io.perigee.client.common.ClientErrorCode;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.consumer.listener.ConsumeOrderlyContext;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
@@ -20,13 +20,10 @@ import io.perigee.example.trading.codec.EndOrderEncoder;
 import io.perigee.example.trading.codec.EndReason;
 import io.perigee.example.trading.codec.MessageHeaderDecoder;
 import io.perigee.example.trading.codec.MessageHeaderEncoder;
-import io.perigee.remoting.exception.RemotingException;
-import io.perigee.remoting.protocol.ResponseCode;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -44,10 +41,6 @@ final class Exchange implements MessageListenerOrderly, AutoCloseable
     static final long TIME_IN_FORCE_MS = 2_000;
 
     private static final long TIMEOUT_MS = 30_000;
-    /** SYSTEM_ERROR includes a change of the leader and an unknown outcome. */
-    private static final Set<Integer> TEMPORARY_CODES = Set.of(
-        ResponseCode.SYSTEM_ERROR, ResponseCode.SYSTEM_BUSY, ResponseCode.SERVICE_NOT_AVAILABLE,
-        ClientErrorCode.CONNECT_BROKER_EXCEPTION, ClientErrorCode.NO_NAME_SERVER_EXCEPTION);
 
     /** The recall handle of the time-out of each resting order. */
     private final Map<String, String> resting = new ConcurrentHashMap<>();
@@ -113,7 +106,7 @@ final class Exchange implements MessageListenerOrderly, AutoCloseable
         }
         catch (final Exception ex)
         {
-            if (isTemporary(ex))
+            if (PerigeeException.isTemporary(ex))
             {
                 System.err.println("an order is tried again: " + ex.getMessage());
             }
@@ -129,20 +122,6 @@ final class Exchange implements MessageListenerOrderly, AutoCloseable
     public void close()
     {
         consumer.shutdown();
-    }
-
-    /** Whether a retry can help: the broker was away or busy, or its answer is missing. */
-    static boolean isTemporary(final Exception failure)
-    {
-        if (failure instanceof final MQBrokerException refusal)
-        {
-            return TEMPORARY_CODES.contains(refusal.getResponseCode());
-        }
-        if (failure instanceof final MQClientException refusal)
-        {
-            return TEMPORARY_CODES.contains(refusal.getResponseCode());
-        }
-        return failure instanceof RemotingException;
     }
 
     private synchronized void stop(final Exception failure)

@@ -3,10 +3,15 @@ package io.perigee.example.trading;
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.exception.MQBrokerException;
+import io.perigee.client.exception.MQClientException;
 import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.example.ExampleSettings;
+import io.perigee.remoting.exception.RemotingException;
 
 import java.util.Map;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Runs a feed of prices beside a slow screen, and then trades at the last prices.
@@ -24,11 +29,34 @@ public final class Market
     }
 
     /**
-     * Run the market.
+     * Run the market. A failure ends it with one line, and the exit code 1.
      *
      * @param args none.
      */
     public static void main(final String[] args) throws Exception
+    {
+        try
+        {
+            run();
+        }
+        catch (final PerigeeException ex)
+        {
+            exit(ex.describe());
+        }
+        catch (final MQClientException | MQBrokerException | RemotingException | TimeoutException |
+            IllegalStateException ex)
+        {
+            exit(ex.getMessage());
+        }
+    }
+
+    private static void exit(final String reason)
+    {
+        System.err.println("The market has stopped: " + reason);
+        System.exit(1);
+    }
+
+    private static void run() throws Exception
     {
         final Map<String, Long> prices;
         try (PerigeeClient client = PerigeeClient.connect(

@@ -1,5 +1,8 @@
 package io.perigee.example.trading;
 
+import io.perigee.client.Admin;
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
 import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.testkit.PerigeeSimulation;
 import io.perigee.testkit.SimulatedCluster;
@@ -62,6 +65,23 @@ class ExchangeTest
         exchange.buy("A", "ACME", 90);
         cluster.partition(cluster.node(producer), cluster.leader());
         cluster.schedule(Duration.ofSeconds(20), cluster::heal);
+        cluster.advance(MINUTE);
+
+        exchange.awaitOutcomes(1);
+    }
+
+    @PerigeeSimulation(topics = "orders:1", replicas = 1)
+    void shouldTryAgainWhenBrokerIsResumed(final SimulatedCluster cluster) throws Exception
+    {
+        exchange.close();
+        exchange.buy("A", "ACME", 90);
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext()); Admin admin = client.admin())
+        {
+            admin.drainBroker();
+            exchange = new Exchange(producer, PRICES);
+            cluster.advance(Duration.ofSeconds(10));
+            admin.resumeBroker();
+        }
         cluster.advance(MINUTE);
 
         exchange.awaitOutcomes(1);
