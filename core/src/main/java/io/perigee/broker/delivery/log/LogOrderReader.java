@@ -43,6 +43,7 @@ public final class LogOrderReader
     /** Runs of messages of one queue in a frame. */
     private static final int MAX_RUNS = 512;
     private static final long NO_POSITION = -1;
+    private static final int NO_QUEUE = -1;
 
     private final CommitLog commitLog;
     private final LogReader reader;
@@ -280,6 +281,10 @@ public final class LogOrderReader
         {
             return add(log, topicId, RecordLayout.queueId(buffer, record), recordLength, 1);
         }
+        if (RecordType.LAST_VALUES == type() && log.getsLimits && log.wants(topicId))
+        {
+            return add(log, topicId, NO_QUEUE, recordLength, 1);
+        }
 
         log.next.mark(recordPosition, term());
         return true;
@@ -373,7 +378,7 @@ public final class LogOrderReader
         return isAdded;
     }
 
-    /** @param queue null if its topic was just deleted. */
+    /** @param queue null if its topic was just deleted, or the record is no message. */
     private void addRun(final TopicQueue queue, final int count)
     {
         if (null != queue)

@@ -52,6 +52,8 @@ final class LogSource implements PullSource
     long nextMarkNs;
     /** The entries that the client reads in an excerpt. */
     BatchExcerpt.Scope scope;
+    /** Whether the client also gets the LAST_VALUES records of its topics, in their place among the messages. */
+    boolean getsLimits;
 
     private final LogOrderReader reader;
     private final IntHashSet topicIds = new IntHashSet();

@@ -37,6 +37,17 @@ public final class LogSubscriber extends PolledSubscriber
         this.progress = sessions.progress;
     }
 
+    /**
+     * Let polls also hand out the LAST_VALUES records of the topics, in their place among the messages. A broker before
+     * version 0.6 sends none.
+     *
+     * @param handler must not throw.
+     */
+    public void limitsHandler(final MessageHandler handler)
+    {
+        sessions.delivery.limitsHandler(handler);
+    }
+
     @Override
     public void stopPoll()
     {

@@ -48,6 +48,8 @@ public final class LogStream extends PullStream<PullCursor>
     private final LogMarkDecoder markDecoder = new LogMarkDecoder();
     private final RecordView view = new RecordView();
 
+    /** Null if the reader needs only messages. */
+    private MessageHandler limitsHandler;
     private long pullCount;
     private boolean isConfirmed;
     private long lagBytes = -1;
@@ -145,6 +147,11 @@ public final class LogStream extends PullStream<PullCursor>
         return lagBytes;
     }
 
+    public void limitsHandler(final MessageHandler handler)
+    {
+        limitsHandler = handler;
+    }
+
     @Override
     PullCursor find(final long pullId)
     {
@@ -187,6 +194,10 @@ public final class LogStream extends PullStream<PullCursor>
         }
 
         view.wrap(buffer, offset);
+        if (RecordType.LAST_VALUES == view.type())
+        {
+            return onLimits(length) ? FrameAction.CONTINUE : FrameAction.ABORT;
+        }
         return onMessage(view, view.position(), view.term(), length) ? FrameAction.CONTINUE : FrameAction.ABORT;
     }
 
@@ -291,6 +302,23 @@ public final class LogStream extends PullStream<PullCursor>
             progress.onMark(position, term);
         }
 
+        log.pull().onConsumed(length);
+        return true;
+    }
+
+    /** Returns false if the record must come again, because the poll may hand out no more. */
+    private boolean onLimits(final int length)
+    {
+        if (null != limitsHandler)
+        {
+            if (invoker.isAtLimit())
+            {
+                lagBytes = Math.max(lagBytes, length);
+                return false;
+            }
+            limitsHandler.onMessage(view);
+        }
+        progress.onMark(view.position(), view.term());
         log.pull().onConsumed(length);
         return true;
     }
