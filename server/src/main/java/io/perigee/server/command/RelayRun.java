@@ -37,6 +37,7 @@ final class RelayRun
     private RelayStatus.Role loggedRole = RelayStatus.Role.WAITING;
     private RelayFault loggedFault;
     private RelayFault loggedSource;
+    private String loggedNotice;
 
     RelayRun(final Terminal terminal, final Relay relay, final OtherSources otherSources)
     {
@@ -55,6 +56,7 @@ final class RelayRun
             final RelayFault fault = status.fault();
             final RelayStatus.Role role = status.role();
             logOtherSource();
+            logNotice();
             if (null != fault && ErrorCode.CONFIGURATION_INVALID == fault.code())
             {
                 throw new CommandException(fault.code(), fault.cause(), fault.fix());
@@ -125,6 +127,16 @@ final class RelayRun
             log("incomplete: " + fault);
         }
         loggedSource = fault;
+    }
+
+    private void logNotice()
+    {
+        final String notice = status.notice();
+        if (null != notice && !notice.equals(loggedNotice))
+        {
+            log(notice);
+            loggedNotice = notice;
+        }
     }
 
     private long faultNs()

@@ -29,6 +29,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -398,12 +399,134 @@ class RelayTest extends ClientFixture
         assertEquals(List.of("later"), bodies(target, "fills"));
     }
 
-    @Test
-    void shouldWaitBeforeAMessageWithoutAQueue()
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStartLastValuesWhereTheSourceHas(final boolean hasValues)
     {
+        broker.admin().createTopic("prices", 1);
+        broker.store("prices", value("old", "1"), message("no key"), value("long", "x".repeat(70_000)));
+        broker.admin().keepLastValues("prices", 2, 16);
+        if (hasValues)
+        {
+            broker.store("prices", value("a", "2"), value("b", "3"), value("a", "4"));
+        }
+        broker.store(0, "order");
+        final Relay relay = start("orders", "prices");
+
+        assertSamePrices(relay);
+        assertEquals(2, target.admin().describeLastValues("prices").maxKeys());
+        assertCopies("order");
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "running, false", "running, true", "stopped, true", "new, false" })
+    void shouldFollowEachChangeOfLastValues(final String instance, final boolean isKeptAtStart)
+    {
+        final Admin admin = broker.admin();
+        admin.createTopic("prices", 1);
+        admin.keepLastValues("prices", isKeptAtStart ? 1 : 0, 8);
+        if (!"new".equals(instance))
+        {
+            start("prices", "orders");
+        }
+        if ("stopped".equals(instance))
+        {
+            relays.forEach(Relay::close);
+        }
+        final List<Runnable> changes = List.of(
+            () -> admin.keepLastValues("prices", 1, 8),
+            () -> broker.store("prices", value("dropped", "1")),
+            () -> admin.keepLastValues("prices", 0, 0),
+            () -> broker.store("prices", value("unkept", "2")),
+            () -> admin.keepLastValues("prices", 1, 8),
+            () -> broker.store("prices", value("a", "3")),
+            () -> admin.keepLastValues("prices", 9, 900),
+            () -> broker.store("prices", value("b", "x".repeat(800)), value("c", "4"), value("d", "5")),
+            () -> broker.store("prices", value("c", ""), value("d", "")),
+            () -> admin.keepLastValues("prices", 2, 8));
+        for (final Runnable change : changes)
+        {
+            change.run();
+            if ("running".equals(instance))
+            {
+                run(TAKEOVER_MS);
+                assertSamePrices(relays.get(0));
+            }
+        }
+
+        final Relay last = start("orders", "prices");
+        run(TAKEOVER_MS);
+        assertSamePrices(last);
+    }
+
+    @Test
+    void shouldSwitchLastValuesOffForAMessageWithoutAKeyThatFollowsAGap()
+    {
+        broker.admin().createTopic("prices", 1);
+        broker.admin().keepLastValues("prices", 1, 8);
+        start("prices").close();
+        broker.admin().keepLastValues("prices", 0, 0);
+        reset(Reset.LATEST, "prices");
+        broker.store("prices", message("no key"));
+
+        assertSamePrices(start("prices"));
+    }
+
+    @Test
+    void shouldKeepTheValuesOfTheOriginWithRelaysInBothDirections()
+    {
+        Stream.of(broker, target).forEach((server) -> server.admin().createTopic("prices", 1));
+        final Relay back = new Relay(setup("b1", "b0", "prices"), null);
+        relays.add(back);
+        final Relay forth = start("prices");
+        for (final int maxKeys : new int[]{5, 0, 5})
+        {
+            broker.admin().keepLastValues("prices", maxKeys, 100);
+            broker.store("prices", value("a", "1"));
+            run(maxKeys * 100);
+        }
+
+        assertSamePrices(forth);
+        assertNull(back.status().fault());
+        assertEquals(new LastValueInfo(5, 100, 1), broker.admin().describeLastValues("prices"));
+    }
+
+    @Test
+    void shouldAddTheQueuesThatTheSourceHasRemovedOrAdded()
+    {
+        broker.admin().createTopic("fills", 6);
+        broker.store("fills", message("a"), message("b").queueId(5), message("c"));
+        broker.admin().alterTopic("fills", 2, 2, Admin.UNCHANGED);
+        final Relay relay = start("orders", "fills");
+        broker.admin().alterTopic("orders", 8, 8, Admin.UNCHANGED);
+        broker.store(6, "d");
+        run(TAKEOVER_MS);
+
+        assertEquals(List.of("a", "b", "c"), bodies(target, "fills"));
+        assertCopies("d");
+        assertEquals("topic orders has 8 queues at the target now", relay.status().notice());
+        assertNull(relay.status().fault());
+    }
+
+    @Test
+    void shouldContinueWithoutLaterValuesThatItMayNotSwitchOn()
+    {
+        final Relay relay = startWithoutTheRightToManage();
+        broker.admin().keepLastValues("orders", 5, 100);
+        broker.store("orders", value("a", "1"));
+        run(TAKEOVER_MS);
+
+        assertCopies("1");
+        assertNull(relay.status().fault());
+        assertTrue(relay.status().notice().contains("without its last values"), relay.status().notice());
+    }
+
+    @Test
+    void shouldWaitBeforeAMessageWithoutAQueueThatItMayNotAdd()
+    {
+        final Relay relay = startWithoutTheRightToManage();
         broker.admin().alterTopic("orders", 6, 6, Admin.UNCHANGED);
         broker.store("orders", message("a"), message("b").queueId(5), message("c"));
-        final Relay relay = start("orders");
 
         assertWaits(relay, ErrorCode.QUEUE_NOT_FOUND, "offset 0 of queue 5 of orders");
         assertCopies("a");
@@ -513,13 +636,42 @@ class RelayTest extends ClientFixture
     /** Give the order that the relay's fault names. */
     private void follow(final Relay relay, final String... topics)
     {
-        try (Relay reset = new Relay(setup("b0", "b1", topics), relay.status().fault().reset()))
+        reset(relay.status().fault().reset(), topics);
+        assertNull(relay.status().fault());
+    }
+
+    private void reset(final Reset order, final String... topics)
+    {
+        try (Relay reset = new Relay(setup("b0", "b1", topics), order))
         {
             relays.add(reset);
             run(4 * TAKEOVER_MS);
             assertNotNull(reset.resetBookmark(), () -> String.valueOf(reset.status().fault()));
         }
+    }
+
+    private Relay startWithoutTheRightToManage()
+    {
+        start("orders").close();
+        client.context().set(ClientContext.ADMIN_TOKEN, "");
+        return start("orders");
+    }
+
+    private void assertSamePrices(final Relay relay)
+    {
         assertNull(relay.status().fault());
+        assertEquals(bodies(broker, "prices"), bodies(target, "prices"));
+        assertEquals(values(broker), values(target));
+    }
+
+    /** Null if the topic keeps none. */
+    private static List<String> values(final Server server)
+    {
+        final Admin admin = server.admin();
+        return 0 == admin.describeLastValues("prices").maxKeys() ? null :
+            server.stored("prices").stream().map(StoredMessage::keys).filter((key) -> !key.isEmpty()).distinct()
+            .map((key) -> admin.lastValue("prices", key)).filter(Objects::nonNull)
+            .map((value) -> value.keys() + "=" + body(value.record())).toList();
     }
 
     private void run(final long durationMs)

@@ -69,7 +69,7 @@ public final class TopicCalls
             .handle((second) -> Call.done(ErrorCode.TOPIC_NOT_FOUND == second.status() ? first : second)));
     }
 
-    static Call<TopicInfo> alter(
+    public static Call<TopicInfo> alter(
         final String topic, final int readQueueCount, final int writeQueueCount, final int permission)
     {
         final String name = NameChecks.checkTopic(topic);

@@ -4,7 +4,9 @@ import io.perigee.client.Bookmark;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Step;
+import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.FilterLimits;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.List;
@@ -28,6 +30,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
  *   64  lastTargetTopicId  i32  the highest id of the relay's topics at the target
  *   68  target log ids     i64  each: those that the target has had, the newest last
  * </pre>
+ * The property {@code values} has the code of a {@link ValueState} for each topic, in the order of their names at the
+ * source. Topics past its end are unmanaged. Version 0.5 ignores the property.
  */
 public final class BookmarkMessage
 {
@@ -37,6 +41,8 @@ public final class BookmarkMessage
     static final long NO_VALUES = Long.MAX_VALUE;
 
     private static final int FORMAT = 0x50475201;
+    private static final String STATES = "values";
+    private static final int STATES_OFFSET = 2 * Short.BYTES + STATES.length();
     private static final int MAX_LOG_IDS = 16;
     private static final int TOPICS_HASH_OFFSET = 28;
     private static final int INSTANCE_OFFSET = 32;
@@ -58,9 +64,12 @@ public final class BookmarkMessage
     int lastTargetTopicId;
 
     private final UnsafeBuffer body = new UnsafeBuffer(new byte[LOG_IDS_OFFSET + MAX_LOG_IDS * Long.BYTES]);
+    private final UnsafeBuffer properties =
+        new UnsafeBuffer(new byte[STATES_OFFSET + FilterLimits.MAX_LOG_ORDER_TOPICS]);
     private final OutgoingMessage message =
         new OutgoingMessage().userFlag(FORMAT).keys(new UnsafeBuffer(KEY.getBytes(US_ASCII)), 0, KEY.length());
     private int length = LOG_IDS_OFFSET;
+    private String states = "";
 
     /** Safe for arbitrary messages: returns null for any other format. */
     public static BookmarkMessage decode(final RecordView record)
@@ -89,6 +98,10 @@ public final class BookmarkMessage
         read.completeMs = body.getLong(COMPLETE_OFFSET, LITTLE_ENDIAN);
         read.valuesPosition = body.getLong(VALUES_OFFSET, LITTLE_ENDIAN);
         read.lastTargetTopicId = body.getInt(TARGET_TOPIC_OFFSET, LITTLE_ENDIAN);
+        final int states = PropertiesCodec.find(
+            record.buffer(), record.propertiesOffset(), record.propertiesLength(), STATES.getBytes(US_ASCII));
+        read.states(PropertiesCodec.NOT_FOUND == states ? "" : record.buffer().getStringWithoutLengthAscii(
+            states, Math.min(FilterLimits.MAX_LOG_ORDER_TOPICS, PropertiesCodec.valueLength(record.buffer(), states))));
         return read;
     }
 
@@ -115,6 +128,30 @@ public final class BookmarkMessage
     long nextPosition()
     {
         return 0 == term ? position : position + 1;
+    }
+
+    /** @param rank as in {@link RelaySetup#rank}. */
+    ValueState valueState(final int rank)
+    {
+        return rank < states.length() ? ValueState.of((byte)states.charAt(rank)) : ValueState.UNMANAGED;
+    }
+
+    void valueState(final int rank, final ValueState state)
+    {
+        final StringBuilder codes = new StringBuilder(states);
+        while (codes.length() <= rank)
+        {
+            codes.append((char)ValueState.UNMANAGED.code);
+        }
+        codes.setCharAt(rank, (char)state.code);
+        states(codes.toString());
+    }
+
+    /** The states of other topics mean nothing for these. */
+    void topics(final int hash)
+    {
+        states(hash == topicsHash ? states : "");
+        topicsHash = hash;
     }
 
     long[] targetLogIds()
@@ -145,7 +182,7 @@ public final class BookmarkMessage
     /** The bytes that it adds to a step. */
     int lengthInStep()
     {
-        return Step.lengthOf(KEY.length() + length);
+        return Step.lengthOf(KEY.length() + message.propertiesLength() + length);
     }
 
     /** Valid until the next call. */
@@ -159,5 +196,12 @@ public final class BookmarkMessage
         body.putLong(VALUES_OFFSET, valuesPosition, LITTLE_ENDIAN);
         body.putInt(TARGET_TOPIC_OFFSET, lastTargetTopicId, LITTLE_ENDIAN);
         return message.body(body, 0, length);
+    }
+
+    private void states(final String codes)
+    {
+        states = codes.replaceAll("[^a-z]", "-").replaceFirst("-+$", "");
+        message.properties(
+            properties, 0, states.isEmpty() ? 0 : PropertiesCodec.append(properties, 0, 0, STATES, states));
     }
 }

@@ -48,7 +48,14 @@ final class Placement implements Phase
         bookmark = null == before ? new BookmarkMessage() : target.bookmark();
         bookmark.instance = instance;
         bookmark.lastTargetTopicId = 0;
-        bookmark.topicsHash = setup.topicsHash();
+        bookmark.topics(setup.topicsHash());
+        for (int i = 0; i < setup.topics().size(); i++)
+        {
+            if (startup.newValueTopics().contains(setup.topics().get(i).target()))
+            {
+                bookmark.valueState(setup.rank(i), ValueState.FIRST);
+            }
+        }
         bookmark.addTargetLogIds(target);
         final Subscription subscription = switch (order.kind())
         {

@@ -13,6 +13,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * <ol>
  * <li>A {@link RelayStartup} reads the bookmark, a last value at the target, until no other instance advances it.
  * <li>Without a bookmark, a {@link Placement} stores the first one, and another startup follows.
+ * <li>The {@link TopicReview} fits the target's topics to the next messages. It can end a tenure early.
  * <li>A {@link Tenure} reads the source from the bookmark on. It sends the copies in steps, each with the bookmark
  *     after them.
  * <li>Any failure ends the tenure, and the next startup follows after a pause. Only an operator's {@link Reset} moves
@@ -38,6 +39,7 @@ public final class Relay implements AutoCloseable
     private final RelaySetup setup;
     private final Reset reset;
     private final long instance;
+    private final TopicReview topics;
     /** Null for a reset. */
     private final SourceWatch watch;
     /** Null during a pause, and at the end. */
@@ -58,6 +60,7 @@ public final class Relay implements AutoCloseable
         this.setup = setup;
         this.reset = reset;
         instance = null == reset ? setup.target().random().nextLong(1, Long.MAX_VALUE) : BookmarkMessage.NO_INSTANCE;
+        topics = new TopicReview(setup, status, instance);
         watch = null == reset ? new SourceWatch(setup, status, nowNs) : null;
         resumeNs = nowNs;
         reviewNs = nowNs;
@@ -73,7 +76,7 @@ public final class Relay implements AutoCloseable
         }
         if (null == phase && !isEnded && nowNs - resumeNs >= 0)
         {
-            phase = new RelayStartup(setup, status, reset, instance, lastState, nowNs);
+            phase = new RelayStartup(setup, status, reset, instance, topics, lastState, nowNs);
         }
         final int workCount = null == phase ? 0 : phase.poll(nowNs);
         if (null != phase && phase.isEnded())
@@ -130,16 +133,25 @@ public final class Relay implements AutoCloseable
     private Phase next(final Phase ended, final long nowNs)
     {
         lastState = ended instanceof RelayStartup startup ? startup.state() : lastState;
-        sendsSingly = ended instanceof Tenure tenure ? tenure.hasRefusedMessage() : sendsSingly;
         if (null != ended.failure())
         {
+            if (ended instanceof Tenure tenure)
+            {
+                sendsSingly = tenure.hasRefusedMessage();
+                topics.onRefused(tenure.refusal());
+            }
             onFailure(ended.failure(), nowNs);
         }
         else if (ended instanceof RelayStartup startup)
         {
+            sendsSingly &= !topics.hasMended();
             return null == reset && null != lastState.bookmark() ?
-                new Tenure(setup, status, startup, instance, sendsSingly, nowNs) :
+                new Tenure(setup, status, startup, topics, instance, sendsSingly, nowNs) :
                 new Placement(setup, status, startup, null == reset ? Reset.EARLIEST : reset, instance);
+        }
+        else if (ended instanceof Tenure tenure)
+        {
+            topics.onReached(tenure.reachedPosition());
         }
         else if (null != reset)
         {

@@ -83,6 +83,13 @@ public record RelaySetup(
             .sorted().toList().hashCode();
     }
 
+    /** The place of a topic among all by name, which is equal for the same topics in any order. */
+    int rank(final int topicIndex)
+    {
+        final String source = topics.get(topicIndex).source;
+        return (int)topics.stream().filter((topic) -> topic.source.compareTo(source) < 0).count();
+    }
+
     /** All topics in log order, from the first stored message. */
     Subscription subscription()
     {

@@ -1,23 +1,16 @@
 package io.perigee.client.internal.lowlatency.relay;
 
-import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.lowlatency.admin.CallSession;
-import io.perigee.client.internal.lowlatency.session.Call;
-import io.perigee.client.internal.lowlatency.session.Connection;
-import io.perigee.client.internal.lowlatency.session.PendingCall;
-import io.perigee.client.internal.lowlatency.session.Retry;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.SessionHandshake;
 
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 /**
  * Reads the bookmark until this instance may copy: at once if the bookmark is its own or a reset's, and otherwise when
- * it has not changed for the takeover time. Sets the topics up for a new relay and for a reset.
+ * it has not changed for the takeover time. Sets the topics up for a new relay and for a reset, and otherwise ends with
+ * a run of the {@link TopicReview}.
  */
 final class RelayStartup implements Phase
 {
@@ -28,16 +21,15 @@ final class RelayStartup implements Phase
     private final RelayStatus status;
     private final Reset reset;
     private final long instance;
-    private final CallSession target;
-    private CallSession source;
-    private PendingCall<?> call;
+    private final TopicReview review;
+    private final RelaySessions sessions;
     private long nextReadNs;
     /** The time from which on this instance may copy. */
     private long copyNs;
     private TargetState state;
     private TopicSetup topics;
-    private RelayFault failure;
     private boolean mayHaveValues;
+    private boolean isReviewing;
     private boolean isDone;
 
     /** @param lastState that this instance has read; null if it has read none. */
@@ -46,6 +38,7 @@ final class RelayStartup implements Phase
         final RelayStatus status,
         final Reset reset,
         final long instance,
+        final TopicReview review,
         final TargetState lastState,
         final long nowNs)
     {
@@ -53,26 +46,29 @@ final class RelayStartup implements Phase
         this.status = status;
         this.reset = reset;
         this.instance = instance;
+        this.review = review;
         state = lastState;
         nextReadNs = nowNs;
         copyNs = nowNs;
-        target = new CallSession(setup.target(), setup.targetBroker(), Connection.MASTER, () -> {}, (ended) -> {});
+        sessions = new RelaySessions(setup);
     }
 
     @Override
     public int poll(final long nowNs)
     {
-        if (null == call && nowNs - nextReadNs >= 0)
+        if (!isReviewing && sessions.isIdle() && nowNs - nextReadNs >= 0)
         {
-            start(target, () -> TargetState.read(setup, target.connection()), this::onState);
+            sessions.atTarget((target) -> TargetState.read(setup, target), this::onState);
         }
-        return target.poll(nowNs) + (null == source ? 0 : source.poll(nowNs));
+        final int workCount = sessions.poll(nowNs);
+        isDone |= isReviewing && review.poll();
+        return workCount;
     }
 
     @Override
     public boolean isEnded()
     {
-        return isDone || null != failure;
+        return isDone || null != sessions.failure;
     }
 
     TargetState state()
@@ -86,7 +82,13 @@ final class RelayStartup implements Phase
         return null == topics ? List.of() : topics.valueTopics;
     }
 
-    /** Whether none of these topics has messages at the target, so that their old values would double nothing. */
+    /** The topics at the target that must start to keep last values. */
+    List<String> newValueTopics()
+    {
+        return topics.newValueTopics;
+    }
+
+    /** Whether none of the value topics has messages at the target, so that their old values would double nothing. */
     boolean lacksAllValues()
     {
         return null != topics && !topics.hasUsedValueTopic && !mayHaveValues;
@@ -95,25 +97,21 @@ final class RelayStartup implements Phase
     @Override
     public RelayFault failure()
     {
-        return failure;
+        return sessions.failure;
     }
 
     @Override
     public RelayFault fault(final long nowNs)
     {
-        final boolean waitsForSource = null != source && !source.connection().session().isOpen();
-        final Connection connection = (waitsForSource ? source : target).connection();
-        return faultAt(waitsForSource ? source : target, connection.fault(), connection.explanation());
+        final RelayFault ofSessions = sessions.fault();
+        return null != ofSessions ? ofSessions : review.fault();
     }
 
     @Override
     public void close()
     {
-        target.connection().close();
-        if (null != source)
-        {
-            source.connection().close();
-        }
+        sessions.close();
+        review.endSearch();
     }
 
     private void onState(final TargetState read)
@@ -122,8 +120,8 @@ final class RelayStartup implements Phase
         final BookmarkMessage bookmark = read.bookmark();
         final boolean isOfOthers =
             null != bookmark && (setup.topicsHash() != bookmark.topicsHash || isOfOtherSource(bookmark));
-        failure = isOfOthers ? checkOtherRelay(read) : checkReset(read);
-        if (null != failure)
+        sessions.failure = isOfOthers ? checkOtherRelay(read) : checkReset(read);
+        if (null != sessions.failure)
         {
             return;
         }
@@ -142,14 +140,17 @@ final class RelayStartup implements Phase
         else if (null == topics &&
             (null != reset || null == bookmark || BookmarkMessage.NO_VALUES != bookmark.valuesPosition))
         {
-            source =
-                new CallSession(setup.source(), setup.sourceBroker(), Connection.ANY_REPLICA, () -> {}, (it) -> {});
-            start(source, () -> TopicSetup.describeSource(setup, source.connection()), this::onSourceTopics);
+            sessions.atSource((source) -> TopicSetup.describeSource(setup, source), this::onSourceTopics);
+        }
+        else if (null == reset && null != bookmark)
+        {
+            isReviewing = true;
+            review.begin(sessions, read);
         }
         else
         {
-            failure = null == reset ? checkBookmark() : null;
-            isDone = null == failure;
+            sessions.failure = null == reset ? checkBookmark() : null;
+            isDone = null == sessions.failure;
         }
     }
 
@@ -181,26 +182,22 @@ final class RelayStartup implements Phase
     {
         topics = described;
         final boolean isOneBroker = setup.sourceBroker().equals(setup.targetBroker()) &&
-            source.connection().session().handshake().logId() == state.logId();
+            sessions.sourceHandshake().logId() == state.logId();
         if (isOneBroker && setup.topics().stream().anyMatch((topic) -> topic.source().equals(topic.target())))
         {
-            failure = RelayFault.atSource(setup, ErrorCode.CONFIGURATION_INVALID, "it is also the target")
+            sessions.failure = RelayFault.atSource(setup, ErrorCode.CONFIGURATION_INVALID, "it is also the target")
                 .withFix("Name another target, or give each copy another name, as in orders=copy. " +
                 "A target that starts from the source's data needs 'perigee journal backup', not a copy of files.");
         }
         else if (null != reset || null == state.bookmark())
         {
-            start(target, () -> topics.createAtTarget(target.connection()), (created) -> {});
+            sessions.atTarget(topics::createAtTarget, (created) -> {});
         }
     }
 
     private RelayFault checkBookmark()
     {
         final String topic = setup.bookmarkTopic();
-        if (null != state.bookmark())
-        {
-            return null;
-        }
         if (state.end() > 0)
         {
             return RelayFault.atTarget(setup, ErrorCode.BOOKMARK_INVALID, "the value of " + topic).withFix(
@@ -215,7 +212,7 @@ final class RelayStartup implements Phase
     /** A reset finds that out once it has reached the source. For any other instance, its subscriber does. */
     private boolean isOfOtherSource(final BookmarkMessage bookmark)
     {
-        final SessionHandshake log = null == reset || null == topics ? null : source.connection().session().handshake();
+        final SessionHandshake log = null == reset || null == topics ? null : sessions.sourceHandshake();
         return null != log && bookmark.logId != log.logId() && !log.ancestorIds().contains(bookmark.logId);
     }
 
@@ -243,28 +240,5 @@ final class RelayStartup implements Phase
     private RelayFault resetNeeded(final String detail)
     {
         return RelayFault.atTarget(setup, ErrorCode.RELAY_RESET_NEEDED, detail);
-    }
-
-    private RelayFault faultAt(final CallSession session, final ErrorCode code, final String detail)
-    {
-        return source == session ? RelayFault.atSource(setup, code, detail) : RelayFault.atTarget(setup, code, detail);
-    }
-
-    private <T> void start(final CallSession session, final Supplier<Call<T>> attempt, final Consumer<T> next)
-    {
-        final PendingCall<T> started = session.connection().calls().start(attempt, Retry.NEVER, 0, 0);
-        call = started;
-        started.whenDone((done) ->
-        {
-            call = null;
-            try
-            {
-                next.accept(done.result().get());
-            }
-            catch (final PerigeeException ex)
-            {
-                failure = faultAt(session, ex.code(), ex.getMessage());
-            }
-        });
     }
 }

@@ -21,6 +21,7 @@ public final class RelayStatus
 
     private volatile Role role = Role.WAITING;
     private volatile RelayFault fault;
+    private volatile String notice;
     private volatile long position = UNKNOWN;
     private volatile long completeMs = UNKNOWN;
     private volatile long copiedCount;
@@ -43,6 +44,12 @@ public final class RelayStatus
     public RelayFault fault()
     {
         return fault;
+    }
+
+    /** The last event for the operator's log, such as a change of a topic at the target; null if there was none. */
+    public String notice()
+    {
+        return notice;
     }
 
     /** Copies that the target has acknowledged to this instance. */
@@ -102,6 +109,11 @@ public final class RelayStatus
     void onWaitingMessage(final long storeTimeMs)
     {
         completeMs = storeTimeMs;
+    }
+
+    void onNotice(final String text)
+    {
+        notice = text;
     }
 
     void onReturned()

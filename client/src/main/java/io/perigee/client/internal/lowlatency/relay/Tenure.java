@@ -17,11 +17,12 @@ import java.util.stream.LongStream;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
- * One attempt of an instance to copy, from a bookmark that it has read up to the first failure.
+ * One attempt of an instance to copy, from a bookmark that it has read up to the first failure or the next review.
  * <ol>
  * <li>A subscriber in log order connects, which proves that the source's log continues the bookmark.
  * <li>{@link OldValues} are copied, if some are left.
  * <li>The log is copied. Without copies, a bookmark is stored three times in the takeover time.
+ * <li>If a run of the {@link TopicReview} is due, a last bookmark is stored.
  * </ol>
  * After a failure of the source, the messages before it are still stored.
  */
@@ -30,26 +31,37 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
     private static final int POLL_LIMIT = 1024;
     private static final int BEATS = 3;
     private static final long SILENCE_NS = SECONDS.toNanos(10);
+    private static final long NOT_REACHED = -1;
 
     private final Int2IntHashMap topicIndexes = new Int2IntHashMap(-1);
     private final RelaySetup setup;
     private final RelayStatus status;
     private final List<String> valueTopics;
+    private final TopicReview review;
     private final BookmarkMessage bookmark;
     private final LogSubscriber source;
     private final CopySender sender;
     private final OriginMark[] marks;
     private OldValues oldValues;
     private RelayFault sourceFailure;
+    /** Once a review is due: no message is left between the bookmark and this position. */
+    private long reachedPosition = NOT_REACHED;
+    private boolean hasLastStep;
     private boolean hasRead;
     private long beatNs;
     private long answeredNs;
+    // These fields describe the last message that the sender has got.
+    private int addedTopicIndex;
+    private int addedQueueId;
+    private int addedLength;
+    private long addedPosition;
 
     /** @param sendsSingly as in {@link CopySender}. */
     Tenure(
         final RelaySetup setup,
         final RelayStatus status,
         final RelayStartup startup,
+        final TopicReview review,
         final long instance,
         final boolean sendsSingly,
         final long nowNs)
@@ -57,6 +69,7 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
         final TargetState target = startup.state();
         this.setup = setup;
         this.status = status;
+        this.review = review;
         valueTopics = startup.valueTopics();
         bookmark = target.bookmark();
         bookmark.instance = instance;
@@ -65,6 +78,7 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
         beatNs = nowNs + setup.takeoverNs() / BEATS;
         answeredNs = nowNs;
         source = new LogSubscriber(setup.source(), setup.subscription().from(bookmark.bookmark()).listener(this));
+        source.limitsHandler(this::onLimits);
         sender = new CopySender(setup, status, target, target.end(), bookmark, sendsSingly);
     }
 
@@ -75,14 +89,15 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
         answeredNs = workCount > 0 || sender.isIdle() ? nowNs : answeredNs;
         try
         {
-            workCount += null == sourceFailure ? pollSource(nowNs) : 0;
+            workCount += null == sourceFailure && !isReviewDue() ? pollSource(nowNs) : 0;
         }
         catch (final PerigeeException ex)
         {
             sourceFailure = RelayFault.ofSubscriber(setup, ex, bookmark.storeTimeMs);
         }
-        if (sender.isOpen() && sender.hasRoom())
+        if ((sender.isOpen() || isReviewDue() && !hasLastStep) && sender.hasRoom())
         {
+            hasLastStep = isReviewDue();
             sender.seal(false);
             beatNs = nowNs + setup.takeoverNs() / BEATS;
         }
@@ -92,7 +107,7 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
     @Override
     public boolean isEnded()
     {
-        return null != failure() && sender.isIdle() && !sender.isOpen();
+        return (null != failure() || hasLastStep) && sender.isIdle() && !sender.isOpen();
     }
 
     @Override
@@ -104,6 +119,18 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
     boolean hasRefusedMessage()
     {
         return sender.hasRefusedMessage();
+    }
+
+    /** Null unless the sender has found the message that the target refuses. */
+    TopicReview.Refusal refusal()
+    {
+        return !hasRefusedMessage() || null == sender.failure().reset() ? null :
+            new TopicReview.Refusal(sender.failure().code(), addedTopicIndex, addedQueueId, addedPosition, addedLength);
+    }
+
+    long reachedPosition()
+    {
+        return reachedPosition;
     }
 
     @Override
@@ -147,13 +174,22 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
     @Override
     public void onMessage(final RecordView message)
     {
-        final int index = topicIndexes.get(message.topicId());
+        if (isReviewDue())
+        {
+            return;
+        }
         if (!hasRead)
         {
             hasRead = true;
             status.onWaitingMessage(message.storeTimestampMs());
         }
-        sender.add(index, message, marks[index]);
+        if (message.position() >= review.nextPosition())
+        {
+            reachedPosition = message.position();
+            source.stopPoll();
+            return;
+        }
+        add(topicIndexes.get(message.topicId()), message);
         bookmark.position = message.position();
         bookmark.term = message.term();
         bookmark.storeTimeMs = message.storeTimestampMs();
@@ -170,14 +206,47 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
         CloseHelper.closeAll(source, oldValues, sender);
     }
 
+    private boolean isReviewDue()
+    {
+        return NOT_REACHED != reachedPosition;
+    }
+
+    /** The body of the record starts with the number of keys. */
+    private void onLimits(final RecordView record)
+    {
+        if (!isReviewDue() &&
+            review.onLastValues(topicIndexes.get(record.topicId()), 0 != record.buffer().getInt(record.bodyOffset())))
+        {
+            bookmark.position = record.position();
+            bookmark.term = record.term();
+            reachedPosition = bookmark.nextPosition();
+            source.stopPoll();
+        }
+    }
+
+    private void add(final int topicIndex, final RecordView message)
+    {
+        addedTopicIndex = topicIndex;
+        addedQueueId = message.queueId();
+        addedLength = message.keysLength() + message.propertiesLength() + message.bodyLength();
+        addedPosition = message.position();
+        sender.add(topicIndex, message, marks[topicIndex]);
+    }
+
     private int pollSource(final long nowNs)
     {
         final boolean mayCopy = sender.hasRoom() && !sender.isOpen();
         final boolean hasOldValues = BookmarkMessage.NO_VALUES != bookmark.valuesPosition;
         final int count = source.poll(this, mayCopy && !hasOldValues ? POLL_LIMIT : 0);
-        if (!mayCopy || !source.isConnected())
+        if (!mayCopy || !source.isConnected() || isReviewDue())
         {
             return count;
+        }
+        if (source.bookmarkPosition() >= review.nextPosition() && (!hasOldValues || 0 == review.nextPosition()) ||
+            TopicReview.NEVER != review.nextPosition() && !hasOldValues && isAtEnd())
+        {
+            reachedPosition = review.nextPosition();
+            return count + 1;
         }
         if (hasOldValues)
         {
@@ -188,6 +257,11 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
             beat(nowNs);
         }
         return count;
+    }
+
+    private boolean isAtEnd()
+    {
+        return 0 == source.lagBytes() && 0 != source.confirmedTerm();
     }
 
     /** Store a bookmark without copies, which passes the records of other topics and keeps a standby waiting. */
@@ -219,8 +293,7 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
                 bookmark.valuesPosition = BookmarkMessage.NO_VALUES;
                 return count + 1;
             }
-            final int index = topicIndexes.get(source.topicId(value.topic()));
-            sender.add(index, value.record(), marks[index]);
+            add(topicIndexes.get(source.topicId(value.topic())), value.record());
             bookmark.valuesPosition = value.record().position() + 1;
             count++;
         }

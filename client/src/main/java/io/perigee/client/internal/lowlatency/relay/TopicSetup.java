@@ -7,6 +7,7 @@ import io.perigee.client.internal.lowlatency.admin.QueueCalls;
 import io.perigee.client.internal.lowlatency.admin.TopicCalls;
 import io.perigee.client.internal.lowlatency.session.Call;
 import io.perigee.client.internal.lowlatency.session.Connection;
+import io.perigee.client.internal.lowlatency.session.Result;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.LastValueBounds;
 import io.perigee.protocol.access.Right;
@@ -18,8 +19,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The calls that describe a relay's topics at the source, and create them at the target with the same queues and limits
- * of last values. A topic that exists keeps its queues.
+ * The calls that describe a relay's topics at the source, and create them at the target with the same queues. A topic
+ * that exists keeps its queues. A {@link TopicReview} switches the last values on.
  */
 final class TopicSetup
 {
@@ -27,6 +28,8 @@ final class TopicSetup
 
     /** The topics at the source that keep last values. */
     final List<String> valueTopics = new ArrayList<>();
+    /** The copies of those that have neither had messages nor keep last values yet. */
+    final List<String> newValueTopics = new ArrayList<>();
     /** A topic at the target that has had messages; null if there is none. */
     String usedTopic;
     /** Whether a copy of one of the {@link #valueTopics} has had messages. */
@@ -35,7 +38,7 @@ final class TopicSetup
     private final List<Wanted> wanted = new ArrayList<>();
     private final RelaySetup setup;
 
-    private record Wanted(String name, int queueCount, int maxKeys, int maxLengthBytes)
+    private record Wanted(String name, int queueCount, boolean hasValues)
     {
     }
 
@@ -53,22 +56,50 @@ final class TopicSetup
     Call<TopicSetup> createAtTarget(final Connection target)
     {
         usedTopic = null;
-        final Wanted bookmark = new Wanted(setup.bookmarkTopic(), 1, 1, BOOKMARK_LENGTH);
+        newValueTopics.clear();
+        final Wanted bookmark = new Wanted(setup.bookmarkTopic(), 1, true);
         return inTurn(Stream.concat(wanted.stream(), Stream.of(bookmark)).iterator(), (topic) -> create(topic, target));
+    }
+
+    static Call<LastValueInfo> lastValues(final String topic)
+    {
+        return TopicCalls.lastValues(topic, Admin.UNCHANGED, 0);
+    }
+
+    static Call<LastValueInfo> keepLastValues(final String topic, final int maxKeys, final int maxLengthBytes)
+    {
+        return orRun(TopicCalls.lastValues(topic, maxKeys, maxLengthBytes),
+            "last-values " + topic + " --max-keys " + maxKeys + " --max-length " + maxLengthBytes);
+    }
+
+    /** The longest value of the source, with room for the origin. */
+    static int lengthAtTarget(final RelaySetup setup, final RelaySetup.Topic topic, final LastValueInfo source)
+    {
+        return Math.min(LastValueBounds.MOST_LENGTH,
+            source.maxLengthBytes() + OriginMark.maxLength(setup.sourceBroker(), topic.source()));
+    }
+
+    /** Turn the refusal of a change into a result. The call still fails if a later attempt may succeed. */
+    static <T> Call<Result<T>> tolerant(final Call<T> change)
+    {
+        return change.handle((result) -> switch (result.status())
+        {
+            case OK, NOT_AUTHORIZED, ACCESS_DENIED, LIMIT_REACHED, QUEUE_COUNT_INVALID, LAST_VALUE_LIMITS_INVALID ->
+                Call.value(result);
+            default -> Call.done(result).map((unused) -> result);
+        });
     }
 
     private Call<?> describe(final RelaySetup.Topic topic, final Connection source)
     {
         final String name = topic.source();
-        final int markLength = OriginMark.maxLength(setup.sourceBroker(), name);
         return TopicCalls.describe(name).then((info) -> lastValues(name).map((values) ->
         {
             if (values.maxKeys() > 0)
             {
                 valueTopics.add(name);
             }
-            return wanted.add(new Wanted(topic.target(), info.queueCount(), values.maxKeys(),
-                Math.min(LastValueBounds.MOST_LENGTH, values.maxLengthBytes() + markLength)));
+            return wanted.add(new Wanted(topic.target(), info.queueCount(), values.maxKeys() > 0));
         })).handle((result) -> Call.done(result.ifDenied(source.needs(Right.READ, name)).about(name)));
     }
 
@@ -85,8 +116,8 @@ final class TopicSetup
                 usedTopic = isUsed && null == usedTopic ? topic.name : usedTopic;
                 // The operator decides for a topic that is in use, but the bookmark needs its value.
                 final boolean isOwn = !isUsed || topic.name.equals(setup.bookmarkTopic());
-                hasUsedValueTopic |= !isOwn && topic.maxKeys > 0;
-                return isOwn && topic.maxKeys > 0 ? keepLastValues(topic) : Call.<LastValueInfo>value(null);
+                hasUsedValueTopic |= !isOwn && topic.hasValues;
+                return isOwn && topic.hasValues ? prepareValues(topic.name) : Call.<LastValueInfo>value(null);
             })
             .about(topic.name);
     }
@@ -98,16 +129,20 @@ final class TopicSetup
             .then((range) -> range.maxOffset() > 0 ? Call.value(true) : isUsed(topic, queueId + 1));
     }
 
-    private static Call<LastValueInfo> keepLastValues(final Wanted topic)
+    private Call<LastValueInfo> prepareValues(final String topic)
     {
-        return lastValues(topic.name).then((values) -> values.maxKeys() > 0 ? Call.value(values) :
-            orRun(TopicCalls.lastValues(topic.name, topic.maxKeys, topic.maxLengthBytes),
-            "last-values " + topic.name + " --max-keys " + topic.maxKeys + " --max-length " + topic.maxLengthBytes));
-    }
-
-    private static Call<LastValueInfo> lastValues(final String topic)
-    {
-        return TopicCalls.lastValues(topic, Admin.UNCHANGED, 0);
+        return lastValues(topic).then((values) ->
+        {
+            if (0 == values.maxKeys() && topic.equals(setup.bookmarkTopic()))
+            {
+                return keepLastValues(topic, 1, BOOKMARK_LENGTH);
+            }
+            if (0 == values.maxKeys())
+            {
+                newValueTopics.add(topic);
+            }
+            return Call.value(values);
+        });
     }
 
     /** Name the command that an operator runs if the relay has no right to. */
