@@ -1,6 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.client.internal.shared.OriginProperty;
 import io.perigee.client.internal.shared.TagProperty;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.PropertiesCodec;
@@ -315,7 +316,8 @@ public final class OutgoingMessage
     }
 
     /**
-     * Set the properties of the message from their encoded form.
+     * Set the properties of the message from their encoded form. If they are those of a relay's copy, its property
+     * {@code RELAYED_FROM} is left out, because this message is a new one.
      *
      * @param buffer that holds the properties.
      * @param offset at which the properties start.
@@ -323,6 +325,14 @@ public final class OutgoingMessage
      * @return this.
      */
     public OutgoingMessage properties(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final int originLength = OriginProperty.length(buffer, offset, length);
+        return propertiesWithOrigin(buffer, offset + originLength, length - originLength);
+    }
+
+    /** Set the encoded properties unchanged, as a relay does for its copies. */
+    @Internal
+    public OutgoingMessage propertiesWithOrigin(final DirectBuffer buffer, final int offset, final int length)
     {
         checkLength(length);
         properties = buffer;
@@ -335,13 +345,17 @@ public final class OutgoingMessage
      * Add a property (a header) to the message. The name and value are copied, and stay until {@link #clear()}. For
      * ASCII text the call allocates no memory once the message's property buffer has grown large enough.
      *
-     * @param name  not empty; of two properties with one name the later counts.
+     * @param name  not empty; of two properties with one name the later counts. {@code RELAYED_FROM} is ignored.
      * @param value of the property.
      * @return this.
      * @throws IllegalArgumentException if the name is empty, or all properties take more than 32,767 bytes.
      */
     public OutgoingMessage property(final CharSequence name, final CharSequence value)
     {
+        if (OriginProperty.NAME.contentEquals(name))
+        {
+            return this;
+        }
         copyProperties();
         return properties(ownProperties, 0, PropertiesCodec.append(ownProperties, 0, propertiesLength, name, value));
     }

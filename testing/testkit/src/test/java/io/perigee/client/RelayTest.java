@@ -3,20 +3,26 @@ package io.perigee.client;
 import com.sun.management.ThreadMXBean;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.request.Server;
+import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.classic.producer.MessageAttributes;
 import io.perigee.client.internal.lowlatency.relay.OriginMark;
 import io.perigee.client.internal.lowlatency.relay.Relay;
 import io.perigee.client.internal.lowlatency.relay.RelayFault;
 import io.perigee.client.internal.lowlatency.relay.RelaySetup;
 import io.perigee.client.internal.lowlatency.relay.RelayStatus;
 import io.perigee.client.internal.lowlatency.relay.Reset;
+import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageAccessor;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.inspect.InspectionListener;
 import io.perigee.journal.inspect.JournalBackup;
+import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.server.SimulatedServer;
 import io.perigee.testkit.ServiceReplay;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -239,20 +246,46 @@ class RelayTest extends ClientFixture
         assertEquals(List.of("2", "3", "4"), bodies(target, "prices"));
     }
 
-    @Test
-    void shouldCopyAnAnswerThatHasThePropertiesOfACopy()
+    @ParameterizedTest
+    @ValueSource(strings = {"encoded", "named", "moved", "step", "classic"})
+    void shouldCopyAReceivedCopyThatIsSentAgain(final String form) throws MQClientException
     {
-        target.admin().createTopic("fills", 1);
-        relays.add(new Relay(setup("b1", "b0", "fills"), null));
-        broker.store(0, "order");
+        relays.add(new Relay(setup("b1", "b0", "orders"), null));
         start("orders");
-        final String origin = target.stored("orders").get(0).record().property("RELAYED_FROM");
-        target.store("fills", message("fill").property("before", "1").property("RELAYED_FROM", origin));
+        broker.store("orders", message("new").property("desk", "1"));
+        run(100);
+        final RecordView copy = target.stored("orders").get(0).record();
+        final Map<String, String> properties = new TreeMap<>(Comparator.reverseOrder());
+        copy.properties(properties);
+        final OutgoingMessage amended = message("amended");
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
+        switch (form)
+        {
+            case "named" -> properties.forEach(amended::property);
+            case "moved" -> amended.properties(buffer, 0, PropertiesCodec.encode(properties, buffer, 0));
+            case "classic" ->
+            {
+                final Message classic = new Message("orders", new byte[1]);
+                MessageAccessor.setProperties(classic, properties);
+                new MessageAttributes(classic, null).applyTo(amended, buffer);
+            }
+            default -> amended.properties(copy.buffer(), copy.propertiesOffset(), copy.propertiesLength());
+        }
+        try (Publisher publisher = other.addPublisher("orders", "b1", 0))
+        {
+            publisher.awaitConnected(TIMEOUT);
+            final Step step = new Step().send(publisher.addTopic("orders"), 0, amended);
+            assertTrue(("step".equals(form) ? publisher.offer(step) : publisher.offer(amended)) > 0);
+            publisher.awaitAnswers(TIMEOUT);
+        }
         run(100);
 
-        final RecordView fill = broker.stored("fills").get(0).record();
-        assertTrue(fill.property("RELAYED_FROM").matches(origin + ",b1:\\d+/fills"), fill.property("RELAYED_FROM"));
-        assertEquals("1", fill.property("before"));
+        assertEquals(List.of("new", "amended"), bodies(broker, "orders"));
+        assertCopies("new", "amended");
+        assertEquals("moved".equals(form), null != target.stored("orders").get(1).record().property("RELAYED_FROM"));
+        final RecordView returned = broker.stored("orders").get(1).record();
+        assertTrue(returned.property("RELAYED_FROM").matches("b1:\\d+/orders"), returned.property("RELAYED_FROM"));
+        assertEquals("1", returned.property("desk"));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.perigee.client.internal.classic.producer;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.classic.message.CommonProperty;
+import io.perigee.client.internal.shared.OriginProperty;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageAccessor;
 import io.perigee.common.message.MessageConst;
@@ -144,10 +145,11 @@ public final class MessageAttributes
         };
     }
 
-    /** Keys have a region of their own, and a default value is left out. */
+    /** Keys have a region of their own, and a default value or the origin of a relay's copy is left out. */
     private static boolean isStored(final String name, final String value)
     {
         return null != value && !MessageConst.PROPERTY_KEYS.equals(name) && !MessageDelay.isRelative(name) &&
+            !OriginProperty.NAME.equals(name) &&
             !(MessageConst.PROPERTY_WAIT_STORE_MSG_OK.equals(name) && Boolean.parseBoolean(value));
     }
 

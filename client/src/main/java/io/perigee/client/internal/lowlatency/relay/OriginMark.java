@@ -1,6 +1,7 @@
 package io.perigee.client.internal.lowlatency.relay;
 
 import io.perigee.client.OutgoingMessage;
+import io.perigee.client.internal.shared.OriginProperty;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
@@ -23,14 +24,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * so relays cannot make a loop. The relay of an archive adds {@code @POSITION:STORE_TIME:QUEUE_OFFSET} to its place.
  * <p>
  * The mark is the first property of a copy. It is found there even if the producer's own properties are not
- * well-formed.
+ * well-formed. A mark in any other place was sent by an application, and is dropped.
  */
 public final class OriginMark
 {
-    public static final String NAME = "RELAYED_FROM";
+    public static final String NAME = OriginProperty.NAME;
 
     private static final byte[] NAME_BYTES = NAME.getBytes(US_ASCII);
-    private static final int VALUE_OFFSET = 2 * Short.BYTES + NAME.length();
+    private static final int VALUE_OFFSET = OriginProperty.VALUE_OFFSET;
     private static final byte SEPARATOR = ',';
     private static final byte DETAILS = '@';
     private static final int MAX_DETAILS_LENGTH = 48;
@@ -65,7 +66,7 @@ public final class OriginMark
     {
         final DirectBuffer source = copy.buffer();
         final int value = copy.propertiesOffset() + VALUE_OFFSET;
-        if (value != find(source, copy.propertiesOffset(), copy.propertiesLength()))
+        if (0 == OriginProperty.length(source, copy.propertiesOffset(), copy.propertiesLength()))
         {
             return null;
         }
@@ -122,18 +123,19 @@ public final class OriginMark
         final int length = message.propertiesLength();
         if (0 == length && !hasDetails)
         {
-            copy.properties(alone, 0, alone.capacity());
+            copy.propertiesWithOrigin(alone, 0, alone.capacity());
             return true;
         }
 
         final DirectBuffer buffer = message.buffer();
         final int offset = message.propertiesOffset();
-        final int value = find(buffer, offset, length);
+        final boolean isCopy = OriginProperty.length(buffer, offset, length) > 0;
+        final int value = isCopy ? offset + VALUE_OFFSET : PropertiesCodec.find(buffer, offset, length, NAME_BYTES);
         final boolean hasMark = PropertiesCodec.NOT_FOUND != value;
         final int markStart = hasMark ? value - VALUE_OFFSET : offset;
         final int markEnd = hasMark ? value + PropertiesCodec.valueLength(buffer, value) : offset;
         int end = VALUE_OFFSET;
-        if (hasMark)
+        if (isCopy)
         {
             if (namesTarget(buffer, value, markEnd))
             {
@@ -152,18 +154,8 @@ public final class OriginMark
         }
         properties.putShort(VALUE_OFFSET - Short.BYTES, (short)(end - VALUE_OFFSET), LITTLE_ENDIAN);
         end = append(append(end, buffer, offset, markStart), buffer, markEnd, offset + length);
-        copy.properties(properties, 0, end);
+        copy.propertiesWithOrigin(properties, 0, end);
         return true;
-    }
-
-    private static int find(final DirectBuffer buffer, final int offset, final int length)
-    {
-        final int first = offset + VALUE_OFFSET;
-        final boolean isFirst = length >= VALUE_OFFSET && NAME.length() == buffer.getShort(offset, LITTLE_ENDIAN) &&
-            startsWith(buffer, offset + Short.BYTES, NAME_BYTES) &&
-            PropertiesCodec.valueLength(buffer, first) <= length - VALUE_OFFSET;
-        // An application that sends a copy on can have moved the mark.
-        return isFirst ? first : PropertiesCodec.find(buffer, offset, length, NAME_BYTES);
     }
 
     private boolean namesTarget(final DirectBuffer buffer, final int start, final int end)
