@@ -7,7 +7,8 @@ import java.util.concurrent.TimeUnit;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 /**
- * The metrics of an instance of a relay. A figure that is not known has no series.
+ * The metrics of an instance of a relay. All have a series from its start on, except for the lag in bytes, which no
+ * alert uses.
  */
 public final class RelayMetrics
 {

@@ -622,6 +622,50 @@ class RelayTest extends ClientFixture
     }
 
     @Test
+    void shouldReportBadFiguresFromItsStartWhileTheTargetIsDown()
+    {
+        target.isSilent = true;
+        final Relay relay = start("orders");
+        run(5_000);
+
+        assertEquals(5_000 + 2 * TAKEOVER_MS, relay.status().lagMs(clock.time()));
+        assertEquals(0, relay.status().retentionLeftMs(clock.time()));
+    }
+
+    @Test
+    void shouldShowItsLagAtTheSourceAndInItsStatusWhileItWaits()
+    {
+        broker.store(0, "x".repeat(MAX_MESSAGE_LENGTH));
+        passMs(20_000);
+        final Relay relay = start("orders");
+        run(4_000);
+
+        for (int i = 0; i < 300; i++)
+        {
+            run(2);
+            assertTrue(relay.status().lagMs(clock.time()) > 25_000);
+        }
+        final long lagBytes = broker.admin().listClients().stream().mapToLong((it) -> it.traffic().lagBytes()).sum();
+        assertTrue(lagBytes >= MAX_MESSAGE_LENGTH, "lag " + lagBytes);
+    }
+
+    @Test
+    void shouldReportAFaultAtTheStandbyAsSoonAsTheTargetRefusesTheActiveInstance()
+    {
+        start("orders");
+        final Relay standby = start("orders");
+        target.admin().drainBroker();
+        run(TAKEOVER_MS * 5 / 6 + 60);
+
+        for (int i = 0; i < 1_000; i++)
+        {
+            assertNotNull(standby.status().fault(), "after " + i);
+            run(2);
+        }
+        assertEquals(ErrorCode.BROKER_DRAINED, standby.status().fault().code());
+    }
+
+    @Test
     void shouldCopyWithoutAllocating()
     {
         isArchive = true;

@@ -35,13 +35,14 @@ public final class Relay implements AutoCloseable
     /** A reset that has lost against a running instance was not stored, so it can be repeated. */
     private static final int RESET_ATTEMPTS = 5;
 
-    private final RelayStatus status = new RelayStatus();
+    private final RelayStatus status;
     private final RelaySetup setup;
     private final Reset reset;
     private final long instance;
     private final TopicReview topics;
     /** Null for a reset. */
     private final SourceWatch watch;
+    private final WaitingLag lag;
     /** Null during a pause, and at the end. */
     private Phase phase;
     private TargetState lastState;
@@ -50,6 +51,7 @@ public final class Relay implements AutoCloseable
     private long pauseNs = MIN_PAUSE_NS;
     private long resumeNs;
     private long reviewNs;
+    private long phaseStartNs;
     private boolean isEnded;
     private Bookmark resetBookmark;
 
@@ -59,9 +61,11 @@ public final class Relay implements AutoCloseable
         final long nowNs = setup.target().nanoClock().nanoTime();
         this.setup = setup;
         this.reset = reset;
+        status = new RelayStatus(setup.source().epochClock().time());
         instance = null == reset ? setup.target().random().nextLong(1, Long.MAX_VALUE) : BookmarkMessage.NO_INSTANCE;
         topics = new TopicReview(setup, status, instance);
         watch = null == reset ? new SourceWatch(setup, status, nowNs) : null;
+        lag = new WaitingLag(setup, status);
         resumeNs = nowNs;
         reviewNs = nowNs;
     }
@@ -83,6 +87,7 @@ public final class Relay implements AutoCloseable
         {
             phase.close();
             phase = next(phase, nowNs);
+            phaseStartNs = nowNs;
         }
         return workCount;
     }
@@ -109,7 +114,7 @@ public final class Relay implements AutoCloseable
     public void close()
     {
         isEnded = true;
-        CloseHelper.closeAll(phase, watch);
+        CloseHelper.closeAll(phase, watch, lag);
         phase = null;
     }
 
@@ -120,13 +125,27 @@ public final class Relay implements AutoCloseable
         if (null != watch)
         {
             watch.poll(nowNs);
-            if (null == fault && RelayStatus.Role.STANDBY == status.role() && phase instanceof RelayStartup standby &&
-                null != standby.state().bookmark())
-            {
-                fault = watch.faultOfStandby(setup, standby.state().bookmark().logId);
-            }
+            fault = null == fault && RelayStatus.Role.STANDBY == status.role() ? faultOfStandby() : fault;
+            final boolean isReading = phase instanceof Tenure && nowNs - phaseStartNs > WaitingLag.DELAY_NS;
+            final boolean isWaiting = RelayStatus.Role.WAITING == status.role() && !isReading && null != lastState;
+            lag.poll(isWaiting ? lastState.bookmark() : null, nowNs);
         }
         status.onWaiting(fault);
+    }
+
+    /** An instance that takes over keeps the role of a standby until its first step is stored. */
+    private RelayFault faultOfStandby()
+    {
+        if (phase instanceof RelayStartup standby && null != standby.state().bookmark())
+        {
+            final RelayFault ofSource = watch.faultOfStandby(setup, standby.state().bookmark().logId);
+            if (null != ofSource || !standby.isOverdue())
+            {
+                return ofSource;
+            }
+        }
+        return new RelayFault(ErrorCode.CONNECTION_SILENT, "the active instance stores no bookmarks at target " +
+            setup.targetBroker(), "This instance takes over. If this lasts, check the target.", null);
     }
 
     /** Returns null if a startup follows, or nothing. */

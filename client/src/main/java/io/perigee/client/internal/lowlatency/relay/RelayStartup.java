@@ -29,6 +29,7 @@ final class RelayStartup implements Phase
     private TargetState state;
     private TopicSetup topics;
     private boolean mayHaveValues;
+    private boolean isOverdue;
     private boolean isReviewing;
     private boolean isDone;
 
@@ -74,6 +75,12 @@ final class RelayStartup implements Phase
     TargetState state()
     {
         return state;
+    }
+
+    /** Whether the last read has found that the writer of the bookmark has missed two beats. */
+    boolean isOverdue()
+    {
+        return isOverdue;
     }
 
     /** The topics at the source that keep last values, if old values may have to be copied. */
@@ -132,6 +139,8 @@ final class RelayStartup implements Phase
             mayHaveValues |= null != topics;
         }
         state = read;
+        // The active instance stores a bookmark in each third of the takeover time.
+        isOverdue = copyNs - nowNs < setup.takeoverNs() / 3;
 
         if ((null == reset || isOfOthers) && nowNs - copyNs < 0)
         {
@@ -163,7 +172,7 @@ final class RelayStartup implements Phase
             return;
         }
 
-        status.onStored(bookmark.position, bookmark.completeMs, 0);
+        status.onBookmark(bookmark.position, bookmark.completeMs);
         if (instance != bookmark.instance && !bookmark.isReset())
         {
             // Only the age of the first bookmark counts as silence, so a wrong clock costs one takeover at most.

@@ -19,6 +19,7 @@ public final class RelayStatus
         STANDBY
     }
 
+    private final long startMs;
     private volatile Role role = Role.WAITING;
     private volatile RelayFault fault;
     private volatile String notice;
@@ -30,9 +31,16 @@ public final class RelayStatus
     private volatile SourceLog source;
     /** Of the last attempt. It remains through further attempts, until one makes progress. */
     private RelayFault failure;
+    /** Whether {@link #completeMs} is the store time of the first message after the stored bookmark. */
+    private boolean hasWaitingMessage;
 
     record SourceLog(long endPosition, long bytesPerSecond, long retentionTimeMs, long retentionLengthBytes)
     {
+    }
+
+    RelayStatus(final long startMs)
+    {
+        this.startMs = startMs;
     }
 
     public Role role()
@@ -64,10 +72,13 @@ public final class RelayStatus
         return returnedCount;
     }
 
-    /** The age of the newest moment up to which all messages are known to be copied. */
+    /**
+     * The age of the newest moment up to which all messages are known to be copied. Until the instance has read a
+     * bookmark, this is the time since its start.
+     */
     public long lagMs(final long nowMs)
     {
-        return UNKNOWN == completeMs ? UNKNOWN : Math.max(0, nowMs - completeMs);
+        return Math.max(0, nowMs - (UNKNOWN == completeMs ? startMs : completeMs));
     }
 
     /** The source's log after the stored bookmark, with the records of other topics. */
@@ -80,14 +91,15 @@ public final class RelayStatus
     /**
      * Estimate when the source's retention would pass the bookmark if the relay stopped now.
      *
-     * @return {@link Long#MAX_VALUE} if neither its time nor its length sets a bound.
+     * @return {@link Long#MAX_VALUE} if neither its time nor its length sets a bound. 0 while the bookmark or the
+     *         retention is not known, because no time can be promised then.
      */
     public long retentionLeftMs(final long nowMs)
     {
         final SourceLog log = source;
         if (null == log || UNKNOWN == position)
         {
-            return UNKNOWN;
+            return 0;
         }
         long leftMs = log.retentionTimeMs > 0 ? log.retentionTimeMs - lagMs(nowMs) : Long.MAX_VALUE;
         final long leftBytes = log.retentionLengthBytes - lagBytes();
@@ -98,8 +110,24 @@ public final class RelayStatus
         return Math.max(0, leftMs);
     }
 
+    /** Of the stored bookmark. */
+    long position()
+    {
+        return position;
+    }
+
+    /** The target has this bookmark. A message that waits after it may be older than the bookmark's time. */
+    void onBookmark(final long newPosition, final long newCompleteMs)
+    {
+        if (!hasWaitingMessage || newPosition != position)
+        {
+            onStored(newPosition, newCompleteMs, 0);
+        }
+    }
+
     void onStored(final long newPosition, final long newCompleteMs, final long copies)
     {
+        hasWaitingMessage = false;
         completeMs = newCompleteMs;
         position = newPosition;
         copiedCount += copies;
@@ -108,6 +136,7 @@ public final class RelayStatus
     /** The oldest message that is not copied has this store time. */
     void onWaitingMessage(final long storeTimeMs)
     {
+        hasWaitingMessage = true;
         completeMs = storeTimeMs;
     }
 

@@ -54,7 +54,12 @@ final class SourceWatch implements AutoCloseable
             final Result<Admin.Replica> result = call.result();
             call = null;
             nextQueryNs = nowNs + (ErrorCode.ACCESS_DENIED == result.status() ? REFUSED_INTERVAL_NS : INTERVAL_NS);
-            if (result.isOk() && null != result.value().storage())
+            if (ErrorCode.ACCESS_DENIED == result.status())
+            {
+                status.onNotice("the time until retention passes the bookmark is reported as 0, because the source " +
+                    "does not grant the right monitor");
+            }
+            else if (result.isOk() && null != result.value().storage())
             {
                 onAnswer(result.value(), nowNs);
             }

@@ -182,6 +182,7 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
         {
             hasRead = true;
             status.onWaitingMessage(message.storeTimestampMs());
+            bookmark.completeMs = message.storeTimestampMs();
         }
         if (message.position() >= review.nextPosition())
         {
