@@ -92,12 +92,11 @@ final class MessageAppender
 
     /**
      * Append the next message of a step (an atomic multi-message send) as a separate record, with the next offset of
-     * its queue. The step's first record must have been appended already.
+     * its queue. The step must have passed all checks. Its first record opens the chain.
      */
     AppendResult appendToChain(
         final BrokerEvent step, final TopicQueue queue, final UnsafeBuffer source, final int entry)
     {
-        Invariant.check(chain.isOpen(), "the messages of a step follow its offsets");
         if (budget.isSpent())
         {
             return UNFINISHED;
@@ -283,7 +282,7 @@ final class MessageAppender
     private AppendResult beginRecord(final BrokerEvent event, final long queueOffset)
     {
         final boolean isFirst = !chain.isOpen();
-        final AppendResult room = isFirst ? admission.checkRoom(event) : DONE;
+        final AppendResult room = isFirst && EventKind.SEND_STEP != event.kind ? admission.checkRoom(event) : DONE;
         if (DONE != room)
         {
             return room;

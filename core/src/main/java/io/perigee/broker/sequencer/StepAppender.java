@@ -27,11 +27,14 @@ import static io.perigee.broker.sequencer.SendAdmission.HEADERS_LENGTH;
  * sequencer.
  * <ol>
  * <li>{@link SendAdmission} answers a duplicate, and {@link StepAdmission} checks all parts of a new step.
- * <li>An OFFSETS record with the step's group offsets opens the {@link OpenChain}.
+ * <li>An OFFSETS record with the step's group offsets opens the {@link OpenChain}, unless the step is plain.
  * <li>The messages follow: as one batch record if they fit, and otherwise as a record each, which may take several duty
  *     cycles.
  * <li>The chain closes, and the group's offsets advance.
  * </ol>
+ * A <i>plain</i> step has one or two messages, no inputs and no producer id. Its records are those of its messages,
+ * which take less space than a batch record.
+ * <p>
  * Invariants:
  * <ul>
  * <li>The log keeps the offsets and the messages of a step together, or none of them.
@@ -40,6 +43,8 @@ import static io.perigee.broker.sequencer.SendAdmission.HEADERS_LENGTH;
  */
 final class StepAppender
 {
+    private static final int MAX_PLAIN_COUNT = 2;
+
     private final RecordWriter writer;
     private final LogAppender log;
     private final SendAdmission sends;
@@ -172,7 +177,7 @@ final class StepAppender
         }
         final AppendResult room = 0 == admitted ? checkRoom(step) : SendAdmission.onNoRoom(step, admitted);
 
-        return DONE == room ? appendOffsets(step) : room;
+        return DONE == room && !isPlain(step) ? appendOffsets(step) : room;
     }
 
     private AppendResult appendOffsets(final BrokerEvent step)
@@ -222,8 +227,13 @@ final class StepAppender
      */
     private static boolean isBatch(final BrokerEvent step)
     {
-        return step.messageCount > 1 &&
+        return step.messageCount > 1 && !isPlain(step) &&
             step.stepMessagesLength() <= BatchLayout.MAX_LENGTH - BatchLayout.FIRST_ENTRY_OFFSET;
+    }
+
+    private static boolean isPlain(final BrokerEvent step)
+    {
+        return step.messageCount <= MAX_PLAIN_COUNT && 0 == step.inputCount && 0 == step.producerId;
     }
 
     private AppendResult appendBatch(final BrokerEvent step, final UnsafeBuffer payload, final int offset)
