@@ -645,7 +645,7 @@ class RelayTest extends ClientFixture
             run(2);
             assertTrue(relay.status().lagMs(clock.time()) > 25_000);
         }
-        final long lagBytes = broker.admin().listClients().stream().mapToLong((it) -> it.traffic().lagBytes()).sum();
+        final long lagBytes = broker.admin().listClients("").stream().mapToLong((it) -> it.traffic().lagBytes()).sum();
         assertTrue(lagBytes >= MAX_MESSAGE_LENGTH, "lag " + lagBytes);
     }
 
@@ -663,6 +663,33 @@ class RelayTest extends ClientFixture
             run(2);
         }
         assertEquals(ErrorCode.BROKER_DRAINED, standby.status().fault().code());
+    }
+
+    @Test
+    void shouldTakeLittleSpaceForLiveCopiesAndContinueAfterThem()
+    {
+        final Relay first = start("orders");
+        copyLive(400);
+        first.close();
+        broker.store(0, "last");
+        start("orders");
+
+        final List<String> copies = bodies(target, "orders");
+        assertEquals(List.of(401, "last"), List.of(copies.size(), copies.get(400)));
+        assertTrue(bytesPerCopy(400) <= 300, bytesPerCopy(400) + " bytes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldContinueInABookmarkTopicWithOneKey(final boolean mayManage)
+    {
+        target.admin().createTopic("b0%bookmark", 1);
+        target.admin().keepLastValues("b0%bookmark", 1, 256);
+        final Relay relay = mayManage ? start("orders") : startWithoutTheRightToManage();
+        copyLive(100);
+
+        assertEquals(100, relay.status().copiedCount());
+        assertEquals(mayManage, bytesPerCopy(100) <= 300, bytesPerCopy(100) + " bytes");
     }
 
     @Test
@@ -727,9 +754,34 @@ class RelayTest extends ClientFixture
         }
     }
 
+    private void copyLive(final int count)
+    {
+        try (Publisher publisher = other.addPublisher("orders", "b0", 0))
+        {
+            publisher.awaitConnected(TIMEOUT);
+            for (int i = 0; i < count; i++)
+            {
+                assertTrue(publisher.offer(message("x".repeat(100))) > 0);
+                passMs(1);
+                publisher.poll();
+                relays.forEach(Relay::poll);
+            }
+        }
+        run(20);
+    }
+
+    private long bytesPerCopy(final int count)
+    {
+        final List<StoredMessage> copies = target.stored("orders");
+        return (copies.get(count - 1).record().position() - copies.get(0).record().position()) / (count - 1);
+    }
+
     private Relay startWithoutTheRightToManage()
     {
-        start("orders").close();
+        if (target.admin().listTopics().size() < 2)
+        {
+            start("orders").close();
+        }
         client.context().set(ClientContext.ADMIN_TOKEN, "");
         return start("orders");
     }

@@ -9,6 +9,7 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.FilterLimits;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -32,18 +33,29 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
  * </pre>
  * The property {@code values} has the code of a {@link ValueState} for each topic, in the order of their names at the
  * source. Topics past its end are unmanaged. Version 0.5 ignores the property.
+ * <p>
+ * A relay that keeps up sends a step for each message, so most steps end with a <i>short</i> bookmark. It has the key
+ * {@link #SHORT_KEY} and the next version, and takes all other fields from the last full bookmark:
+ * <pre>
+ *    0  position  i64
+ *    8  laterMs   u16  storeTimeMs and completeMs, less the storeTimeMs of the full bookmark
+ *   10  distance  u16  its queue offset less that of the full bookmark
+ * </pre>
  */
 public final class BookmarkMessage
 {
     static final String KEY = "bookmark";
+    static final String SHORT_KEY = "+";
     static final long NO_INSTANCE = 0;
     /** As the position of values: none is left to copy. */
     static final long NO_VALUES = Long.MAX_VALUE;
 
     private static final int FORMAT = 0x50475201;
+    private static final int SHORT_FORMAT = FORMAT + 1;
     private static final String STATES = "values";
     private static final int STATES_OFFSET = 2 * Short.BYTES + STATES.length();
     private static final int MAX_LOG_IDS = 16;
+    private static final int POSITION_OFFSET = 16;
     private static final int TOPICS_HASH_OFFSET = 28;
     private static final int INSTANCE_OFFSET = 32;
     private static final int STORE_TIME_OFFSET = 40;
@@ -51,6 +63,14 @@ public final class BookmarkMessage
     private static final int VALUES_OFFSET = 56;
     private static final int TARGET_TOPIC_OFFSET = 64;
     private static final int LOG_IDS_OFFSET = 68;
+    private static final int LATER_OFFSET = 8;
+    private static final int DISTANCE_OFFSET = 10;
+    private static final int SHORT_LENGTH = 12;
+    private static final int MAX_DISTANCE = 0xFFFF;
+    /** A standby of version 0.5 reads only full bookmarks, and needs one in its takeover time. */
+    private static final long MAX_LATER_MS = 1000;
+    /** As the log id, term and instance of a short bookmark that is read without its full one. */
+    private static final long OF_FULL = Long.MAX_VALUE;
 
     long logId;
     long term;
@@ -62,17 +82,38 @@ public final class BookmarkMessage
     long completeMs;
     long valuesPosition = NO_VALUES;
     int lastTargetTopicId;
+    /** Whether the topic at the target has room for the key of short bookmarks. */
+    boolean mayBeShort;
 
     private final UnsafeBuffer body = new UnsafeBuffer(new byte[LOG_IDS_OFFSET + MAX_LOG_IDS * Long.BYTES]);
     private final UnsafeBuffer properties =
         new UnsafeBuffer(new byte[STATES_OFFSET + FilterLimits.MAX_LOG_ORDER_TOPICS]);
     private final OutgoingMessage message =
         new OutgoingMessage().userFlag(FORMAT).keys(new UnsafeBuffer(KEY.getBytes(US_ASCII)), 0, KEY.length());
+    private final UnsafeBuffer shortBody = new UnsafeBuffer(new byte[SHORT_LENGTH]);
+    private final OutgoingMessage shortMessage = new OutgoingMessage().userFlag(SHORT_FORMAT)
+        .keys(new UnsafeBuffer(SHORT_KEY.getBytes(US_ASCII)), 0, SHORT_KEY.length()).body(shortBody, 0, SHORT_LENGTH);
+    /** The body of the last full bookmark that was encoded. */
+    private final UnsafeBuffer full = new UnsafeBuffer(new byte[body.capacity()]);
+    private String fullStates;
+    private int distance;
     private int length = LOG_IDS_OFFSET;
     private String states = "";
 
-    /** Safe for arbitrary messages: returns null for any other format. */
+    /** Safe for arbitrary messages: returns null for any other format. A short bookmark gives only its position. */
     public static BookmarkMessage decode(final RecordView record)
+    {
+        if (!isShort(record))
+        {
+            return decodeFull(record);
+        }
+        final BookmarkMessage read = new BookmarkMessage();
+        read.moveTo(new Bookmark(OF_FULL, OF_FULL, shortPosition(record), 0));
+        read.instance = OF_FULL;
+        return read;
+    }
+
+    static BookmarkMessage decodeFull(final RecordView record)
     {
         final BookmarkMessage read = new BookmarkMessage();
         final UnsafeBuffer body = read.body;
@@ -103,6 +144,24 @@ public final class BookmarkMessage
         read.states(PropertiesCodec.NOT_FOUND == states ? "" : record.buffer().getStringWithoutLengthAscii(
             states, Math.min(FilterLimits.MAX_LOG_ORDER_TOPICS, PropertiesCodec.valueLength(record.buffer(), states))));
         return read;
+    }
+
+    /**
+     * Move a full bookmark to the place of a later short one. Safe for arbitrary messages.
+     *
+     * @param queueOffset of the full bookmark.
+     * @return false if the message is no short bookmark that continues this one.
+     */
+    boolean advance(final long queueOffset, final RecordView record)
+    {
+        if (!isShort(record) || record.queueOffset() - queueOffset != u16(record, DISTANCE_OFFSET))
+        {
+            return false;
+        }
+        position = shortPosition(record);
+        storeTimeMs += u16(record, LATER_OFFSET);
+        completeMs = storeTimeMs;
+        return true;
     }
 
     public Bookmark bookmark()
@@ -185,7 +244,7 @@ public final class BookmarkMessage
         return Step.lengthOf(KEY.length() + message.propertiesLength() + length);
     }
 
-    /** Valid until the next call. */
+    /** Valid until the next call. The results must be stored one after the other, because a short one counts them. */
     OutgoingMessage encode()
     {
         Bookmark.encode(body, 0, logId, term, position, lastTopicId);
@@ -195,7 +254,47 @@ public final class BookmarkMessage
         body.putLong(COMPLETE_OFFSET, completeMs, LITTLE_ENDIAN);
         body.putLong(VALUES_OFFSET, valuesPosition, LITTLE_ENDIAN);
         body.putInt(TARGET_TOPIC_OFFSET, lastTargetTopicId, LITTLE_ENDIAN);
+
+        final long laterMs = storeTimeMs - full.getLong(STORE_TIME_OFFSET, LITTLE_ENDIAN);
+        if (mayBeShort && completeMs == storeTimeMs && laterMs >= 0 && laterMs < MAX_LATER_MS &&
+            distance < MAX_DISTANCE && states.equals(fullStates) && hasFieldsOfFull())
+        {
+            shortBody.putLong(0, position, LITTLE_ENDIAN);
+            shortBody.putShort(LATER_OFFSET, (short)laterMs, LITTLE_ENDIAN);
+            shortBody.putShort(DISTANCE_OFFSET, (short)++distance, LITTLE_ENDIAN);
+            return shortMessage;
+        }
+        full.putBytes(0, body, 0, length);
+        fullStates = states;
+        distance = 0;
         return message.body(body, 0, length);
+    }
+
+    /** Whether only the position and the times differ from the last full bookmark. */
+    private boolean hasFieldsOfFull()
+    {
+        return isAsInFull(0, POSITION_OFFSET) && isAsInFull(POSITION_OFFSET + Long.BYTES, STORE_TIME_OFFSET) &&
+            isAsInFull(VALUES_OFFSET, length);
+    }
+
+    private boolean isAsInFull(final int start, final int end)
+    {
+        return Arrays.equals(body.byteArray(), start, end, full.byteArray(), start, end);
+    }
+
+    private static boolean isShort(final RecordView record)
+    {
+        return SHORT_FORMAT == record.userFlag() && SHORT_LENGTH == record.bodyLength() && shortPosition(record) >= 0;
+    }
+
+    private static long shortPosition(final RecordView record)
+    {
+        return record.buffer().getLong(record.bodyOffset(), LITTLE_ENDIAN);
+    }
+
+    private static int u16(final RecordView record, final int offset)
+    {
+        return Short.toUnsignedInt(record.buffer().getShort(record.bodyOffset() + offset, LITTLE_ENDIAN));
     }
 
     private void states(final String codes)

@@ -30,30 +30,43 @@ import java.util.function.Function;
 record TargetState(
     long logId, List<Long> ancestorIds, long term, long end, long queueEnd, long storeTimeMs, BookmarkMessage bookmark)
 {
-    /** A call starts again in each session, so all its answers belong to the term of the handshake. */
+    /**
+     * A call starts again in each session, so all its answers belong to the term of the handshake. The short bookmark
+     * is read first, so the full one is either newer or the one that it continues.
+     */
     static Call<TargetState> read(final RelaySetup setup, final Connection target)
     {
         final String topic = setup.bookmarkTopic();
-        final Function<RecordView, StoredMessage> copier = (it) -> new StoredMessage(topic, target.broker(), it);
-        final Call<RecordList> value =
-            RecordCalls.search(RecordSearch.LAST_VALUE, topic, BookmarkMessage.KEY, 0, copier)
-            .recover(ErrorCode.LAST_VALUES_NOT_KEPT, new RecordList(List.of(), 0, 0));
         return TopicCalls.describe(topic).then((info) -> QueueCalls.range(topic, info.topicId(), 0))
-            .then((range) -> value.map((found) -> of(target.session().handshake(), range.maxOffset(), found.rows())))
+            .then((range) -> value(topic, BookmarkMessage.SHORT_KEY, target)
+            .then((later) -> value(topic, BookmarkMessage.KEY, target)
+            .map((full) -> of(target.session().handshake(), range.maxOffset(), full, later))))
             .handle((result) -> ErrorCode.TOPIC_NOT_FOUND == result.status() ?
-            Call.value(of(target.session().handshake(), 0, List.of())) :
+            Call.value(of(target.session().handshake(), 0, null, null)) :
             Call.done(result.ifDenied(target.needs(Right.READ, topic)).about(topic)));
     }
 
-    private static TargetState of(final SessionHandshake broker, final long queueEnd, final List<RecordList.Row> rows)
+    /** The result is null if the key has no value. */
+    private static Call<RecordView> value(final String topic, final String key, final Connection target)
     {
-        if (rows.isEmpty())
+        final Function<RecordView, StoredMessage> copier = (it) -> new StoredMessage(topic, target.broker(), it);
+        return RecordCalls.search(RecordSearch.LAST_VALUE, topic, key, 0, copier)
+            .recover(ErrorCode.LAST_VALUES_NOT_KEPT, new RecordList(List.of(), 0, 0))
+            .map((found) -> found.rows().isEmpty() ? null : found.rows().get(0).message().record());
+    }
+
+    private static TargetState of(
+        final SessionHandshake broker, final long queueEnd, final RecordView full, final RecordView later)
+    {
+        if (null == full)
         {
             return new TargetState(broker.logId(), broker.ancestorIds(), broker.term(), 0, queueEnd, 0, null);
         }
-        final RecordView record = rows.get(0).message().record();
-        final long end = record.queueOffset() + 1;
+        final BookmarkMessage bookmark = BookmarkMessage.decodeFull(full);
+        final RecordView newest =
+            null != bookmark && null != later && bookmark.advance(full.queueOffset(), later) ? later : full;
+        final long end = newest.queueOffset() + 1;
         return new TargetState(broker.logId(), broker.ancestorIds(), broker.term(), end, Math.max(end, queueEnd),
-            record.storeTimestampMs(), BookmarkMessage.decode(record));
+            newest.storeTimestampMs(), bookmark);
     }
 }

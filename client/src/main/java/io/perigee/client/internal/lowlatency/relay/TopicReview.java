@@ -52,6 +52,7 @@ final class TopicReview
     private Refusal refusal;
     private Refusal lastingRefusal;
     private long retryNs;
+    private boolean isFirstRun = true;
 
     // These fields describe the present run.
     private RelaySessions sessions;
@@ -96,7 +97,12 @@ final class TopicReview
             Arrays.fill(valuePositions, UNKNOWN);
         }
         knownPosition = bookmark.position;
-        mend();
+        sessions.atTarget((it) -> TopicSetup.takesShortBookmarks(setup, isFirstRun), (mayBeShort) ->
+        {
+            isFirstRun = false;
+            bookmark.mayBeShort = mayBeShort;
+            mend();
+        });
     }
 
     /** Returns true at the end of the run. */

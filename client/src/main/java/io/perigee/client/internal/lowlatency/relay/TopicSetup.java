@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  */
 final class TopicSetup
 {
-    private static final int BOOKMARK_LENGTH = 256;
+    private static final int BOOKMARK_KEYS = 2;
+    private static final int BOOKMARK_LENGTH = 512;
 
     /** The topics at the source that keep last values. */
     final List<String> valueTopics = new ArrayList<>();
@@ -70,6 +71,19 @@ final class TopicSetup
     {
         return orRun(TopicCalls.lastValues(topic, maxKeys, maxLengthBytes),
             "last-values " + topic + " --max-keys " + maxKeys + " --max-length " + maxLengthBytes);
+    }
+
+    /**
+     * Whether the bookmark's topic has room for short bookmarks. Version 0.5 has created it with one key.
+     *
+     * @param raises whether to try to add the room.
+     */
+    static Call<Boolean> takesShortBookmarks(final RelaySetup setup, final boolean raises)
+    {
+        final String topic = setup.bookmarkTopic();
+        return lastValues(topic).then((limits) -> 1 != limits.maxKeys() || !raises ?
+            Call.value(limits.maxKeys() >= BOOKMARK_KEYS) :
+            tolerant(TopicCalls.lastValues(topic, BOOKMARK_KEYS, BOOKMARK_LENGTH)).map(Result::isOk)).about(topic);
     }
 
     /** The longest value of the source, with room for the origin. */
@@ -135,7 +149,7 @@ final class TopicSetup
         {
             if (0 == values.maxKeys() && topic.equals(setup.bookmarkTopic()))
             {
-                return keepLastValues(topic, 1, BOOKMARK_LENGTH);
+                return keepLastValues(topic, BOOKMARK_KEYS, BOOKMARK_LENGTH);
             }
             if (0 == values.maxKeys())
             {
