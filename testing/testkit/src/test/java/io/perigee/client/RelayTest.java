@@ -18,6 +18,7 @@ import io.perigee.journal.inspect.InspectionListener;
 import io.perigee.journal.inspect.JournalBackup;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.server.SimulatedServer;
@@ -361,6 +362,23 @@ class RelayTest extends ClientFixture
         assertWaits(relay, ErrorCode.BOOKMARK_LOST, "--reset 20");
         follow(relay, "orders");
         assertCopies("a", "lost", "b", "c");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldSkipOnlyTheDamageOnOrder(final int damagedCount)
+    {
+        broker.store(0, "a", "damaged", "b", "c");
+        final List<StoredMessage> damaged = broker.stored("orders").subList(1, 1 + damagedCount);
+        broker.restart((ctx) -> ctx.errorHandler((ex) -> {}));
+        broker.disk.files().stream().filter((file) -> file.endsWith(DirectoryLayout.WINDOW_FILE) ||
+            file.endsWith(DirectoryLayout.COMMIT_LOG + "/00000000000000000000"))
+            .forEach((file) -> damaged.forEach((it) -> broker.disk.flipBit(file, it.record().position() + 1, 4)));
+        final Relay relay = start("orders");
+
+        assertWaits(relay, ErrorCode.LOG_DAMAGED, "To skip only the damage");
+        follow(relay, "orders");
+        assertEquals(1 == damagedCount ? List.of("a", "b", "c") : List.of("a", "c"), bodies(target, "orders"));
     }
 
     @Test

@@ -115,6 +115,11 @@ public final class LogOrderReader
         runCount = 0;
         log.pull.prefetch.forgetIfOld(nowNs);
 
+        if (log.pull.damagedPosition >= 0)
+        {
+            endAtDamage(log, endPosition);
+            return false;
+        }
         if (reader.isRemoved(cursor.recordPosition))
         {
             passRemoved(log);
@@ -205,7 +210,10 @@ public final class LogOrderReader
         return LogSource.Start.DONE == log.start;
     }
 
-    /** Move the cursor past the bookmark. The same position and term mean the same log before them. */
+    /**
+     * Move the cursor past the bookmark. The same position and term mean the same log before them. A bookmark one byte
+     * before a record has the term of that record, so that the record before it may be damaged.
+     */
     private boolean start(final LogSource log, final long endPosition)
     {
         final LogCursor cursor = log.cursor;
@@ -214,9 +222,10 @@ public final class LogOrderReader
             log.pull.end(ErrorCode.OFFSET_NOT_AVAILABLE);
             return false;
         }
+        final long soughtPosition = Math.min(cursor.markPosition + 1, endPosition - 1);
         if (LogSource.Start.SEARCH == log.start)
         {
-            prefetcher.awaitOne(log.pull, cursor.markPosition);
+            prefetcher.awaitOne(log.pull, soughtPosition);
             return false;
         }
         if (!load(log, cursor.recordPosition, endPosition))
@@ -227,7 +236,7 @@ public final class LogOrderReader
         {
             return checkNext(log);
         }
-        if (nextRecordPosition() <= cursor.markPosition)
+        if (nextRecordPosition() <= soughtPosition)
         {
             // The search has ended at the first of several records that were repaired since.
             passRecord(cursor);
@@ -240,6 +249,11 @@ public final class LogOrderReader
         }
 
         cursor.markTerm = term();
+        log.start = LogSource.Start.DONE;
+        if (recordPosition > cursor.markPosition)
+        {
+            return true;
+        }
         cursor.distance = RecordType.isBatch(type()) ? BatchLayout.FIRST_ENTRY_OFFSET : recordLength;
         while (cursor.distance < recordLength && cursor.position() <= cursor.markPosition)
         {
@@ -249,8 +263,26 @@ public final class LogOrderReader
         {
             passRecord(cursor);
         }
-        log.start = LogSource.Start.DONE;
         return true;
+    }
+
+    /** A bookmark without a term stands for the start of a segment. */
+    private void endAtDamage(final LogSource log, final long endPosition)
+    {
+        if (LogSource.Start.REPORT_INTACT != log.start)
+        {
+            log.start = LogSource.Start.SEARCH_INTACT;
+            prefetcher.awaitOne(log.pull, log.pull.damagedPosition);
+            return;
+        }
+        final long position = log.intactPosition;
+        if (position < endPosition && !reader.isRemoved(position))
+        {
+            final boolean isIntact = loadVerified(position) > 0;
+            log.resumePosition = isIntact ? position - 1 : position;
+            log.resumeTerm = isIntact ? term() : 0;
+        }
+        log.pull.end(ErrorCode.CORRUPT);
     }
 
     /** Afterwards the cursor is at the first message of the frame, and the next cursor after the frame. */
@@ -500,7 +532,7 @@ public final class LogOrderReader
             else
             {
                 log.pull.damagedPosition = position;
-                log.pull.end(ErrorCode.CORRUPT);
+                endAtDamage(log, endPosition);
             }
         }
     }

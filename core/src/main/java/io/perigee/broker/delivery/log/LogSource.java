@@ -20,7 +20,7 @@ final class LogSource implements PullSource
     /** As the term of a bookmark that the broker has chosen. */
     static final long ANY_TERM = -1;
 
-    /** Steps of the start. */
+    /** Steps of the start, and of the end at a damaged record. */
     enum Start
     {
         /** The prefetcher must find the record that holds the bookmark. */
@@ -29,6 +29,10 @@ final class LogSource implements PullSource
         CHECK,
         /** The bookmark has no record in the log. The next record must show that it has the same history. */
         CHECK_NEXT,
+        /** The pull has met damage, and the prefetcher must find the next intact record. */
+        SEARCH_INTACT,
+        /** The pull ends with a bookmark directly before that record. */
+        REPORT_INTACT,
         DONE
     }
 
@@ -46,6 +50,11 @@ final class LogSource implements PullSource
     long alignedPosition;
     /** The last term that the bookmark's log has in common with this one. */
     long lastSharedTerm = Long.MAX_VALUE;
+    /** Of the first intact record after damage. Written by the prefetcher. */
+    long intactPosition;
+    /** The bookmark after the damage that has ended the pull; the position is 0 if there is none. */
+    long resumePosition;
+    long resumeTerm;
     /** Of the message that is sent in parts. */
     int partedLength;
     TopicQueue partedQueue;
@@ -102,6 +111,13 @@ final class LogSource implements PullSource
     @Override
     public long prefetch(final long from, final Stretch stretch)
     {
+        if (Start.SEARCH_INTACT == start && pull.damagedPosition == from)
+        {
+            final long endPosition = reader.dispatchPosition();
+            intactPosition = stretch.startAfter(from, endPosition);
+            start = Start.REPORT_INTACT;
+            return intactPosition < endPosition ? stretch.addRecords(intactPosition) : endPosition;
+        }
         if (Start.SEARCH != start)
         {
             return stretch.addRecords(from);
@@ -111,11 +127,11 @@ final class LogSource implements PullSource
         return stretch.addRecords(cursor.recordPosition);
     }
 
-    /** The client resumes at its bookmark. */
+    /** The client resumes at its bookmark. After damage, the first two offsets are the position and term of another. */
     @Override
     public void describeEnd(final PullEndEncoder end)
     {
-        end.nextQueueOffset(0).minQueueOffset(0).maxQueueOffset(0);
+        end.nextQueueOffset(resumePosition).minQueueOffset(resumeTerm).maxQueueOffset(0);
     }
 
     @Override

@@ -110,6 +110,18 @@ public final class Stretch
         return reader.startAround(position);
     }
 
+    /** The start of the first intact record after a damaged one in its segment, or else that of the next segment. */
+    public long startAfter(final long damagedPosition, final long endPosition)
+    {
+        final long limit = Math.min(endPosition, (damagedPosition & -segmentLength) + segmentLength);
+        long position = damagedPosition + RecordLayout.ALIGNMENT;
+        while (position < limit && reader.verifiedAt(position) <= 0)
+        {
+            position += RecordLayout.ALIGNMENT;
+        }
+        return position;
+    }
+
     /** @param isSingle whether it holds only one message or record. */
     void begin(final boolean isSingle, final long nowNs)
     {

@@ -132,7 +132,7 @@ final class Placement implements Phase
         }
         catch (final PerigeeException ex)
         {
-            sourceFailure = RelayFault.ofSubscriber(setup, ex, bookmark.storeTimeMs);
+            sourceFailure = RelayFault.ofSubscriber(setup, source, ex, bookmark.storeTimeMs);
             return 1;
         }
     }

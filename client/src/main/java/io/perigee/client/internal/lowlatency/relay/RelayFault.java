@@ -1,6 +1,7 @@
 package io.perigee.client.internal.lowlatency.relay;
 
 import io.perigee.client.PerigeeException;
+import io.perigee.client.internal.lowlatency.subscribe.LogSubscriber;
 import io.perigee.protocol.ErrorCode;
 
 /**
@@ -34,7 +35,8 @@ public record RelayFault(ErrorCode code, String cause, String fix, Reset reset)
      *
      * @param storeTimeMs of the last copied message at the source.
      */
-    static RelayFault ofSubscriber(final RelaySetup setup, final PerigeeException stop, final long storeTimeMs)
+    static RelayFault ofSubscriber(
+        final RelaySetup setup, final LogSubscriber source, final PerigeeException stop, final long storeTimeMs)
     {
         final RelayFault fault = atSource(setup, stop.code(), stop.getMessage());
         final Reset afterLastCopy = Reset.toTime(storeTimeMs + 1);
@@ -47,7 +49,9 @@ public record RelayFault(ErrorCode code, String cause, String fix, Reset reset)
                 "copy this log's messages that are newer than the last copy", afterLastCopy);
             case TOPIC_DELETED -> fault.orReset("Create the topic if it is missing.",
                 "copy the new topic, without the messages of the old one that are not copied yet", Reset.CURRENT);
-            case LOG_DAMAGED -> fault.orReset("Restore the named file, or find a bookmark after the damage as in " +
+            case LOG_DAMAGED -> null != source.afterDamage() ?
+                fault.orReset("Restore the named file.", "skip only the damage", Reset.to(source.afterDamage())) :
+                fault.orReset("Restore the named file, or find a bookmark after the damage as in " +
                 "docs/log-order.md#after-damage.", "skip all stored messages instead", Reset.LATEST);
             default -> fault;
         };

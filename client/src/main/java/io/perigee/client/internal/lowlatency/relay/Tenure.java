@@ -93,7 +93,7 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
         }
         catch (final PerigeeException ex)
         {
-            sourceFailure = RelayFault.ofSubscriber(setup, ex, bookmark.storeTimeMs);
+            sourceFailure = RelayFault.ofSubscriber(setup, source, ex, bookmark.storeTimeMs);
         }
         if ((sender.isOpen() || isReviewDue() && !hasLastStep) && sender.hasRoom())
         {

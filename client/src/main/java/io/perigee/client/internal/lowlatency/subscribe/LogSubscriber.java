@@ -48,6 +48,15 @@ public final class LogSubscriber extends PolledSubscriber
         sessions.delivery.limitsHandler(handler);
     }
 
+    /**
+     * The bookmark that skips only the damage at which this subscriber has stopped. It is null without damage, if no
+     * record follows, and at a broker before version 0.6.
+     */
+    public Bookmark afterDamage()
+    {
+        return sessions.delivery.afterDamage();
+    }
+
     @Override
     public void stopPoll()
     {

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.lowlatency.subscribe.delivery;
 
+import io.perigee.client.Bookmark;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
@@ -50,6 +51,7 @@ public final class LogStream extends PullStream<PullCursor>
 
     /** Null if the reader needs only messages. */
     private MessageHandler limitsHandler;
+    private Bookmark afterDamage;
     private long pullCount;
     private boolean isConfirmed;
     private long lagBytes = -1;
@@ -145,6 +147,11 @@ public final class LogStream extends PullStream<PullCursor>
     public long lagBytes()
     {
         return lagBytes;
+    }
+
+    public Bookmark afterDamage()
+    {
+        return afterDamage;
     }
 
     public void limitsHandler(final MessageHandler handler)
@@ -259,7 +266,11 @@ public final class LogStream extends PullStream<PullCursor>
     @Override
     void onDamaged(final PullCursor queue, final long offset, final long position, final String file)
     {
-        refusals.accept(ErrorCode.LOG_DAMAGED, "position " + position + " in " + file);
+        // The end of the pull has the position of the bookmark as its next offset, and the term as its first one.
+        afterDamage = offset < 0 || queue.minOffset() < 0 ? null :
+            new Bookmark(session.handshake().logId(), queue.minOffset(), offset + 1, progress.lastTopicId());
+        refusals.accept(ErrorCode.LOG_DAMAGED, "position " + position + " in " + file +
+            (null == afterDamage ? "" : "; the bookmark after the damage is " + afterDamage));
     }
 
     @Override
