@@ -711,6 +711,21 @@ class RelayTest extends ClientFixture
     }
 
     @Test
+    void shouldReportNoFaultWhileALongCopyIsOnASlowLink()
+    {
+        final Relay relay = start("orders");
+        network.limitRate(target.address(), 17_000);
+        broker.store(0, "x".repeat(MAX_MESSAGE_LENGTH * 7 / 8));
+
+        for (int i = 0; i < 150; i++)
+        {
+            passMs(100, relay::poll);
+            assertNull(relay.status().fault());
+        }
+        assertEquals(1, relay.status().copiedCount());
+    }
+
+    @Test
     void shouldCopyWithoutAllocating()
     {
         isArchive = true;

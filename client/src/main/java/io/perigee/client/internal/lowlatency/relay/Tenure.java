@@ -31,6 +31,8 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
     private static final int POLL_LIMIT = 1024;
     private static final int BEATS = 3;
     private static final long SILENCE_NS = SECONDS.toNanos(10);
+    /** The transport does not show how far a long copy has got, so its time is that of a link of 128 kbit/s. */
+    private static final int SLOW_BYTES_PER_SECOND = 16 * 1024;
     private static final long NOT_REACHED = -1;
 
     private final Int2IntHashMap topicIndexes = new Int2IntHashMap(-1);
@@ -50,6 +52,9 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
     private boolean hasRead;
     private long beatNs;
     private long answeredNs;
+    /** The time that the longest unanswered copy may take on the link, and the position of the last long one. */
+    private long transferNs;
+    private long longPosition;
     // These fields describe the last message that the sender has got.
     private int addedTopicIndex;
     private int addedQueueId;
@@ -87,6 +92,7 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
     {
         int workCount = sender.poll();
         answeredNs = workCount > 0 || sender.isIdle() ? nowNs : answeredNs;
+        transferNs = transferNs > 0 && status.position() < longPosition ? transferNs : 0;
         try
         {
             workCount += null == sourceFailure && !isReviewDue() ? pollSource(nowNs) : 0;
@@ -140,7 +146,7 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
         {
             return RelayFault.atSource(setup, source.fault(), source.faultDetail());
         }
-        if (nowNs - answeredNs > SILENCE_NS)
+        if (nowNs - answeredNs > SILENCE_NS + transferNs)
         {
             return RelayFault.atTarget(setup, ErrorCode.BROKER_UNREACHABLE, "copies have waited for more than 10 s");
         }
@@ -231,6 +237,11 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
         addedQueueId = message.queueId();
         addedLength = message.keysLength() + message.propertiesLength() + message.bodyLength();
         addedPosition = message.position();
+        if (addedLength >= SLOW_BYTES_PER_SECOND)
+        {
+            transferNs = Math.max(transferNs, SECONDS.toNanos(addedLength / SLOW_BYTES_PER_SECOND));
+            longPosition = addedPosition;
+        }
         sender.add(topicIndex, message, marks[topicIndex]);
     }
 
