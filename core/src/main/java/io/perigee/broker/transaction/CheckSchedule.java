@@ -20,7 +20,7 @@ final class CheckSchedule
     /** Head start of the other producers after a check without an answer. They query twice in that time. */
     private static final long OTHERS_FIRST_MS = 1000;
 
-    final ImpliedAnswers implied = new ImpliedAnswers();
+    final ImpliedAnswers implied;
     /** After its last check; the times rise. */
     private final ArrayDeque<LastCheck> lastChecks = new ArrayDeque<>();
     private final TransactionTable table;
@@ -40,6 +40,7 @@ final class CheckSchedule
         this.ctx = ctx;
         this.table = table;
         this.counters = counters;
+        implied = new ImpliedAnswers(ctx.get(BrokerContext.MAX_SESSIONS));
         skippedNs = ctx.get(BrokerContext.SKIPPED_TIME);
         timeoutMs = TimeUnit.NANOSECONDS.toMillis(ctx.get(BrokerContext.TRANSACTION_TIMEOUT));
         intervalMs = TimeUnit.NANOSECONDS.toMillis(ctx.get(BrokerContext.TRANSACTION_CHECK_INTERVAL));

@@ -15,12 +15,12 @@ final class ImpliedAnswers
 {
     /** The gateway of that version names this room whatever its producers do, so its checks never count. */
     private static final int GATEWAY_ROOM = 16;
-    /** Checks beyond these limits do not count. */
-    private static final int MAX_SESSIONS = 1024;
+    /** Further checks do not count. */
     private static final int MAX_CHECKS = 64 * 1024;
 
     /** The one with the oldest query first. */
     private final Map<Long, Producer> bySession = new LinkedHashMap<>();
+    private final int maxSessions;
     private int checkCount;
 
     private static final class Producer
@@ -28,6 +28,12 @@ final class ImpliedAnswers
         /** Null for none. */
         LongHashSet ids;
         int fullRoom;
+    }
+
+    /** @param maxSessions of the broker. Entries beyond that are of ended sessions, which query no more. */
+    ImpliedAnswers(final int maxSessions)
+    {
+        this.maxSessions = maxSessions;
     }
 
     /** Report the transactions whose checks the producer has answered. */
@@ -40,7 +46,7 @@ final class ImpliedAnswers
             producer.fullRoom = room;
             release(producer, onAnswered);
         }
-        if (bySession.size() > MAX_SESSIONS || checkCount >= MAX_CHECKS)
+        if (bySession.size() > maxSessions || checkCount >= MAX_CHECKS)
         {
             release(bySession.remove(bySession.keySet().iterator().next()), (id) -> {});
         }
