@@ -63,6 +63,7 @@
     <field name="leaderId" id="31" type="int32" sinceVersion="10" description="Member that leads it; 0 if none is known"/>
     <field name="traceInterval" id="40" type="int32" sinceVersion="11" description="A producer sends Trace before one in this many sends; 0: never"/>
     <field name="maxIdempotentInFlight" id="50" type="int32" sinceVersion="13" description="Sends of an idempotent producer that may be unanswered; at least 1024"/>
+    <field name="staleness" id="70" type="int32" sinceVersion="16" description="As in StaleNotice"/>
     <data name="brokerName" id="9" type="text"/>
     <data name="explanation" id="10" type="text"/>
     <data name="ancestors" id="60" type="text" sinceVersion="15" description="On the request lane: the ids of up to 16 logs that this one continues, the newest last, with commas between them"/>
@@ -78,6 +79,12 @@
     <field name="sequence" id="2" type="int64"/>
     <field name="status" id="3" type="int32"/>
     <data name="explanation" id="4" type="text"/>
+  </sbe:message>
+
+  <sbe:message name="StaleNotice" id="5" sinceVersion="16" description="On the request lane: the replica has become stale, or current again">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="staleness" id="3" type="int32" description="0 current, 1 behind its leader or master, 2 without a leader, 3 without its master"/>
   </sbe:message>
 
   <!-- Request lane: sends. The payload of one message is keys, properties, body, without separators. -->

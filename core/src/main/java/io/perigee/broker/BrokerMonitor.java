@@ -16,6 +16,7 @@ import io.perigee.journal.log.LogReader;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.protocol.Staleness;
 import io.perigee.protocol.access.SystemTopics;
 
 import java.util.HashMap;
@@ -97,6 +98,13 @@ public final class BrokerMonitor
     public boolean isLeading()
     {
         return role.canLead() && !ctx.positions().term().isFollowing();
+    }
+
+    /** Why readers of this replica may be missing new messages; null if it is current. */
+    public String staleReason()
+    {
+        final Staleness staleness = ctx.replica().staleness(ctx.nanoClock().nanoTime());
+        return Staleness.NONE == staleness ? null : "this replica " + staleness.predicate();
     }
 
     /** Whether this Raft member lacks records of its leader. */

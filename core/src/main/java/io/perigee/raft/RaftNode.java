@@ -100,6 +100,7 @@ public final class RaftNode
     private int failedCampaigns;
     private long nowNs;
     private long lastBeatNs;
+    private long lastBeatPosition;
     private long deadlineNs;
     /**
      * The end of the period after the leader's failure in which several followers may start elections at once, because
@@ -198,6 +199,12 @@ public final class RaftNode
     public long lastBeatNs()
     {
         return lastBeatNs;
+    }
+
+    /** The end of the leader's log, as of its last heartbeat. */
+    public long lastBeatPosition()
+    {
+        return lastBeatPosition;
     }
 
     /**
@@ -391,6 +398,7 @@ public final class RaftNode
             transition(RaftRole.FOLLOWER, senderId, "the leader sends heartbeats");
         }
         lastBeatNs = nowNs;
+        lastBeatPosition = beat.position;
         restartTimer();
         endRecovery(beat.recoveryId);
         send(senderId, Type.BEAT_REPLY, beat.round, ownRecoveryId());

@@ -70,7 +70,7 @@ class AccessFramesTest extends AccessFixture
     /** Answers, and the datagrams of NameServers. */
     private static final Pattern NOT_FOR_BROKERS = Pattern.compile(".*Reply|SendAck|GroupMembers|GroupInfo|" +
         "TransactionInfo|Records|RecordPart|PullEnd|DirectStart|.*Mark|LogBytes|LogRefusal|SnapshotPart|" +
-        "LeaderNotice|PolicyPart|RouteQuery|BrokerRegister|BrokerUnregister|IdentityQuery");
+        ".*Notice|PolicyPart|RouteQuery|BrokerRegister|BrokerUnregister|IdentityQuery");
 
     private long message;
     private long timer;

@@ -353,6 +353,7 @@ public final class PerigeeServer implements AutoCloseable
         }
 
         final List<String> problems = new ArrayList<>();
+        final String staleReason = broker.monitor().staleReason();
         if (isMember() && 0 == broker.leaderId())
         {
             problems.add("the Raft group has no leader that this member can reach");
@@ -368,6 +369,10 @@ public final class PerigeeServer implements AutoCloseable
         else if (brokerContext.lacksMaster())
         {
             problems.add("no master: this replica copies no log; start its master, or run 'broker promote'");
+        }
+        else if (null != staleReason)
+        {
+            problems.add("stale: " + staleReason);
         }
         brokerContext.obstacles().forEach((obstacle) -> problems.add(obstacle.sentence()));
 

@@ -106,6 +106,7 @@ final class FrameSamples
         final ConnectReplyEncoder reply = begin(new ConnectReplyEncoder());
         add(reply.brokerName("broker-a").explanation("").ancestors("1,2"), new ConnectReplyDecoder());
         add(begin(new KeepAliveEncoder()), new KeepAliveDecoder());
+        add(begin(new StaleNoticeEncoder()), new StaleNoticeDecoder());
         add(begin(new CloseSessionEncoder()).explanation("done"), new CloseSessionDecoder());
         add(begin(new ErrorReplyEncoder()).explanation("no"), new ErrorReplyDecoder());
     }

@@ -7,10 +7,13 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.replication.DamageRepairs;
 import io.perigee.broker.replication.LogShipper;
 import io.perigee.broker.state.BrokerPositions;
+import io.perigee.broker.state.Freshness;
 import io.perigee.broker.state.ReplicaState;
+import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.pipeline.Duty;
 import io.perigee.protocol.AckLevel;
+import io.perigee.protocol.Staleness;
 import io.perigee.raft.Members;
 import io.perigee.raft.RaftLog;
 import io.perigee.raft.RaftMessage;
@@ -49,8 +52,11 @@ public final class RaftReplica implements RaftNode.Effects, VersionGate.Group, A
     private final LeaderFetcher fetcher;
     private final LinkAcceptor acceptor;
     private final PeerReceiver receiver;
+    private final Freshness freshness;
     private final long logId;
     private final boolean isDurable;
+    /** As a leader: the last round of heartbeats that has counted as contact with a majority. */
+    private long sampledRound;
 
     /** The members are the body of their last record before the snapshot. Waits for the disk. */
     public RaftReplica(
@@ -82,6 +88,9 @@ public final class RaftReplica implements RaftNode.Effects, VersionGate.Group, A
         fetcher = new LeaderFetcher(ctx, this, commitLog, writer, records);
         acceptor = ctx.transport().listen(Lane.PEER);
         receiver = new PeerReceiver(ctx, acceptor, this, logId);
+        freshness = new Freshness(positions.dispatch(), ctx.journal().get(JournalContext.SEGMENT_LENGTH),
+            Staleness.NO_LEADER, ctx.nanoClock().nanoTime());
+        replica.freshness = freshness;
         writer.gate().group(this);
         replica.memberCount = log.members().all().size();
         if (0 == log.endPosition())
@@ -165,6 +174,10 @@ public final class RaftReplica implements RaftNode.Effects, VersionGate.Group, A
         notePositions();
         final int workCount = shipper.doWork(nowNs);
         node.onTick(nowNs);
+        if (freshness.isDue(nowNs))
+        {
+            sampleSource(nowNs);
+        }
         final boolean isCatchingUp = null == node.leadership() && (node.isRecovering() || !fetcher.hasCaughtUp());
         if (isCatchingUp != replica.isCatchingUp)
         {
@@ -269,6 +282,7 @@ public final class RaftReplica implements RaftNode.Effects, VersionGate.Group, A
     {
         fetcher.stop();
         shipper.removeAll();
+        sampledRound = 0;
         replica.leaderId = node.leaderId();
         conductor.report(new Transition(node.term(), node.role(), node.leaderId(), reason));
     }
@@ -281,6 +295,19 @@ public final class RaftReplica implements RaftNode.Effects, VersionGate.Group, A
     RaftConductor conductor()
     {
         return conductor;
+    }
+
+    private void sampleSource(final long nowNs)
+    {
+        if (null == node.leadership() && 0 != node.leaderId())
+        {
+            freshness.sample(node.lastBeatNs(), node.lastBeatPosition(), nowNs);
+        }
+        else if (null != node.leadership() && node.leadership().confirmedRound() > sampledRound)
+        {
+            sampledRound = node.leadership().confirmedRound();
+            freshness.sample(nowNs, 0, nowNs);
+        }
     }
 
     private void notePositions()

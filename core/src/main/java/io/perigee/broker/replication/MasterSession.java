@@ -131,6 +131,12 @@ public final class MasterSession implements AutoCloseable
         return State.OPEN == state;
     }
 
+    /** When the other broker was last heard. For an open session. */
+    public long lastReceivedNs()
+    {
+        return session.lastReceivedNs();
+    }
+
     /** Whether the last attempt to open a session has failed. */
     public boolean isUnreachable()
     {

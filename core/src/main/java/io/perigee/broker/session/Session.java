@@ -4,6 +4,7 @@ import io.perigee.broker.state.AuditQueue;
 import io.perigee.broker.state.Caller;
 import io.perigee.broker.state.Term;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Staleness;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Principal;
@@ -57,6 +58,8 @@ public abstract class Session
     /** Whether both sides exchange Trace frames. */
     public boolean isTraced;
     boolean isPatient;
+    /** Whether the client gets a StaleNotice. */
+    boolean takesStaleNotices;
 
     /** Receiver: whether it has fetched a snapshot, as a replica does that copies the log before its start. */
     public boolean isCopying;
@@ -76,6 +79,8 @@ public abstract class Session
     /** Sender: sequence of the next frame. */
     public long nextSendSequence = 1;
     public long lastSentNs;
+    /** Sender: as it was last reported to the client. */
+    Staleness staleness = Staleness.NONE;
     /** Sender: whether the client was told that it is connected, and can be told more. */
     public boolean isReplying;
     /** Sender: when the link is closed after the last frame. */

@@ -10,6 +10,8 @@ import io.perigee.protocol.LeaderNoticeEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.ProducerSequence;
 import io.perigee.protocol.ProtocolVersion;
+import io.perigee.protocol.StaleNoticeEncoder;
+import io.perigee.protocol.Staleness;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayDeque;
@@ -45,6 +47,7 @@ public final class SessionPublisher
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final ConnectReplyEncoder connectReplyEncoder = new ConnectReplyEncoder();
     private final KeepAliveEncoder keepAliveEncoder = new KeepAliveEncoder();
+    private final StaleNoticeEncoder staleNoticeEncoder = new StaleNoticeEncoder();
     private final CloseSessionEncoder closeEncoder = new CloseSessionEncoder();
     private final ErrorReplyEncoder errorReplyEncoder = new ErrorReplyEncoder();
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[MAX_FRAME_LENGTH]);
@@ -67,7 +70,8 @@ public final class SessionPublisher
         this.ancestors = ancestorIds.stream().skip(Math.max(0, ancestorIds.size() - MAX_ANCESTORS))
             .map(String::valueOf).collect(Collectors.joining(","));
         this.history = new SessionCloseHistory(ctx.get(MAX_SESSIONS));
-        this.keepAliveIntervalNs = ctx.get(KEEP_ALIVE_INTERVAL);
+        // Readers and slaves take a longer silence for a dead source.
+        this.keepAliveIntervalNs = Math.min(ctx.get(KEEP_ALIVE_INTERVAL), Staleness.LIMIT_NS / 3);
         this.windowGrant = windowGrant;
     }
 
@@ -78,6 +82,7 @@ public final class SessionPublisher
      */
     public boolean connectReply(final Session session, final ErrorCode status, final long nowNs)
     {
+        session.staleness = ctx.replica().staleness(nowNs);
         connectReplyEncoder.wrapAndApplyHeader(frame, 0, headerEncoder)
             .incarnation(session.incarnation)
             .sessionId(session.id)
@@ -95,6 +100,7 @@ public final class SessionPublisher
             .leaderId(ctx.replica().leaderId)
             .traceInterval(session.isTraced ? ctx.get(BrokerContext.TRACE_INTERVAL) : 0)
             .maxIdempotentInFlight(maxIdempotentInFlight())
+            .staleness(session.staleness.ordinal())
             .brokerName(ctx.get(NAME))
             .explanation(ErrorCode.OK == status ? "" : status.sentence() + session.refusalDetail +
                 (ErrorCode.TOO_MANY_SESSIONS != status ?
@@ -127,9 +133,13 @@ public final class SessionPublisher
         return isSent;
     }
 
-    /** Send a keep-alive if nothing else was sent for long enough. */
+    /** Report a change of the replica's staleness, and send a keep-alive if nothing else was sent for long enough. */
     public void keepAlive(final Session session, final long nowNs)
     {
+        if (session.takesStaleNotices)
+        {
+            staleNotice(session, ctx.replica().staleness(nowNs));
+        }
         if (nowNs - session.lastSentNs > keepAliveIntervalNs &&
             session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + KeepAliveEncoder.BLOCK_LENGTH))
         {
@@ -177,6 +187,20 @@ public final class SessionPublisher
     public int maxIdempotentInFlight()
     {
         return windowGrant.getAsInt();
+    }
+
+    private void staleNotice(final Session session, final Staleness staleness)
+    {
+        if (staleness != session.staleness && offer(session, staleNoticeEncoder
+            .wrapAndApplyHeader(frame, 0, headerEncoder)
+            .sessionId(session.id)
+            .sequence(session.nextSendSequence)
+            .staleness(staleness.ordinal())
+            .encodedLength()))
+        {
+            session.nextSendSequence++;
+            session.staleness = staleness;
+        }
     }
 
     private void linger(final Session session, final long nowNs)

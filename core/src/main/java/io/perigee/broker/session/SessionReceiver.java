@@ -9,6 +9,7 @@ import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.KeepAliveDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.ProtocolVersion;
+import io.perigee.protocol.Staleness;
 import io.perigee.transport.AcceptorHandler;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
@@ -260,6 +261,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
         session.previousId = connectDecoder.previousSessionId();
         session.isTraced = 1 == connectDecoder.traces() && ctx.get(BrokerContext.TRACE_INTERVAL) > 0;
         session.isPatient = 1 == connectDecoder.patient();
+        session.takesStaleNotices = Lane.REQUEST == lane && headerDecoder.version() >= Staleness.SCHEMA_VERSION;
         session.timeoutNs =
             ctx.sessionTimeoutNs(MILLISECONDS.toNanos(connectDecoder.sessionTimeoutMs()));
         if (!onConnect(session, connectDecoder, status))

@@ -4,6 +4,7 @@ import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.replication.Fetch;
 import io.perigee.broker.replication.RecordCopier;
+import io.perigee.broker.state.Freshness;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
@@ -13,6 +14,7 @@ import io.perigee.journal.record.RecordLayout;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.ReplicaRole;
+import io.perigee.protocol.Staleness;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /**
@@ -27,6 +29,7 @@ public final class LogFetcher
     private final LogAppender appender;
     private final LogRetention retention;
     private final ReplicaState replica;
+    private final Freshness freshness;
     private final Position append;
     private final AtomicCounter lagBytes;
     private final long logId;
@@ -45,6 +48,9 @@ public final class LogFetcher
         this.lagBytes = ctx.counters().slaveLagBytes();
         this.logId = log.logId();
         this.segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
+        this.freshness =
+            new Freshness(ctx.positions().dispatch(), segmentLength, Staleness.NO_MASTER, ctx.nanoClock().nanoTime());
+        replica.freshness = freshness;
     }
 
     /**
@@ -67,6 +73,11 @@ public final class LogFetcher
         final int workCount = fetch.poll(nowNs) + copier.copy(fetch, limitPosition);
         fetch.onRetention(retention);
         fetch.acknowledge(RecordLayout.nextPosition(append.get(), segmentLength));
+        if (freshness.isDue(nowNs) && fetch.session().isOpen() && fetch.isAccepted())
+        {
+            freshness.sample(
+                fetch.session().lastReceivedNs(), Math.min(fetch.masterPosition(), fetch.visiblePosition()), nowNs);
+        }
         if (!fetch.session().isOpen())
         {
             takeBack();

@@ -2,6 +2,7 @@ package io.perigee.broker.state;
 
 import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.ReplicaRole;
+import io.perigee.protocol.Staleness;
 
 import java.util.List;
 
@@ -34,6 +35,9 @@ public final class ReplicaState
     public volatile boolean wasAlone;
     /** Slaves and mirrors that may have the log, also absent ones; -1 for unknown ones. The fetch loader. */
     public volatile List<Integer> slaveIds = List.of();
+
+    /** Null on a master. The thread that launches the broker. */
+    public volatile Freshness freshness;
 
     /** Members of the Raft group. The sequencer. */
     public volatile String members = "";
@@ -89,6 +93,12 @@ public final class ReplicaState
     public int reportedObstacles()
     {
         return obstacles | Obstacle.REPAIRING.bit(awaitsRepair);
+    }
+
+    /** Whether readers here may be missing new messages, and why. Any thread. */
+    public Staleness staleness(final long nowNs)
+    {
+        return null == freshness ? Staleness.NONE : freshness.staleness(nowNs);
     }
 
     /** Whether the broker belongs to a Raft group. */

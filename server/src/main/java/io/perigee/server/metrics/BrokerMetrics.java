@@ -48,6 +48,8 @@ public record BrokerMetrics(
         out.broker(name);
         out.metric("perigee_leader", "1 for a master or the leader of a group, 0 for another replica.").series()
             .value(monitor.isLeading() ? 1 : 0);
+        out.metric("perigee_replica_stale", "1 while readers of this replica may be missing new messages.").series()
+            .value(null == monitor.staleReason() ? 0 : 1);
         out.metric("perigee_term", "Term of the broker; it rises with each start or election.").series()
             .value(broker.term());
         out.metric("perigee_record_version", "Version of the records in the log.").series()

@@ -10,6 +10,8 @@ import io.perigee.protocol.KeepAliveDecoder;
 import io.perigee.protocol.KeepAliveEncoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.StaleNoticeDecoder;
+import io.perigee.protocol.Staleness;
 import io.perigee.protocol.access.Identity;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
@@ -70,6 +72,7 @@ public final class BrokerSession
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final CloseSessionDecoder closeSessionDecoder = new CloseSessionDecoder();
     private final ErrorReplyDecoder errorReplyDecoder = new ErrorReplyDecoder();
+    private final StaleNoticeDecoder staleNoticeDecoder = new StaleNoticeDecoder();
 
     private State state = State.IDLE;
     private BrokerAddress address;
@@ -320,6 +323,24 @@ public final class BrokerSession
     public boolean hasHeardWithin(final long intervalNs)
     {
         return isOpen() && options.nanoClock().nanoTime() - lastReceivedNs < intervalNs;
+    }
+
+    /** Whether the broker has shown that it is alive in a poll at or after this time, also to others on a full link. */
+    public boolean isHeardSince(final long timeNs)
+    {
+        return isOpen() && (lastReceivedNs - timeNs >= 0 || link.isQueuing());
+    }
+
+    /** The time of the last poll with a frame of the broker. */
+    public long lastReceivedNs()
+    {
+        return lastReceivedNs;
+    }
+
+    /** What the replica has last reported on the request lane; NONE without an open session. */
+    public Staleness staleness()
+    {
+        return isOpen() ? handshake.staleness : Staleness.NONE;
     }
 
     /** Whether the session, or the attempt to open it, has ended with {@link #endCode()}. */
@@ -584,6 +605,11 @@ public final class BrokerSession
         else if (KeepAliveDecoder.TEMPLATE_ID == templateId)
         {
             keepAlives += options.isReplica() ? 0 : 1;
+        }
+        else if (StaleNoticeDecoder.TEMPLATE_ID == templateId)
+        {
+            handshake.staleness =
+                Staleness.of(staleNoticeDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder).staleness());
         }
         else
         {

@@ -8,6 +8,7 @@ import io.perigee.protocol.LeaderNoticeDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.ProtocolVersion;
+import io.perigee.protocol.Staleness;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientProcess;
 import io.perigee.transport.Lane;
@@ -50,6 +51,8 @@ public final class SessionHandshake
     private int brokerMaxInFlight;
     private int maxMessageLengthBytes;
     private int maxAttributesLengthBytes;
+    /** As of the ConnectReply, or of the last StaleNotice. */
+    Staleness staleness = Staleness.NONE;
     private ErrorCode previousEnd = ErrorCode.OK;
     private ErrorCode refusal = ErrorCode.OK;
     private String explanation = "";
@@ -308,6 +311,7 @@ public final class SessionHandshake
         maxAttributesLengthBytes = other.maxAttributesLengthBytes;
         timeoutNs = other.timeoutNs;
         brokerName = other.brokerName;
+        staleness = other.staleness;
         previousEnd = ErrorCode.OK;
         previousSessionId = 0;
     }
@@ -322,6 +326,7 @@ public final class SessionHandshake
         leaderId = Math.max(0, replyDecoder.leaderId());
         traceInterval = Math.max(0, replyDecoder.traceInterval());
         maxIdempotentInFlight = replyDecoder.maxIdempotentInFlight();
+        staleness = Staleness.of(replyDecoder.staleness());
         brokerMaxInFlight = Math.max(1, replyDecoder.maxInFlight());
         maxInFlight = Math.min(options.maxInFlight(), brokerMaxInFlight);
         maxMessageLengthBytes = replyDecoder.maxMessageLengthBytes();
