@@ -30,4 +30,10 @@ public interface ClientCounters
 
     /** The sum of {@link Subscriber#lagBytes()} of the subscribers in log order. It is updated every 100 ms. */
     long lagBytes();
+
+    /** The subscribers that may be missing new messages now: see {@link SubscriptionListener#onStale}. */
+    default long staleSubscribers()
+    {
+        return 0;
+    }
 }

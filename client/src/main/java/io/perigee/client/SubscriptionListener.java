@@ -186,6 +186,25 @@ public interface SubscriptionListener
     }
 
     /**
+     * Called when the subscriber may be missing new messages, so that its silence does not mean a quiet topic, and
+     * again when the code changes. The subscriber still delivers the messages that its replica has, and looks for a
+     * current replica by itself. An ordinary failover is too short for this call.
+     *
+     * @param code        REPLICA_STALE if the replica has been cut off from its leader or master, or behind it, for
+     *                    1.5 s; CONNECTION_SILENT if nothing has arrived from the broker for 2 s; otherwise the reason
+     *                    why the subscriber has not been connected for 2 s.
+     * @param explanation may be empty.
+     */
+    default void onStale(final ErrorCode code, final String explanation)
+    {
+    }
+
+    /** Called after {@link #onStale}, when the subscriber reads from a current replica again. It may have a backlog. */
+    default void onCurrent()
+    {
+    }
+
+    /**
      * The connection was lost or could not be made; the subscriber reconnects.
      *
      * @param code        why.

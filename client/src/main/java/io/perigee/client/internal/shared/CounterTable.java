@@ -25,6 +25,7 @@ public final class CounterTable implements ClientCounters
         private final AtomicLong inFlight = new AtomicLong();
         private final AtomicLong lag = new AtomicLong();
         private final AtomicLong lagBytes = new AtomicLong();
+        private final AtomicLong stale = new AtomicLong();
 
         public void inFlight(final long count)
         {
@@ -39,6 +40,11 @@ public final class CounterTable implements ClientCounters
         public void lagBytes(final long bytes)
         {
             lagBytes.setOpaque(bytes);
+        }
+
+        public void isStale(final boolean isStale)
+        {
+            stale.setOpaque(isStale ? 1 : 0);
         }
 
         /** Remove them from the sums. */
@@ -116,6 +122,12 @@ public final class CounterTable implements ClientCounters
     public long lagBytes()
     {
         return sum((levels) -> levels.lagBytes);
+    }
+
+    @Override
+    public long staleSubscribers()
+    {
+        return sum((levels) -> levels.stale);
     }
 
     private long sum(final Function<Levels, AtomicLong> level)

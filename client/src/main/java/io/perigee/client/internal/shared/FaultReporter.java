@@ -133,7 +133,10 @@ public final class FaultReporter
         sampledCheck = monitor.checkCount();
         healthyCheck = isFaulty ? healthyCheck : sampledCheck - 1;
         isFaulty = ErrorCode.OK != code;
-        if (isFaulty && sampledCheck - healthyCheck >= LASTING_CHECKS && !refresh(code, null) && isNew(code, ""))
+        // These two codes appear only after their cause has lasted.
+        final boolean hasLasted = ErrorCode.REPLICA_STALE == code || ErrorCode.CONNECTION_SILENT == code ||
+            sampledCheck - healthyCheck >= LASTING_CHECKS;
+        if (isFaulty && hasLasted && !refresh(code, null) && isNew(code, ""))
         {
             log(code, faultDetail.get());
         }

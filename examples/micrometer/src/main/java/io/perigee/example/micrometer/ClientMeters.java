@@ -35,6 +35,7 @@ public final class ClientMeters implements MeterBinder
         gauge(registry, "in.flight", ClientCounters::inFlight, "Sends that wait for the broker");
         gauge(registry, "lag", ClientCounters::lag, "Messages that subscribers have yet to handle");
         gauge(registry, "lag.bytes", ClientCounters::lagBytes, "Bytes that readers in log order have yet to pass");
+        gauge(registry, "stale.subscribers", ClientCounters::staleSubscribers, "Subscribers that may lack messages");
         counter(registry, "back.pressured", ClientCounters::backPressured, "Offers that have met back-pressure");
         counter(registry, "refusals", ClientCounters::refusals, "Refused sends and sessions");
         counter(registry, "reconnects", ClientCounters::reconnects, "Sessions that have replaced a lost one");

@@ -51,6 +51,10 @@ class ClientMetersTest
             assertEquals(0, value("reconnects"));
             cluster.kill(cluster.leader());
             cluster.await(TIMEOUT, () -> value("reconnects") >= 3);
+
+            assertEquals(0, value("stale.subscribers"));
+            cluster.isolate(cluster.node(client));
+            cluster.await(Duration.ofSeconds(3), () -> 2 == value("stale.subscribers"));
         }
     }
 

@@ -15,6 +15,7 @@ public final class SubscriptionReporter implements SubscriptionListener
     private final String prefix;
     private boolean wasConnected;
     private boolean hasMetDamage;
+    private boolean isStale;
     private ErrorCode lastEnd = ErrorCode.OK;
 
     /**
@@ -51,6 +52,26 @@ public final class SubscriptionReporter implements SubscriptionListener
             lastEnd = code;
             report("connection lost, connecting again: " + code.label() + " " +
                 (explanation.isEmpty() ? code.sentence() : explanation));
+        }
+    }
+
+    @Override
+    public void onStale(final ErrorCode code, final String explanation)
+    {
+        if (wasConnected && ErrorCode.OK == lastEnd)
+        {
+            isStale = true;
+            report("new messages may be missing: " + code.label() + " " + explanation);
+        }
+    }
+
+    @Override
+    public void onCurrent()
+    {
+        if (isStale)
+        {
+            isStale = false;
+            report("reading from a current replica again");
         }
     }
 

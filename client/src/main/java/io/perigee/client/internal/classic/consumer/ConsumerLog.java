@@ -32,6 +32,7 @@ final class ConsumerLog
     private ErrorCode lastCopyRefusal = ErrorCode.OK;
     private ErrorCode lastFault = ErrorCode.OK;
     private boolean isDisconnected;
+    private boolean isStale;
     private boolean wasRefused;
     private long quotaRefusals;
 
@@ -119,6 +120,25 @@ final class ConsumerLog
                 GroupAssignment.isMismatch(code);
             log(isMeant ? System.Logger.Level.INFO : System.Logger.Level.WARNING,
                 "is disconnected and reconnects: " + describe(code, explanation));
+        }
+    }
+
+    /** A lost connection has a line of its own. */
+    void onStale(final ErrorCode code, final String explanation)
+    {
+        if (ErrorCode.REPLICA_STALE == code || ErrorCode.CONNECTION_SILENT == code && !isDisconnected)
+        {
+            isStale = true;
+            warn("may be missing new messages: " + new PerigeeException(code, explanation).describe());
+        }
+    }
+
+    void onCurrent()
+    {
+        if (isStale)
+        {
+            isStale = false;
+            info("reads from a current replica again");
         }
     }
 

@@ -284,6 +284,18 @@ final class QueueOwnership implements SubscriptionListener
     }
 
     @Override
+    public void onStale(final ErrorCode code, final String explanation)
+    {
+        log.onStale(code, explanation);
+    }
+
+    @Override
+    public void onCurrent()
+    {
+        log.onCurrent();
+    }
+
+    @Override
     public void onSessionEndExplained(final ErrorCode code)
     {
         log.onSessionEndExplained(code);

@@ -6,6 +6,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.lowlatency.session.Call;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.Retry;
+import io.perigee.client.internal.lowlatency.session.SourceCheck;
 import io.perigee.client.internal.shared.Namespace;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.BrokerSession;
@@ -29,6 +30,7 @@ public final class FailoverCalls
     private final Connection connection;
     private final NanoClock clock;
     private final CallSession calls;
+    private final SourceCheck source;
     private long lastOpenNs;
 
     public FailoverCalls(final ClientContext context, final String brokerName, final Runnable onOpen)
@@ -38,6 +40,7 @@ public final class FailoverCalls
             (ended) -> ended.calls().expire(clock.nanoTime(), ended.explanation()));
         connection = calls.connection();
         lastOpenNs = clock.nanoTime();
+        source = new SourceCheck(connection, lastOpenNs);
     }
 
     /** Whether a call that has failed so can succeed later. */
@@ -55,6 +58,12 @@ public final class FailoverCalls
     public BrokerInfo replica()
     {
         return session().isOpen() ? connection.broker() : null;
+    }
+
+    /** Whether readers at that replica may be missing new messages. */
+    public SourceCheck source()
+    {
+        return source;
     }
 
     public Namespace namespace()
@@ -87,6 +96,10 @@ public final class FailoverCalls
     {
         final int workCount = calls.poll(nowNs);
         lastOpenNs = session().isOpen() ? nowNs : lastOpenNs;
+        if (source.isDue(nowNs))
+        {
+            source.check(session(), session().isOpen(), nowNs);
+        }
         return workCount + connection.calls().expire(nowNs, connection.explanation());
     }
 }

@@ -33,6 +33,8 @@ final class BrokerChoice
     private String brokerName;
     /** Those with the name of the chosen one, as of the last route. */
     private List<BrokerInfo> replicas = List.of();
+    /** The replica that is never chosen; 0 for none. With one, the leader is left out too. */
+    private int avoidedId;
     private int failedConnects;
     private boolean isQueryForAll;
     private BrokerInfo chosen;
@@ -136,7 +138,7 @@ final class BrokerChoice
 
     void onConnected(final BrokerInfo broker)
     {
-        failedConnects = 0;
+        failedConnects = 0 == avoidedId ? 0 : failedConnects;
         brokerName = isQueryForAll ? brokerName : broker.name();
     }
 
@@ -148,8 +150,18 @@ final class BrokerChoice
             return null;
         }
         final BrokerChoice better = new BrokerChoice(context, "", broker.name(), MASTER, broker.brokerId() - 1);
-        better.replicas = replicas.subList(0, replicas.indexOf(broker));
+        better.replicas = replicas.stream().filter(better::isWanted).toList();
         return better;
+    }
+
+    /** The choice among the other slaves or followers of a connected one. It takes them in turn. */
+    BrokerChoice besides(final BrokerInfo broker)
+    {
+        final BrokerChoice others = new BrokerChoice(context, "", broker.name(), MASTER + 1, Integer.MAX_VALUE);
+        others.avoidedId = broker.replicaId();
+        others.replicas = replicas.stream().filter(others::isWanted).toList();
+
+        return others;
     }
 
     void cancel()
@@ -249,7 +261,8 @@ final class BrokerChoice
         final int id = minBrokerId <= MASTER ? candidate.brokerId() : candidate.replicaId();
         final boolean needsLeader = 0 != candidate.memberId() && minBrokerId <= MASTER && topic.isEmpty();
 
-        return id >= minBrokerId && id <= (needsLeader ? MASTER : maxBrokerId);
+        final boolean isAvoided = 0 != avoidedId && (avoidedId == id || candidate.isMaster());
+        return !isAvoided && id >= minBrokerId && id <= (needsLeader ? MASTER : maxBrokerId);
     }
 
     private void choose(final List<BrokerInfo> candidates)

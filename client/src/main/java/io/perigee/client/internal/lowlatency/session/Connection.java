@@ -5,6 +5,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.client.internal.shared.Namespace;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Staleness;
 import io.perigee.protocol.access.Right;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Transitions;
@@ -18,7 +19,8 @@ import static io.perigee.client.ClientContext.RECONNECT_MIN;
  * failure, with growing pauses. Stepped by its owner.
  * <p>
  * A reader may fall back to a slave. It then keeps trying the master and the slaves with lower ids, so that all members
- * of a group end up at the same replica. In a Raft group it follows the leader by its {@link Standbys}.
+ * of a group end up at the same replica. In a Raft group it follows the leader by its {@link Standbys}. A reader
+ * without a group also leaves a stale slave or follower as soon as it finds a current one.
  */
 public final class Connection
 {
@@ -48,6 +50,10 @@ public final class Connection
     private final Calls calls;
     /** Tries better replicas while the session is with a slave; otherwise null. */
     private Connection probe;
+    /** Tries the other slaves or followers while the replica of the session is stale; otherwise null. */
+    private Connection search;
+    /** The current replica that the search has found for the next session; otherwise null. */
+    private BrokerInfo found;
     /** Null unless the broker is a Raft group whose leader is wanted. */
     private Standbys standbys;
     /** Of the last session with such a leader. */
@@ -57,6 +63,7 @@ public final class Connection
     private boolean hasStarted;
     private boolean hadSession;
     private boolean countsReconnects;
+    private boolean leavesStaleReplicas;
     private long pauseEndNs;
     private long pollTimeNs;
     private int failures;
@@ -108,6 +115,12 @@ public final class Connection
     {
         countsReconnects = true;
         return this;
+    }
+
+    /** For a reader without a group. The members of a group must stay at one replica, which divides their queues. */
+    public void leaveStaleReplicas()
+    {
+        leavesStaleReplicas = true;
     }
 
     public int poll(final long nowNs, final int frameLimit)
@@ -263,7 +276,7 @@ public final class Connection
     {
         transition(State.CLOSED);
         closeStandbys();
-        closeProbe();
+        closeProbes();
         choice.cancel();
         session.close();
     }
@@ -281,6 +294,13 @@ public final class Connection
         }
 
         hasStarted = true;
+        if (null != found)
+        {
+            broker = found;
+            found = null;
+            connect(nowNs);
+            return 1;
+        }
         transition(State.QUERYING);
         choice.begin(nowNs);
         return pollQuery(nowNs);
@@ -315,6 +335,10 @@ public final class Connection
         {
             pollProbe(nowNs);
         }
+        if (leavesStaleReplicas)
+        {
+            pollSearch(nowNs);
+        }
         if (session.isIdle())
         {
             if (0 != session.handshake().sessionId())
@@ -327,6 +351,10 @@ public final class Connection
                 standbys.onUnreachable();
             }
             fail(session.endCode(), session.endExplanation(), nowNs);
+            if (null != standbys)
+            {
+                explainSilentLeader();
+            }
         }
         else if (!wasOpen && session.isOpen())
         {
@@ -370,8 +398,7 @@ public final class Connection
         else
         {
             final BrokerChoice better = choice.betterThan(broker);
-            probe = null == better ? null : new Connection(context, better, ConnectionHandler.NONE,
-                Sessions.newSession(context, Lane.REQUEST, ConnectionHandler.NONE));
+            probe = null == better ? null : newProbe(better);
         }
         handler.onSessionOpen();
     }
@@ -403,6 +430,7 @@ public final class Connection
         }
         if (State.CLOSED != state)
         {
+            found = null;
             choice.cancel();
             session.adopt(leader.session);
             broker = leader.member.as(MASTER, session.handshake().term());
@@ -436,14 +464,60 @@ public final class Connection
     private void pollProbe(final long nowNs)
     {
         probe.poll(nowNs, 1);
-        if (probe.session.isOpen())
+        if (leavesStaleReplicas && Staleness.NONE != probe.session.staleness() && Staleness.NONE == session.staleness())
+        {
+            probe.session.leave(ErrorCode.REPLICA_STALE, "");
+        }
+        else if (probe.session.isOpen())
         {
             session.end(ErrorCode.NOT_MASTER, "a preferred replica of " + broker.name() + " answers again");
         }
     }
 
-    private void closeProbe()
+    /** The probe and the standbys look for the master or leader meanwhile. */
+    private void pollSearch(final long nowNs)
     {
+        if (Staleness.NONE == session.staleness() || broker.isMaster())
+        {
+            closeSearch();
+            return;
+        }
+
+        search = null == search ? newProbe(choice.besides(broker)) : search;
+        search.poll(nowNs, 1);
+        final BrokerSession other = search.session;
+        // An older replica does not report whether it is stale.
+        if (other.isOpen() && Staleness.NONE == other.staleness() &&
+            other.handshake().schemaVersion() >= Staleness.SCHEMA_VERSION)
+        {
+            found = search.broker;
+            session.leave(ErrorCode.REPLICA_STALE, "replica " + found.replicaId() + " of " + found.name() +
+                " is current, and the reader continues there");
+        }
+        else if (other.isOpen())
+        {
+            other.leave(ErrorCode.REPLICA_STALE, "");
+        }
+    }
+
+    private Connection newProbe(final BrokerChoice candidates)
+    {
+        return new Connection(context, candidates, ConnectionHandler.NONE,
+            Sessions.newSession(context, Lane.REQUEST, ConnectionHandler.NONE));
+    }
+
+    private void closeSearch()
+    {
+        if (null != search)
+        {
+            search.close();
+            search = null;
+        }
+    }
+
+    private void closeProbes()
+    {
+        closeSearch();
         if (null != probe)
         {
             probe.close();
@@ -469,7 +543,7 @@ public final class Connection
     {
         final long longestNs =
             Math.min(context.get(RECONNECT_MIN) << Math.min(failures, MAX_DOUBLINGS), context.get(RECONNECT_MAX));
-        closeProbe();
+        closeProbes();
         failures++;
         pauseEndNs = nowNs + longestNs / 2 + context.random().nextLong(longestNs / 2 + 1);
         transition(State.PAUSING);

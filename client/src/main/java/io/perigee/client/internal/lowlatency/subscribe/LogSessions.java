@@ -68,12 +68,20 @@ final class LogSessions extends SessionPair
 
     ErrorCode fault()
     {
-        return null == stop ? connection.fault() : stop.code();
+        if (null != stop)
+        {
+            return stop.code();
+        }
+        return isOnlyStale() ? source.fault() : connection.fault();
     }
 
     String faultDetail()
     {
-        return null == stop ? connection.explanation() : stopDetail;
+        if (null != stop)
+        {
+            return stopDetail;
+        }
+        return isOnlyStale() ? source.explanation() : connection.explanation();
     }
 
     @Override
@@ -150,6 +158,11 @@ final class LogSessions extends SessionPair
             checkBroker();
         }
         followDelivery();
+    }
+
+    private boolean isOnlyStale()
+    {
+        return ErrorCode.OK == connection.fault() && ErrorCode.OK != source.fault();
     }
 
     private void pollStart()

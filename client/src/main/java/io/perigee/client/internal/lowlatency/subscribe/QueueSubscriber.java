@@ -136,12 +136,17 @@ public final class QueueSubscriber extends PolledSubscriber
         {
             return ErrorCode.CLIENT_CLOSED;
         }
-        return hasSessionFault() ? connection.fault() : sessions.refusals.fault();
+        final ErrorCode fault = ownFault();
+        return ErrorCode.OK == fault ? sessions.source.fault() : fault;
     }
 
     @Override
     public String faultDetail()
     {
+        if (ErrorCode.OK == ownFault() && ErrorCode.OK != sessions.source.fault())
+        {
+            return sessions.source.explanation();
+        }
         return hasSessionFault() ? connection.explanation() : sessions.refusals.faultDetail();
     }
 
@@ -423,6 +428,11 @@ public final class QueueSubscriber extends PolledSubscriber
                 "the members of a group share a fixed watch list: subscribe without a group to change it");
         }
         return known.keys();
+    }
+
+    private ErrorCode ownFault()
+    {
+        return hasSessionFault() ? connection.fault() : sessions.refusals.fault();
     }
 
     private boolean hasSessionFault()

@@ -18,6 +18,7 @@ public final class ReportingListener implements SubscriptionListener
     private final SubscriptionListener listener;
     private final FaultReporter reporter;
     private boolean isConnected;
+    private boolean hasLoggedStale;
 
     private ReportingListener(final SubscriptionListener listener, final FaultReporter reporter)
     {
@@ -107,6 +108,30 @@ public final class ReportingListener implements SubscriptionListener
     {
         isConnected = true;
         listener.onConnected();
+    }
+
+    /** Each outage of a connected subscriber gets a line. Without a connection it is logged as a lasting fault. */
+    @Override
+    public void onStale(final ErrorCode code, final String explanation)
+    {
+        if (isConnected)
+        {
+            hasLoggedStale = true;
+            reporter.isNew(code, "");
+            reporter.log(code, explanation);
+        }
+        listener.onStale(code, explanation);
+    }
+
+    @Override
+    public void onCurrent()
+    {
+        if (hasLoggedStale)
+        {
+            hasLoggedStale = false;
+            reporter.warn("it reads from a current replica again");
+        }
+        listener.onCurrent();
     }
 
     /** A failed attempt to connect is logged only as a lasting fault. */

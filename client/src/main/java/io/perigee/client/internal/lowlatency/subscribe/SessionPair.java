@@ -8,6 +8,7 @@ import io.perigee.client.internal.lowlatency.session.Answer;
 import io.perigee.client.internal.lowlatency.session.BoundCalls;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.ConnectionHandler;
+import io.perigee.client.internal.lowlatency.session.SourceCheck;
 import io.perigee.client.internal.lowlatency.subscribe.delivery.PullStream;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
@@ -45,6 +46,7 @@ abstract class SessionPair implements ConnectionHandler
     final SubscriberTopics topics;
     final Connection connection;
     final BrokerSession session;
+    final SourceCheck source;
     final NanoClock clock;
     /** The time of the last call of {@link #pollRequests()}. */
     long requestPollNs;
@@ -52,6 +54,8 @@ abstract class SessionPair implements ConnectionHandler
     private final SubscriptionListener listener;
     private final CounterTable.Levels levels;
     private final BoundCalls<TopicSubscription> describing;
+    /** The fault of the source that the listener has got last. */
+    private ErrorCode reportedFault = ErrorCode.OK;
     private boolean isConnected;
     private boolean hasCaughtUp;
     private long reportNs;
@@ -71,6 +75,11 @@ abstract class SessionPair implements ConnectionHandler
         describing = connection.calls().bind(this::onDescription);
         requestPollNs = clock.nanoTime();
         sampleNs = requestPollNs;
+        source = new SourceCheck(connection, requestPollNs);
+        if (!subscription.hasGroup())
+        {
+            connection.leaveStaleReplicas();
+        }
     }
 
     abstract PullStream<?> delivery();
@@ -113,6 +122,7 @@ abstract class SessionPair implements ConnectionHandler
         {
             requestPollNs = nowNs;
             pollRequests();
+            checkSource(nowNs);
             if (nowNs - sampleNs >= SAMPLE_INTERVAL_NS && counters.isWatched())
             {
                 sampleNs = nowNs;
@@ -130,7 +140,7 @@ abstract class SessionPair implements ConnectionHandler
         final int delivered = pollDelivery(nowNs, messageHandler, messageLimit);
         if (isConnected != isReading())
         {
-            onReadingChanged();
+            onReadingChanged(nowNs);
         }
         hasCaughtUp |= 0 == delivered && !delivery().invoker().isAtLimit();
         if (isConnected && nowNs - reportNs >= REPORT_INTERVAL_NS)
@@ -225,7 +235,34 @@ abstract class SessionPair implements ConnectionHandler
         return connection.calls().onFrame(templateId, buffer, offset);
     }
 
-    private void onReadingChanged()
+    private void checkSource(final long nowNs)
+    {
+        if (source.isDue(nowNs))
+        {
+            source.check(delivery().session(), isConnected, nowNs);
+            reportSource();
+        }
+    }
+
+    private void reportSource()
+    {
+        if (reportedFault == source.fault())
+        {
+            return;
+        }
+        reportedFault = source.fault();
+        levels.isStale(ErrorCode.OK != reportedFault);
+        if (ErrorCode.OK == reportedFault)
+        {
+            listener.onCurrent();
+        }
+        else
+        {
+            listener.onStale(reportedFault, source.explanation());
+        }
+    }
+
+    private void onReadingChanged(final long nowNs)
     {
         isConnected = !isConnected;
         if (isConnected)
@@ -234,7 +271,9 @@ abstract class SessionPair implements ConnectionHandler
             onConnected();
             explainSessionEnd(delivery().session());
             connection.clearFailures();
+            source.onConnected(delivery().session(), nowNs);
             listener.onConnected();
+            reportSource();
         }
     }
 

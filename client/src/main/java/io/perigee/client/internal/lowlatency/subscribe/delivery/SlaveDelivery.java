@@ -4,6 +4,7 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.internal.lowlatency.session.Connection;
+import io.perigee.client.internal.lowlatency.session.SourceCheck;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.SessionHandshake;
 
@@ -65,7 +66,7 @@ final class SlaveDelivery
         }
 
         final int delivered = isOpen ? delivery.poll(nowNs, handler, limit) : 0;
-        if (isOpen ? !delivery.session().isOpen() || nowNs - suggestedNs > UNUSED_NS : !connect(nowNs))
+        if (isOpen ? !isUseful(nowNs) : !connect(nowNs))
         {
             close();
             pauseEndNs = nowNs + context.get(ClientContext.SESSION_TIMEOUT);
@@ -91,6 +92,12 @@ final class SlaveDelivery
             isOpen = false;
             pulls.onSlaveClosed();
         }
+    }
+
+    /** A silent slave must not hold up the queues until the session's timeout. */
+    private boolean isUseful(final long nowNs)
+    {
+        return delivery.session().isHeardSince(nowNs - SourceCheck.SILENCE_NS) && nowNs - suggestedNs <= UNUSED_NS;
     }
 
     /** Returns false if the slave does not answer, or has another log. */
