@@ -36,6 +36,7 @@ final class GatewayFeatures
     final AccessControl access;
     final ClientTable clients;
     final HandlerTable requests;
+    final Consuming consuming;
 
     GatewayFeatures(final GatewayContext context, final Loop loop, final Cluster cluster, final RemotingServer server)
     {
@@ -52,7 +53,7 @@ final class GatewayFeatures
 
         new Routes(cluster, access::isAbsent, access::whenAllReady).addRequests(requests);
 
-        final Consuming consuming = new Consuming(loop, cluster, clients, new ReadAhead(server::isShortOfMemory));
+        consuming = new Consuming(loop, cluster, clients, new ReadAhead(server::isShortOfMemory));
         final StoredSettings settings = new StoredSettings(loop, cluster);
         consuming.addRequests(requests);
         new Popping(loop, cluster, consuming, settings::maxRetries).addRequests(requests);

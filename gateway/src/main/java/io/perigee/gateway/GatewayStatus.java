@@ -4,10 +4,12 @@ import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.remoting.RemotingServer;
+import io.perigee.protocol.ErrorCode;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The clients and the traffic of a gateway at one time.
@@ -18,10 +20,11 @@ import java.util.Map;
  * @param oneWayRefusals  since the start, by the kind of request.
  * @param producers       by broker and group.
  * @param consumers       by broker and group.
+ * @param isStale         by broker: whether its consumers may be missing new messages.
  */
 public record GatewayStatus(
     int brokerCount, int connectionCount, long requestCount, Map<String, Long> oneWayRefusals,
-    List<Group> producers, List<Group> consumers)
+    List<Group> producers, List<Group> consumers, Map<String, Boolean> isStale)
 {
     /**
      * A group of RocketMQ clients.
@@ -42,8 +45,10 @@ public record GatewayStatus(
         final ClientTable clients = features.clients;
         final List<Group> producers = new ArrayList<>();
         final List<Group> consumers = new ArrayList<>();
+        final Map<String, Boolean> isStale = new TreeMap<>();
         for (final Broker broker : cluster.brokers())
         {
+            isStale.put(broker.name(), ErrorCode.OK != features.consuming.at(broker).session().source().fault());
             clients.producerGroups(broker).forEach(
                 (name) -> producers.add(new Group(broker.name(), name, clients.producers(broker, name).size())));
             clients.consumerGroups(broker).forEach(
@@ -52,6 +57,6 @@ public record GatewayStatus(
         final int brokerCount = (int)cluster.brokers().stream().filter(features.access::isReachable).count();
         return new GatewayStatus(
             brokerCount, server.connectionCount(), features.requests.requestCount(), features.requests.oneWayRefusals(),
-            producers, consumers);
+            producers, consumers, isStale);
     }
 }

@@ -19,6 +19,7 @@ import io.perigee.gateway.session.GroupSession;
 import io.perigee.gateway.session.QueueName;
 import io.perigee.gateway.session.QueueReaders;
 import io.perigee.gateway.session.ReadAhead;
+import io.perigee.protocol.ErrorCode;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -39,6 +40,7 @@ public final class BrokerGroups
     private static final long COMMIT_INTERVAL_MS = 100;
     private static final long FILTER_SCAN_INTERVAL_MS = 1000;
     private static final long YOUNG_QUEUE_MS = TimeUnit.MINUTES.toMillis(10);
+    private static final long SOURCE_INTERVAL_MS = 100;
     private static final int MAX_QUEUES = 64 * 1024;
 
     private final Loop loop;
@@ -52,6 +54,7 @@ public final class BrokerGroups
     private final RetryCounts retryCounts = new RetryCounts();
     private final Map<String, Map<QueueName, GroupQueue>> groups = new HashMap<>();
     private final Budget budget = new Budget(MAX_QUEUES);
+    private ErrorCode sourceFault = ErrorCode.OK;
 
     BrokerGroups(
         final Loop loop,
@@ -71,6 +74,7 @@ public final class BrokerGroups
         loop.add((nowNs) -> readers.poll(nowNs) + session.poll(nowNs));
         loop.every(COMMIT_INTERVAL_MS, this::commitAndLeave);
         loop.every(FILTER_SCAN_INTERVAL_MS, readers::closeUnusedFilters);
+        loop.every(SOURCE_INTERVAL_MS, this::reportSource);
         loop.beforeClose(() -> 0 == groups.values().stream().flatMap((queues) -> queues.values().stream())
             .filter((queue) -> !queue.flush()).count());
         loop.onClose(readers::close);
@@ -296,6 +300,22 @@ public final class BrokerGroups
     private void onSessionOpen()
     {
         groups.values().forEach((queues) -> queues.values().forEach(GroupQueue::reload));
+    }
+
+    /** RocketMQ's protocol cannot pass this on: its pulls just stay empty. */
+    private void reportSource()
+    {
+        final ErrorCode fault = session.source().fault();
+        if (ErrorCode.OK == fault && ErrorCode.OK != sourceFault)
+        {
+            loop.notice(broker.name() + ": consumers read from a current replica again");
+        }
+        else if (fault != sourceFault && (ErrorCode.OK == sourceFault || ErrorCode.REPLICA_STALE == fault))
+        {
+            loop.notice(broker.name() + ": consumers may be missing new messages: " +
+                new PerigeeException(fault, session.source().explanation()).describe());
+        }
+        sourceFault = fault;
     }
 
     private void commitAndLeave()

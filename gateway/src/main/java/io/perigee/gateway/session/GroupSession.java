@@ -13,6 +13,7 @@ import io.perigee.client.internal.lowlatency.admin.QueueCalls;
 import io.perigee.client.internal.lowlatency.admin.TopicCalls;
 import io.perigee.client.internal.lowlatency.admin.TransactionCalls;
 import io.perigee.client.internal.lowlatency.session.Call;
+import io.perigee.client.internal.lowlatency.session.SourceCheck;
 import io.perigee.protocol.ClientRow;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.BrokerSession;
@@ -54,6 +55,12 @@ public final class GroupSession
     public boolean isOpen()
     {
         return session.isOpen();
+    }
+
+    /** Whether the consumers of this broker may be missing new messages. */
+    public SourceCheck source()
+    {
+        return requests.source();
     }
 
     public void close()

@@ -16,6 +16,8 @@ public final class GatewayMetrics
     public static void write(final MetricsWriter out, final GatewayStatus status)
     {
         out.metric("perigee_gateway_brokers", "Brokers that have a port.").series().value(status.brokerCount());
+        out.metric("perigee_gateway_stale", "1 while the consumers of a broker may be missing new messages.");
+        status.isStale().forEach((broker, isStale) -> out.series().label("broker", broker).value(isStale ? 1 : 0));
         out.metric("perigee_gateway_connections", "Connections of RocketMQ clients.").series()
             .value(status.connectionCount());
         out.metric("perigee_gateway_requests_total", "Requests of RocketMQ clients.").series()

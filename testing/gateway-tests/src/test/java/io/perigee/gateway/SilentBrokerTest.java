@@ -101,7 +101,11 @@ class SilentBrokerTest
         // It follows on the same connection, so the one-way send has arrived.
         assertThrows(RemotingSendRequestException.class, () -> fixture.producer().send(message, queue));
         sendOneWayAcrossTheEndOfItsConnection("late");
+        Await.until(() -> fixture.gateway().status().isStale().get(SECOND) &&
+            !fixture.notices(SECOND + ": consumers may be missing new messages").isEmpty());
         second.suspend(false);
+        Await.until(() -> !fixture.gateway().status().isStale().get(SECOND) &&
+            !fixture.notices(SECOND + ": consumers read from a current replica again").isEmpty());
 
         assertEquals(1, raw.nextResponse().intValue("queueOffset"));
         Await.until(() -> ResultCode.SUCCESS == raw.call(send(sharedTopic)).code());
