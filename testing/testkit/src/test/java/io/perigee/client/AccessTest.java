@@ -79,7 +79,7 @@ class AccessTest
     }
 
     @Test
-    void shouldStopInLogOrderWithoutTheRightToOneTopic()
+    void shouldWaitInLogOrderForTheRightToOneTopic()
     {
         final Subscription both = new Subscription().topic("secrets").topic("orders").inLogOrder();
         assertEquals(ErrorCode.ACCESS_DENIED,
@@ -89,9 +89,18 @@ class AccessTest
         final Subscriber subscriber = client.addSubscriber(both);
         subscriber.awaitConnected(TIMEOUT);
         grant(Quotas.UNSET, "orders");
-        cluster.advance(Duration.ofMillis(500));
-        assertEquals(ErrorCode.ACCESS_DENIED,
-            assertThrows(PerigeeException.class, () -> subscriber.poll((message) -> {}, 100)).code());
+        final List<String> topics = new ArrayList<>();
+        final Publisher publisher = client.addPublisher("orders", 0);
+        cluster.poll(client,
+            () -> publisher.poll() + subscriber.poll((it) -> topics.add(subscriber.topic(it.topicId())), 100));
+        cluster.await(TIMEOUT, () -> null != subscriber.refusal("secrets"));
+        cluster.await(TIMEOUT, () -> publisher.offer(body, 0, 8) > 0);
+        cluster.advance(Duration.ofSeconds(3));
+        assertEquals(ErrorCode.ACCESS_DENIED, subscriber.fault());
+        assertEquals(List.of(), topics);
+
+        cluster.applyPolicy(policy(Quotas.UNSET, "orders", "secrets"));
+        cluster.await(TIMEOUT, () -> 1 == topics.size() && ErrorCode.OK == subscriber.fault());
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.perigee.client.internal.classic.consumer;
 import io.perigee.client.PerigeeException;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ErrorKind;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -248,9 +249,7 @@ final class BrokerConsumers
     /** NameServers and topics may come later, members with another subscription may leave, and memory may be freed. */
     private static boolean isRefusal(final ErrorCode code)
     {
-        return PerigeeException.isFinal(code) && ErrorCode.NAMESERVER_UNREACHABLE != code &&
-            ErrorCode.TOPIC_NOT_FOUND != code && ErrorCode.SUBSCRIPTION_DIFFERS != code &&
-            ErrorCode.GROUP_WITHOUT_STEPS != code && ErrorCode.SHARED_MEMORY_TOO_SMALL != code;
+        return code.kind().endsWait() && ErrorKind.ABSENT != code.kind();
     }
 
     private int runTasks()

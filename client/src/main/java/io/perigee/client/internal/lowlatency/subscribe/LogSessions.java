@@ -232,7 +232,7 @@ final class LogSessions extends SessionPair
         final boolean isSameLog = logId == progress.logId();
         if (ErrorCode.ACCESS_DENIED == answer.status())
         {
-            stop(ErrorCode.ACCESS_DENIED, connection.needs(Right.READ, topic.name()));
+            pause(ErrorCode.ACCESS_DENIED, connection.needs(Right.READ, topic.name()));
         }
         else if (!isReplaced(topic, answer))
         {
@@ -275,12 +275,21 @@ final class LogSessions extends SessionPair
     {
         switch (code)
         {
-            case OFFSET_NOT_AVAILABLE, TOPIC_NOT_READABLE -> connection.fault(code, detail);
             // The next session finds out which topic it is.
             case TOPIC_NOT_FOUND -> session.end(ErrorCode.TOPIC_CHANGED, "");
-            case ACCESS_DENIED -> stop(code, Stream.of(topics.topics())
+            case ACCESS_DENIED -> connection.fault(code, Stream.of(topics.topics())
                 .map((topic) -> connection.needs(Right.READ, topic.name())).collect(Collectors.joining("; ")));
-            default -> stop(code, detail);
+            default ->
+            {
+                if (code.kind().isTemporary())
+                {
+                    connection.fault(code, detail);
+                }
+                else
+                {
+                    stop(code, detail);
+                }
+            }
         }
     }
 
