@@ -30,6 +30,19 @@ abstract class HostProcessTest
     }
 
     @Test
+    void shouldCreateThreadsThatInheritNothing()
+    {
+        // Only servers use the package tcp.
+        noClasses().that().resideInAnyPackage("io.perigee.client..", "io.perigee.transport..")
+            .and().resideOutsideOfPackage("io.perigee.transport.tcp")
+            .and().haveNameNotMatching(".*\\.(Shared|Simulator)Thread")
+            .should().accessTargetWhere(matches(
+                "java.lang.Thread.<init>\\(.*", ".*AgentRunner.startOnThread\\([^,]*\\)"))
+            .because("a thread may outlive the application that creates it: use SharedThread")
+            .check(ProductionCode.ALL);
+    }
+
+    @Test
     void shouldResolveNamesInOnePlace()
     {
         noClasses().that(PRODUCT).and().doNotBelongToAnyOf(HostNames.class)

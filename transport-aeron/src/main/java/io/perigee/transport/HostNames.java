@@ -178,9 +178,8 @@ public final class HostNames
 
     private static void startThread(final Runnable task)
     {
-        final Thread thread = new Thread(null, task, "perigee-dns", 0, false);
+        final Thread thread = SharedThread.create("perigee-dns", task);
         thread.setDaemon(true);
-        thread.setContextClassLoader(null);
         thread.start();
     }
 

@@ -6,7 +6,8 @@ import java.util.function.Supplier;
 
 /**
  * Runs rare work that an interrupt would break off, such as Aeron's waits and the use of file channels, on a thread of
- * its own. The caller waits until the work is done, and keeps its interrupt flag.
+ * its own. The caller waits until the work is done, and keeps its interrupt flag. Threads that Aeron starts during the
+ * work inherit from that {@link SharedThread}, and not from the caller.
  */
 public final class Uninterruptible
 {
@@ -27,7 +28,8 @@ public final class Uninterruptible
     {
         try
         {
-            return CompletableFuture.supplyAsync(work, (task) -> new Thread(task, "perigee-transport").start()).join();
+            return CompletableFuture.supplyAsync(work, (task) -> SharedThread.create("perigee-transport", task).start())
+                .join();
         }
         catch (final CompletionException ex)
         {

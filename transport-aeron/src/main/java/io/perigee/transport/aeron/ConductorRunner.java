@@ -1,5 +1,6 @@
 package io.perigee.transport.aeron;
 
+import io.perigee.transport.SharedThread;
 import io.perigee.transport.aeron.driver.DriverInvoker;
 import io.perigee.transport.idle.Lull;
 import io.perigee.transport.idle.WaitPlan;
@@ -47,7 +48,7 @@ abstract class ConductorRunner
         void start(final Agent conductor, final ErrorHandler errorHandler)
         {
             runner = new AgentRunner(waiter, errorHandler, null, conductor);
-            AgentRunner.startOnThread(runner);
+            AgentRunner.startOnThread(runner, (task) -> SharedThread.create(conductor.roleName(), task));
         }
 
         @Override

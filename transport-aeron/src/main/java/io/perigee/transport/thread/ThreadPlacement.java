@@ -1,6 +1,7 @@
 package io.perigee.transport.thread;
 
 import io.perigee.settings.SettingWarnings;
+import io.perigee.transport.SharedThread;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.host.CpuBudget;
 import io.perigee.transport.host.CpuTimes;
@@ -247,9 +248,8 @@ public final class ThreadPlacement implements AutoCloseable
 
     private static void startWatcher()
     {
-        final Thread thread = new Thread(null, ThreadPlacement::watch, "perigee-cores", 0, false);
+        final Thread thread = SharedThread.create("perigee-cores", ThreadPlacement::watch);
         thread.setDaemon(true);
-        thread.setContextClassLoader(null);
         watcher = thread;
         thread.start();
     }

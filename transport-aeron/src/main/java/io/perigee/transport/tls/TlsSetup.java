@@ -1,5 +1,7 @@
 package io.perigee.transport.tls;
 
+import io.perigee.transport.SharedThread;
+
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedTransferQueue;
@@ -43,7 +45,7 @@ record TlsSetup(LinkSecurity security, TlsEngine.Factory engines, Executor backg
 
     private static Thread newThread(final Runnable tasks)
     {
-        final Thread thread = new Thread(tasks, "perigee-tls");
+        final Thread thread = SharedThread.create("perigee-tls", tasks);
         thread.setDaemon(true);
         return thread;
     }

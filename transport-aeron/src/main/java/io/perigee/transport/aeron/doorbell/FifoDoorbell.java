@@ -1,5 +1,6 @@
 package io.perigee.transport.aeron.doorbell;
 
+import io.perigee.transport.SharedThread;
 import io.perigee.transport.idle.WaitPlan;
 import org.agrona.CloseHelper;
 
@@ -45,7 +46,7 @@ public final class FifoDoorbell extends WiredDoorbell
     /** Wait in this pipe, and close it with the doorbell. Call it before the first arming. */
     void open(final Fifo newFifo)
     {
-        alarm = new Thread(null, this::runAlarm, "perigee-alarm", 0, false);
+        alarm = SharedThread.create("perigee-alarm", this::runAlarm);
         alarm.setDaemon(true);
         alarm.start();
         fifo = newFifo;

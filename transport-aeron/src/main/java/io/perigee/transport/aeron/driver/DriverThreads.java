@@ -1,6 +1,7 @@
 package io.perigee.transport.aeron.driver;
 
 import io.aeron.driver.MediaDriver;
+import io.perigee.transport.SharedThread;
 import io.perigee.transport.idle.Lull;
 
 import java.util.Collections;
@@ -77,7 +78,7 @@ public final class DriverThreads
 
     private ThreadFactory remembering(final String name, final ThreadFactory factory)
     {
-        final ThreadFactory maker = null == factory ? Thread::new : factory;
+        final ThreadFactory maker = null == factory ? (task) -> SharedThread.create(name, task) : factory;
         return (runnable) ->
         {
             final Thread thread = maker.newThread(runnable);

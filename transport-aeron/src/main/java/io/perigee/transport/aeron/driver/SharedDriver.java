@@ -7,6 +7,7 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.status.SystemCounterDescriptor;
+import io.perigee.transport.SharedThread;
 import io.perigee.transport.idle.Lull;
 import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
@@ -164,7 +165,7 @@ final class SharedDriver implements AutoCloseable
         return (runnable) ->
         {
             taker.accept(((AgentRunner)runnable).agent());
-            return new Thread(() -> {});
+            return SharedThread.create("perigee-driver-start", () -> {});
         };
     }
 

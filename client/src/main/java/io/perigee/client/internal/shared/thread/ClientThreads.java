@@ -1,5 +1,7 @@
 package io.perigee.client.internal.shared.thread;
 
+import io.perigee.transport.SharedThread;
+
 import java.util.concurrent.ThreadFactory;
 
 /**
@@ -24,21 +26,19 @@ final class ClientThreads
 
     private static Thread start(final String name, final Runnable task, final boolean isDaemon)
     {
-        final Thread thread = new Thread(null, task, name, 0, false);
+        final Thread thread = SharedThread.create(name, task);
         thread.setDaemon(isDaemon);
-        thread.setPriority(Thread.NORM_PRIORITY);
-        thread.setContextClassLoader(ClientThreads.class.getClassLoader());
         thread.start();
         return thread;
     }
 
     /** For code of the calling application: the I/O threads that start such threads serve other applications, too. */
-    static ThreadFactory ofApplication(final ThreadFactory factory)
+    static ThreadFactory ofApplication(final String name)
     {
         final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
         return (task) ->
         {
-            final Thread thread = factory.newThread(task);
+            final Thread thread = SharedThread.create(name, task);
             thread.setDaemon(false);
             thread.setContextClassLoader(classLoader);
             return thread;

@@ -135,7 +135,7 @@ final class SystemRuntime implements ClientRuntime
     public Executor newExecutor(final NanoClock clock, final String threadName)
     {
         return new ThreadPoolExecutor(0, 1, WaitPlan.REST_NS, TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>(),
-            ClientThreads.ofApplication((task) -> new Thread(task, threadName)));
+            ClientThreads.ofApplication(threadName));
     }
 
     @Override
