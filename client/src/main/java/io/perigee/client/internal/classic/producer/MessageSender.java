@@ -102,7 +102,8 @@ public final class MessageSender implements AutoCloseable
             attemptTimeoutMs < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(attemptTimeoutMs),
             settings.getRetryResponseCodes(), selectorThread, this::callBackStored);
         this.callbackThreads =
-            new TaskThreads(settings.getClientCallbackExecutorThreads(), (number) -> CALLBACK_THREAD, clock);
+            new TaskThreads(settings.getClientCallbackExecutorThreads(), (number) -> CALLBACK_THREAD, clock)
+                .forCallbacks();
         this.callbackExecutor = callbackThreads;
         this.trace = MessageTrace.start(settings, instance.client());
         if (settings.isCallbackOnPollingThread())
@@ -440,7 +441,7 @@ public final class MessageSender implements AutoCloseable
     private boolean awaitRoom(final EncodedMessage message, final long deadlineNs) throws InterruptedException
     {
         // A callback must not wait: the room may be held by the sends whose callbacks wait for its thread.
-        if (CALLBACK_THREAD.equals(Thread.currentThread().getName()) && limit.tryAcquireReserve(message.lengthBytes()))
+        if (TaskThreads.isInCallback() && limit.tryAcquireReserve(message.lengthBytes()))
         {
             return true;
         }

@@ -33,6 +33,7 @@ public final class TaskThreads implements Executor
     private volatile Thread lastPoller;
     private volatile long visitNs = WaitPlan.QUIET_NS;
     private volatile int maxThreads;
+    private volatile boolean isForCallbacks;
     private volatile boolean isClosed;
 
     /**
@@ -50,6 +51,20 @@ public final class TaskThreads implements Executor
         this.maxThreads = maxThreads;
         this.names = names;
         this.clock = clock;
+    }
+
+    /** Declare that the tasks are the callbacks of a producer. Called before the first task. */
+    public TaskThreads forCallbacks()
+    {
+        isForCallbacks = true;
+        return this;
+    }
+
+    /** Whether the caller is a worker that runs the callbacks of any producer. */
+    public static boolean isInCallback()
+    {
+        final TaskThreads client = Workers.visitedClient();
+        return null != client && client.isForCallbacks;
     }
 
     @Override

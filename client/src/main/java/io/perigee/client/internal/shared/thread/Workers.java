@@ -1,5 +1,6 @@
 package io.perigee.client.internal.shared.thread;
 
+import io.perigee.transport.SharedThread;
 import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
 
@@ -76,6 +77,12 @@ final class Workers
     void onClosed(final TaskThreads client)
     {
         sleeping.stream().filter((worker) -> client == worker.client).forEach(Worker::wake);
+    }
+
+    /** The client whose tasks the calling thread runs; null unless it is a worker. */
+    static TaskThreads visitedClient()
+    {
+        return SharedThread.currentTask() instanceof Worker worker ? worker.client : null;
     }
 
     boolean isAsleep(final Thread thread)

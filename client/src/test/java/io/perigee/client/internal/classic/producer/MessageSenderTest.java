@@ -31,6 +31,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -311,6 +312,7 @@ class MessageSenderTest
             {
                 isCalled.complete(null);
                 isFull.join();
+                Thread.currentThread().setName("of the application");
                 sendAsync(chained);
                 return super.complete(result);
             }
@@ -323,6 +325,20 @@ class MessageSenderTest
 
         assertEquals(0, first.get().getQueueOffset());
         assertEquals(3, chained.get().getQueueOffset());
+    }
+
+    @Test
+    void shouldKeepTheReserveFromAThreadWithTheNameOfCallbacks() throws Exception
+    {
+        settings.setBackPressureForAsyncSendNum(1);
+        start(false);
+        sender.sendOneway(new Message("TopicTest", BODY), Destination.ANY, TIMEOUT_MS);
+        final FutureTask<Exception> refusal = new FutureTask<>(() -> assertThrows(RemotingTooMuchRequestException.class,
+            () -> sender.sendOneway(new Message("TopicTest", BODY), Destination.ANY, 20)));
+
+        new Thread(refusal, "PerigeeCallback").start();
+
+        assertNotNull(refusal.get());
     }
 
     @Test
