@@ -3,6 +3,8 @@ package io.perigee.client.internal.shared.thread;
 import io.perigee.transport.SharedThread;
 import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -13,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * The threads that run the callbacks and listeners of many clients. A client with tasks requests a worker, which then
@@ -53,6 +56,23 @@ final class Workers
     private final AtomicInteger threadCount = new AtomicInteger();
     private final AtomicInteger startedCount = new AtomicInteger();
     private final BooleanSupplier hasRequests = () -> !requests.isEmpty();
+    private final NanoClock clock;
+    private final Consumer<Runnable> threadStarter;
+
+    Workers()
+    {
+        this(SystemNanoClock.INSTANCE, (worker) -> ClientThreads.start("perigee-worker", worker));
+    }
+
+    /**
+     * @param clock         that times the sleeps.
+     * @param threadStarter throws an {@link OutOfMemoryError} if the system has no more threads.
+     */
+    Workers(final NanoClock clock, final Consumer<Runnable> threadStarter)
+    {
+        this.clock = clock;
+        this.threadStarter = threadStarter;
+    }
 
     /** Have one more worker call {@link TaskThreads#work()}. */
     void request(final TaskThreads client)
@@ -65,11 +85,17 @@ final class Workers
     {
         while (NO_SEARCHER == search.get() && !requests.isEmpty() && search.compareAndSet(NO_SEARCHER, SEARCHING))
         {
-            if (tryWakeOrStart())
+            final TaskThreads client = requests.peek();
+            if (null != client && (tryWake(client) || tryStart(client)))
             {
                 return;
             }
             search.set(NO_SEARCHER);
+            // A worker that went to sleep during a failed start has left the request to this thread.
+            if (null != client && sleeping.isEmpty())
+            {
+                return;
+            }
         }
     }
 
@@ -95,26 +121,16 @@ final class Workers
         return threadCount.get();
     }
 
-    /** Make another worker the searcher. Returns false if the request is gone. */
-    private boolean tryWakeOrStart()
+    /** Make a sleeping worker the searcher. Returns false if there is none. */
+    private boolean tryWake(final TaskThreads client)
     {
-        final TaskThreads client = requests.peek();
-        if (null == client)
-        {
-            return false;
-        }
-
         final Worker poller = findSleeping(client.lastPoller());
         final Worker worker = null != poller && sleeping.remove(poller) ? poller : sleeping.pollLast();
-        if (null == worker)
-        {
-            start(client);
-        }
-        else
+        if (null != worker)
         {
             worker.wake();
         }
-        return true;
+        return null != worker;
     }
 
     private Worker findSleeping(final Thread thread)
@@ -123,21 +139,22 @@ final class Workers
     }
 
     /** If the system has no more threads, the request waits for the end of a visit, or for the next task. */
-    private void start(final TaskThreads client)
+    private boolean tryStart(final TaskThreads client)
     {
         threadCount.incrementAndGet();
         try
         {
-            ClientThreads.start("perigee-worker", new Worker(client));
+            threadStarter.accept(new Worker(client));
+            return true;
         }
         catch (final OutOfMemoryError ex)
         {
-            final int count = threadCount.decrementAndGet();
-            search.set(NO_SEARCHER);
-            if (0 == count)
+            if (0 == threadCount.decrementAndGet())
             {
+                search.set(NO_SEARCHER);
                 throw ex;
             }
+            return false;
         }
     }
 
@@ -281,7 +298,7 @@ final class Workers
             final AtomicInteger keptCount = SystemRuntime.INSTANCE.keptThreadCount;
             final boolean isKept = keptCount.getAndUpdate((n) -> Math.min(n + 1, MAX_KEPT_THREADS)) < MAX_KEPT_THREADS;
             final long keepAliveNs = isKept ? KEEP_ALIVE_NS : SPARE_KEEP_ALIVE_NS;
-            final long startNs = System.nanoTime();
+            final long startNs = clock.nanoTime();
             sleeping.addLast(this);
             ensureSearcher(); // The system may have had no thread for a request while this one was not in the list.
             if (!client.isClosed())
@@ -293,7 +310,7 @@ final class Workers
 
             // A waker removes the thread from the list, and so makes it the searcher.
             isSearcher = !sleeping.remove(this);
-            return isSearcher || !client.isClosed() && System.nanoTime() - startNs < keepAliveNs;
+            return isSearcher || !client.isClosed() && clock.nanoTime() - startNs < keepAliveNs;
         }
     }
 }

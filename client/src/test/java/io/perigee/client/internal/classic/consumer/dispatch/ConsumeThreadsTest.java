@@ -11,6 +11,8 @@ import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +31,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ConsumeThreadsTest
 {
     private static final long LONG_MS = TimeUnit.MINUTES.toMillis(1);
+    private static final int MAX_COLLECTIONS = 20;
 
     private final DefaultMQPushConsumer settings = new DefaultMQPushConsumer("group");
     private final CountDownLatch isRunning = new CountDownLatch(1);
@@ -188,6 +191,35 @@ class ConsumeThreadsTest
         calls.runNext();
 
         assertEquals(List.of(false, false, true, false), interrupts);
+    }
+
+    @Test
+    void shouldForgetAWorkerThatHasNoCall() throws Exception
+    {
+        final AtomicLong nowNs = new AtomicLong();
+        final TaskThreads calls = new TaskThreads(0, Integer::toString, nowNs::get);
+        final ConsumeThreads threads = new ConsumeThreads(settings, SystemEpochClock.INSTANCE, nowNs::get, calls);
+        threads.execute(isRunning::countDown);
+        final Reference<Thread> worker = runInNewThread(calls::runNext);
+
+        nowNs.addAndGet(TimeUnit.SECONDS.toNanos(1));
+        threads.runDue();
+        for (int i = 0; i < MAX_COLLECTIONS && !worker.refersTo(null); i++)
+        {
+            System.gc();
+        }
+
+        assertEquals(0, isRunning.getCount());
+        assertTrue(worker.refersTo(null));
+        Reference.reachabilityFence(threads);
+    }
+
+    private static Reference<Thread> runInNewThread(final Runnable task) throws InterruptedException
+    {
+        final Thread thread = new Thread(task);
+        thread.start();
+        thread.join();
+        return new WeakReference<>(thread);
     }
 
     private ConsumeThreads threads(final long awaitTerminationMs)
