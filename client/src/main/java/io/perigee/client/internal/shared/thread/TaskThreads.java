@@ -31,7 +31,6 @@ public final class TaskThreads implements Executor
     private volatile Workers workers;
     private volatile PollingTurn turn;
     private volatile Thread lastPoller;
-    private volatile long visitNs = WaitPlan.QUIET_NS;
     private volatile int maxThreads;
     private volatile boolean isForCallbacks;
     private volatile boolean isClosed;
@@ -160,11 +159,9 @@ public final class TaskThreads implements Executor
         }
     }
 
-    /** The visit of a requested worker, which runs tasks until none is left. Returns its duration. */
-    long work()
+    /** The visit of a requested worker, which runs tasks until none is left. */
+    void work()
     {
-        final long startNs = System.nanoTime();
-        boolean hasRun = false;
         try
         {
             Runnable task = workerCount.get() > maxThreads ? null : tasks.poll();
@@ -173,7 +170,6 @@ public final class TaskThreads implements Executor
             {
                 runTask(task);
                 task = null;
-                hasRun = true;
             }
         }
         finally
@@ -181,13 +177,6 @@ public final class TaskThreads implements Executor
             workerCount.decrementAndGet();
             requestWorker();
         }
-
-        final long durationNs = System.nanoTime() - startNs;
-        if (hasRun)
-        {
-            visitNs = durationNs;
-        }
-        return durationNs;
     }
 
     /** Give the calling worker the name and class loader of this client, and undo another client's priority. */
@@ -205,12 +194,6 @@ public final class TaskThreads implements Executor
     Workers workers()
     {
         return workers;
-    }
-
-    /** The duration of the last visit with a task; a second until there was one. */
-    long visitNs()
-    {
-        return visitNs;
     }
 
     /** The worker that has polled the agent last; null if none has. */

@@ -12,7 +12,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -25,34 +24,21 @@ import java.util.function.Consumer;
  * only if there is no searcher. An idle searcher polls for a moment, because a wake-up takes longer than a message
  * through the broker.</li>
  * <li>A visit may block, so the searcher passes its role on before it, if further requests wait.</li>
- * <li>The searcher keeps its role instead if the client's last visit was brief, and an idle worker is the
- * <i>watcher</i>. The watcher takes the role if such a visit does not end within a millisecond. So brief calls of any
- * number of clients run in one thread, without a wake-up for each.</li>
  * <li>Other idle workers sleep, and the last one that went to sleep wakes first. A worker ends after a minute without
  * a visit, after a second if many workers sleep, and at once if it is idle and the client of its last visit is
  * closed.</li>
  * </ol>
- * Invariant: while a request waits, the searcher is running or was woken, or the watcher checks its visit.
+ * Invariant: while a request waits, the searcher is running or was woken, unless the system has no thread for it.
  */
 final class Workers
 {
     private static final long KEEP_ALIVE_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long SPARE_KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_KEPT_THREADS = 32;
-    /** The searcher passes its role on after visits of this total length, so that a backlog gets more cores. */
-    private static final long BRIEF_NS = WaitPlan.POLL_NS;
-    /** The watcher stops after so many checks, so that a load which one worker can serve has no watcher. */
-    private static final int MAX_CHECKS = 200;
-    private static final long NO_SEARCHER = 0;
-    private static final long SEARCHING = -1;
-    private static final long NOT_WATCHED = -2;
 
     private final Queue<TaskThreads> requests = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedDeque<Worker> sleeping = new ConcurrentLinkedDeque<>();
-    /** {@link #NO_SEARCHER}, {@link #SEARCHING}, or the number of the watched visit in which the searcher is. */
-    private final AtomicLong search = new AtomicLong(NO_SEARCHER);
-    private final AtomicLong watchedVisits = new AtomicLong();
-    private final AtomicBoolean hasWatcher = new AtomicBoolean();
+    private final AtomicBoolean hasSearcher = new AtomicBoolean();
     private final AtomicInteger threadCount = new AtomicInteger();
     private final AtomicInteger startedCount = new AtomicInteger();
     private final BooleanSupplier hasRequests = () -> !requests.isEmpty();
@@ -83,14 +69,14 @@ final class Workers
     /** Called after a request, and by a searcher that has given up its role. */
     void ensureSearcher()
     {
-        while (NO_SEARCHER == search.get() && !requests.isEmpty() && search.compareAndSet(NO_SEARCHER, SEARCHING))
+        while (!hasSearcher.get() && !requests.isEmpty() && hasSearcher.compareAndSet(false, true))
         {
             final TaskThreads client = requests.peek();
             if (null != client && (tryWake(client) || tryStart(client)))
             {
                 return;
             }
-            search.set(NO_SEARCHER);
+            hasSearcher.set(false);
             // A worker that went to sleep during a failed start has left the request to this thread.
             if (null != client && sleeping.isEmpty())
             {
@@ -151,7 +137,7 @@ final class Workers
         {
             if (0 == threadCount.decrementAndGet())
             {
-                search.set(NO_SEARCHER);
+                hasSearcher.set(false);
                 throw ex;
             }
             return false;
@@ -166,8 +152,6 @@ final class Workers
         private volatile TaskThreads client;
         private Thread thread;
         private boolean isSearcher = true;
-        /** The length of the visits since this worker became the searcher, or found no request. */
-        private long busyNs;
 
         Worker(final TaskThreads client)
         {
@@ -202,11 +186,6 @@ final class Workers
         private TaskThreads next()
         {
             TaskThreads next = take(true);
-            if (null == next && NO_SEARCHER != search.get() && hasWatcher.compareAndSet(false, true))
-            {
-                watch();
-                next = take(false);
-            }
             while (null == next && sleep())
             {
                 next = take(isSearcher);
@@ -214,58 +193,28 @@ final class Workers
             return next;
         }
 
-        /** A worker that finds no request is not the searcher afterwards. */
+        /** The worker is not the searcher afterwards. */
         private TaskThreads take(final boolean mayPoll)
         {
-            isSearcher = isSearcher || NO_SEARCHER == search.get() && search.compareAndSet(NO_SEARCHER, SEARCHING);
+            isSearcher = isSearcher || !hasSearcher.get() && hasSearcher.compareAndSet(false, true);
             if (isSearcher && mayPoll && requests.isEmpty() && !client.isClosed())
             {
-                busyNs = 0;
                 SystemRuntime.INSTANCE.poll(waiter, WaitPlan.POLL_NS, hasRequests);
             }
             final TaskThreads next = requests.poll();
-            if (null == next)
-            {
-                endSearch();
-            }
+            endSearch();
             return next;
         }
 
         private void visit(final TaskThreads next)
         {
-            final long visit = isSearcher && busyNs + next.visitNs() < BRIEF_NS ? tryBeginWatched() : NOT_WATCHED;
-            try
+            Thread.interrupted(); // a late interrupt for the last call must not reach another client
+            if (next != client)
             {
-                endSearch();
-                Thread.interrupted(); // a late interrupt for the last call must not reach another client
-                if (next != client)
-                {
-                    client = next;
-                    next.adoptThread(number);
-                }
-                busyNs += next.work();
+                client = next;
+                next.adoptThread(number);
             }
-            finally
-            {
-                isSearcher = NOT_WATCHED != visit && search.compareAndSet(visit, SEARCHING);
-                busyNs = isSearcher ? busyNs : 0;
-            }
-        }
-
-        /**
-         * Put the searcher's role where the watcher can take it. This worker stores the visit and then reads
-         * {@link #hasWatcher}; a watcher that stops stores that flag and then reads the visit.
-         */
-        private long tryBeginWatched()
-        {
-            if (!hasWatcher.get())
-            {
-                return NOT_WATCHED;
-            }
-            final long visit = watchedVisits.incrementAndGet();
-            search.set(visit);
-            isSearcher = !hasWatcher.get() && search.compareAndSet(visit, SEARCHING);
-            return visit;
+            next.work();
         }
 
         private void endSearch()
@@ -273,23 +222,9 @@ final class Workers
             if (isSearcher)
             {
                 isSearcher = false;
-                search.set(NO_SEARCHER);
+                hasSearcher.set(false);
                 ensureSearcher();
             }
-        }
-
-        /** Wait while watched visits follow each other. Afterwards no visit is watched. */
-        private void watch()
-        {
-            long seen = -1;
-            for (int i = 0; i < MAX_CHECKS && seen != watchedVisits.get(); i++)
-            {
-                seen = watchedVisits.get();
-                LockSupport.parkNanos(WaitPlan.BURST_NS);
-            }
-            hasWatcher.set(false);
-            final long visit = search.get();
-            isSearcher = visit > 0 && search.compareAndSet(visit, SEARCHING);
         }
 
         /** Returns false if the thread must end. */

@@ -87,7 +87,6 @@ class TaskThreadsTest
         }
     }
 
-    /** The brief calls bring a watcher, so the call that blocks often begins without a wake-up of another thread. */
     @Test
     void shouldServeOtherClientsWhenACallBlocksAfterBriefOnes()
     {
