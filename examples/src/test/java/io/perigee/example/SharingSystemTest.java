@@ -8,6 +8,7 @@ import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.testkit.process.Await;
 import io.perigee.transport.aeron.AeronClientContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,6 +31,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -99,6 +103,46 @@ class SharingSystemTest
         assertTrue(Thread.interrupted());
         assertEquals(List.of(), Thread.getAllStackTraces().keySet().stream()
             .map(Thread::getName).filter((name) -> name.startsWith("perigee-io")).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ipc", "udp"})
+    void shouldKeepNothingOfTheApplicationThatStartedTheFirstClients(final String channel) throws Exception
+    {
+        System.setProperty(AeronClientContext.CHANNEL.name(), channel);
+        server = new ServerFixture(directory, 0);
+        final Reference<ClassLoader> loader = runApplication(() ->
+        {
+            final CountDownLatch consumed = new CountDownLatch(1);
+            final DefaultMQProducer producer = producer(0);
+            producer.createTopic("", TOPIC, 1, null);
+            consumer(0, consumed);
+            producer.send(new Message(TOPIC, new byte[1]));
+            consumed.await();
+            return null;
+        });
+        final int applicationClientCount = shutdowns.size();
+        final DefaultMQProducer staying = producer(0);
+        shutdowns.subList(0, applicationClientCount).forEach(Runnable::run);
+        shutdowns.subList(0, applicationClientCount).clear();
+
+        Await.until(() ->
+        {
+            System.gc();
+            return loader.refersTo(null);
+        });
+        assertEquals(1, staying.send(new Message(TOPIC, new byte[1])).getQueueOffset());
+    }
+
+    private static Reference<ClassLoader> runApplication(final Callable<Void> start) throws Exception
+    {
+        final FutureTask<Void> task = new FutureTask<>(start);
+        final Thread thread = new Thread(task);
+        thread.setContextClassLoader(new ClassLoader() {});
+        final Reference<ClassLoader> loader = new WeakReference<>(thread.getContextClassLoader());
+        thread.start();
+        task.get();
+        return loader;
     }
 
     private DefaultMQProducer producer(final int number) throws MQClientException

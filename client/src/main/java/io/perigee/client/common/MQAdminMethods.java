@@ -29,6 +29,7 @@ import io.perigee.settings.Setting;
 
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -278,8 +279,10 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         }
         try
         {
+            // The context must not refer to this object: producers of other applications may share the client.
+            final Path credentials = getCredentials();
             final ClientContext context = settings.apply(new ClientContext()
-                .credentials(getCredentials()).transportLauncher(() -> SharedTransport.lease(getCredentials())));
+                .credentials(credentials).transportLauncher(() -> SharedTransport.lease(credentials)));
             context.set(ClientContext.NAMESPACE, checkedNamespace().name()).set(ClientContext.LOGS_FAULTS, false);
             final int intervalMs = getPollNameServerInterval();
             if (intervalMs > 0 && intervalMs != new ClientConfig().getPollNameServerInterval())
