@@ -208,11 +208,11 @@ class MessageSenderTest
     @Test
     void shouldRetryAnAddedResponseCodeButNoUnknownOutcome()
     {
-        publisher.status = ErrorCode.LIMIT_REACHED;
+        publisher.status = ErrorCode.DELAY_TOO_LONG;
         start(true);
         final Message message = new Message("TopicTest", BODY);
         assertThrows(MQBrokerException.class, () -> sender.send(message, Destination.ANY, TIMEOUT_MS));
-        settings.addRetryResponseCode(ResponseCode.SYSTEM_BUSY);
+        settings.addRetryResponseCode(ResponseCode.MESSAGE_ILLEGAL);
         assertThrows(MQClientException.class, () -> sender.send(message, Destination.ANY, TIMEOUT_MS));
         settings.addRetryResponseCode(ResponseCode.forError(ErrorCode.OUTCOME_UNKNOWN));
         publisher.status = ErrorCode.OUTCOME_UNKNOWN;
