@@ -78,7 +78,7 @@ final class ProductionCode
      * <ul>
      * <li>they start and end threads for the user: ClientInstance, ConsumeThreads, DefaultLitePullConsumer,
      * DefaultMQProducer, DefaultMQPullConsumer, DefaultMQPushConsumer, QueueChangeMonitor,
-     * RunningConsumer, TaskThreads, TransactionMQProducer;</li>
+     * RunningConsumer, TransactionMQProducer;</li>
      * <li>the user's threads meet ours there: InFlightLimit, OrderlyDispatcher, PendingRequest, PollDispatcher,
      * QueueWindow, ReplyAgent, SendOperation, ProducerRoute, MessageReturn, ClientMonitor;</li>
      * <li>the clients of a process share them: ClientThreads, IoThreads, AdminAgent, SharedRunner,
@@ -99,7 +99,6 @@ final class ProductionCode
         "io.perigee.client.internal.shared.thread.SharedRunner",
         "io.perigee.client.internal.shared.thread.SharedTable",
         "io.perigee.client.internal.shared.thread.SharedTransport",
-        "io.perigee.client.internal.shared.thread.TaskThreads",
         "io.perigee.client.internal.shared.thread.Workers",
         "io.perigee.client.internal.classic.consumer.dispatch.ConsumeThreads",
         "io.perigee.client.consumer.DefaultLitePullConsumer",
