@@ -84,6 +84,7 @@
     <test.compiler.hot>-XX:TieredStopAtLevel=1</test.compiler.hot>
     <!-- The same order on all machines. Each module takes the one that starts its slowest classes early. -->
     <test.order>reversealphabetical</test.order>
+    <test.cores.flags/>
     <argLine/>
   </properties>
 
@@ -304,7 +305,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>@{argLine} ${jvm.module.flags} -Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:ReservedCodeCacheSize=128m ${test.compiler} -Djava.net.preferIPv4Stack=true -Dagrona.strict.alignment.checks=true</argLine>
+            <argLine>@{argLine} ${jvm.module.flags} -Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:ReservedCodeCacheSize=128m ${test.compiler} ${test.cores.flags} -Djava.net.preferIPv4Stack=true -Dagrona.strict.alignment.checks=true</argLine>
             <forkCount>${test.forks}</forkCount>
             <runOrder>${test.order}</runOrder>
             <systemPropertyVariables>
@@ -499,6 +500,32 @@
         <test.forks.experiments>1</test.forks.experiments>
         <test.compiler.hot>-XX:FreqInlineSize=80 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=5</test.compiler.hot>
       </properties>
+    </profile>
+    <profile>
+      <!-- With -Dtest.cores=8, the JVMs of the tests and those that they start behave as on so many cores. -->
+      <id>cores</id>
+      <activation>
+        <property>
+          <name>test.cores</name>
+        </property>
+      </activation>
+      <properties>
+        <test.cores.flags>-XX:ActiveProcessorCount=${test.cores} -Dtest.cores=${test.cores}</test.cores.flags>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <!-- JAVA_TOOL_OPTIONS would add a line to each output. JavaCommand reads the property test.cores. -->
+              <environmentVariables>
+                <PERIGEE_JVM_OPTS>${test.cores.flags}</PERIGEE_JVM_OPTS>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Newer compilers know further warnings; what counts is what the compiler of the floor says. -->

@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
 public final class JavaCommand
 {
     private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+(Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC)");
+    /** The number of cores that the build gives the JVMs of its tests. */
+    private static final String CORES_PROP_NAME = "test.cores";
 
     private JavaCommand()
     {
@@ -38,12 +40,20 @@ public final class JavaCommand
             "--add-opens", "java.base/jdk.internal.misc=ALL-UNNAMED",
             "--enable-native-access=ALL-UNNAMED",
             "-Djava.net.preferIPv4Stack=true"));
+        command.addAll(coreFlags(System.getProperty(CORES_PROP_NAME)));
         command.addAll(flags);
         command.addAll(replacedCollectors(flags, System.getenv()));
         command.addAll(List.of("-cp", classPath, mainClass));
         command.addAll(arguments);
 
         return command;
+    }
+
+    /** The flags pass the number on to the child's children, too. */
+    private static List<String> coreFlags(final String cores)
+    {
+        return null == cores ? List.of() :
+            List.of("-XX:ActiveProcessorCount=" + cores, "-D" + CORES_PROP_NAME + "=" + cores);
     }
 
     /** A JVM does not start with two collectors. These flags turn off all but the one that it reads last. */

@@ -1,5 +1,6 @@
 package io.perigee.testkit.process;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,5 +19,20 @@ class JavaCommandTest
     {
         assertEquals(added, String.join(" ",
             JavaCommand.replacedCollectors(List.of("-XX:+UseSerialGC"), Map.of(variable, options))));
+    }
+
+    @Test
+    void shouldGiveAChildTheCoresOfTheTests()
+    {
+        assertEquals(Integer.toString(Runtime.getRuntime().availableProcessors()),
+            Shell.run(JavaCommand.of(List.of(), Cores.class.getName(), List.of())).lines().reduce("", (a, b) -> b));
+    }
+
+    static final class Cores
+    {
+        public static void main(final String[] args)
+        {
+            System.out.println(Runtime.getRuntime().availableProcessors());
+        }
     }
 }
