@@ -59,6 +59,7 @@
     <opentracing.version>0.33.0</opentracing.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
+    <jcstress.version>0.16</jcstress.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.0</archunit.version>
     <asm.version>9.10.1</asm.version>
@@ -361,6 +362,7 @@
             <sourceDirectories>
               <sourceDirectory>${project.build.sourceDirectory}</sourceDirectory>
               <sourceDirectory>${project.basedir}/src/build/java</sourceDirectory>
+              <sourceDirectory>${project.basedir}/src/test/jcstress</sourceDirectory>
             </sourceDirectories>
             <includeTestSourceDirectory>true</includeTestSourceDirectory>
             <includeResources>false</includeResources>

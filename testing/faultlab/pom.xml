@@ -86,6 +86,19 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- GPL 2: only for the races in src/test/jcstress, and in no jar or package. It uses the JOpt Simple of JMH. -->
+    <dependency>
+      <groupId>org.openjdk.jcstress</groupId>
+      <artifactId>jcstress-core</artifactId>
+      <version>${jcstress.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>net.sf.jopt-simple</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.perigee</groupId>
       <artifactId>perigee-examples</artifactId>
@@ -144,6 +157,52 @@
 
   <build>
     <plugins>
+      <!-- These two fill target/jcstress for RacesStressTest. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>races</id>
+            <goals>
+              <goal>testCompile</goal>
+            </goals>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/jcstress</root>
+              </compileSourceRoots>
+              <outputDirectory>${project.build.directory}/jcstress/classes</outputDirectory>
+              <generatedTestSourcesDirectory>${project.build.directory}/jcstress/generated-sources</generatedTestSourcesDirectory>
+              <annotationProcessors>
+                <processor>org.openjdk.jcstress.infra.processors.JCStressTestProcessor</processor>
+              </annotationProcessors>
+              <!-- The generated code has warnings. -->
+              <compilerArgs combine.self="override">
+                <arg>-nowarn</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>races</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>jcstress-core,jna,jna-platform</includeArtifactIds>
+              <outputDirectory>${project.build.directory}/jcstress/lib</outputDirectory>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>

@@ -142,7 +142,12 @@ final class Mutants implements Experiment
 
     private Shell.Result execute(final String classPath, final List<String> arguments)
     {
-        return Shell.execute(JavaCommand.of(classPath, JVM_OPTIONS, "io.perigee.faultlab.FaultlabCommand", arguments),
+        final List<String> options = new ArrayList<>(JVM_OPTIONS);
+        if (arguments.stream().anyMatch((argument) -> argument.contains("StressTest")))
+        {
+            options.add("-Dtest.long=true"); // No seed repeats a race, so the search gets more time.
+        }
+        return Shell.execute(JavaCommand.of(classPath, options, "io.perigee.faultlab.FaultlabCommand", arguments),
             Duration.ofSeconds(timeoutSeconds));
     }
 }
