@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Constructor;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -73,7 +74,9 @@ class SharedThreadTest
     private Reference<ClassLoader> deploy(final Supplier<Thread> factory) throws Exception
     {
         final Loader loader = new Loader();
-        final ThreadGroup group = (ThreadGroup)loader.define(Application.class).getConstructor().newInstance();
+        final Constructor<?> constructor = loader.define(Application.class).getDeclaredConstructor();
+        constructor.setAccessible(true);
+        final ThreadGroup group = (ThreadGroup)constructor.newInstance();
         created.complete(((Function<Supplier<Thread>, Thread>)group).apply(factory));
         if (Runtime.version().feature() < 19 && group != created.join().getThreadGroup())
         {
@@ -84,9 +87,9 @@ class SharedThreadTest
     }
 
     /** Calls the factory in a thread that refers to the application in each way that a new thread can inherit. */
-    public static final class Application extends ThreadGroup implements Function<Supplier<Thread>, Thread>
+    static final class Application extends ThreadGroup implements Function<Supplier<Thread>, Thread>
     {
-        public Application()
+        Application()
         {
             super("application");
         }
