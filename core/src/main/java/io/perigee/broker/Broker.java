@@ -115,7 +115,7 @@ public final class Broker implements AutoCloseable
         audit = new AuditReporter(ctx);
         final JournalContext journal = ctx.journal();
         scheduler = new AgentScheduler(
-            ctx.get(THREADING), ctx.get(BrokerContext.THREAD_FACTORY), failStop(), ctx.counters().errors());
+            ctx.get(THREADING), ctx.get(BrokerContext.THREAD_FACTORY), failStop());
         consumeQueues = ConsumeQueueStore.open(journal);
         consumeQueues.packWhen(ctx.versions()::hasPackedRecords);
         final int segmentLength = journal.get(JournalContext.SEGMENT_LENGTH);

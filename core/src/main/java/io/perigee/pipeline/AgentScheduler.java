@@ -7,7 +7,6 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +23,6 @@ public final class AgentScheduler implements AutoCloseable
     private final List<Thread> threads = new ArrayList<>();
     private final ThreadFactory threadFactory;
     private final ErrorHandler errorHandler;
-    private final AtomicCounter errorCounter;
     private final boolean hasThreads;
 
     /**
@@ -33,18 +31,12 @@ public final class AgentScheduler implements AutoCloseable
      * @param mode          decides whether there are threads.
      * @param threadFactory makes them.
      * @param errorHandler  for exceptions of agents.
-     * @param errorCounter  counts it.
      */
-    public AgentScheduler(
-        final ThreadingMode mode,
-        final ThreadFactory threadFactory,
-        final ErrorHandler errorHandler,
-        final AtomicCounter errorCounter)
+    public AgentScheduler(final ThreadingMode mode, final ThreadFactory threadFactory, final ErrorHandler errorHandler)
     {
         this.threadFactory = threadFactory;
         this.hasThreads = ThreadingMode.INVOKER != mode;
         this.errorHandler = errorHandler;
-        this.errorCounter = errorCounter;
     }
 
     /**
@@ -57,7 +49,7 @@ public final class AgentScheduler implements AutoCloseable
     {
         if (hasThreads)
         {
-            final AgentRunner runner = new AgentRunner(idleStrategy, errorHandler, errorCounter, agent);
+            final AgentRunner runner = new AgentRunner(idleStrategy, errorHandler, null, agent);
             if (idleStrategy instanceof Waiter waiter)
             {
                 runners.add(waiter::stop);
@@ -71,7 +63,7 @@ public final class AgentScheduler implements AutoCloseable
         }
         else
         {
-            final AgentInvoker invoker = new AgentInvoker(errorHandler, errorCounter, agent);
+            final AgentInvoker invoker = new AgentInvoker(errorHandler, null, agent);
             invokers.add(invoker);
             invoker.start();
         }

@@ -33,6 +33,7 @@ import io.perigee.transport.ServerTransport;
 import io.perigee.transport.host.CpuBudget;
 import org.agrona.BitUtil;
 import org.agrona.ErrorHandler;
+import org.agrona.concurrent.CountedErrorHandler;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
@@ -305,6 +306,7 @@ public class BrokerContext extends Settings<BrokerContext>
         }
         sessionIds.set(get(INCARNATION) << 20);
         counters = new BrokerCounters(counterFactory);
+        errorHandler = new CountedErrorHandler(errorHandler, counters.errors());
         positions = new BrokerPositions(counterFactory);
         tracer = new LatencyTracer(nanoClock);
         access = new AccessState(counters, new AuditQueue(counters, epochClock, SecurityMode.OFF != securityMode));
@@ -461,7 +463,7 @@ public class BrokerContext extends Settings<BrokerContext>
         return this;
     }
 
-    /** Receives every error of an agent. */
+    /** Receives every error of an agent. Once the context is concluded, it also counts them. */
     public ErrorHandler errorHandler()
     {
         return errorHandler;

@@ -94,6 +94,16 @@ class BrokerContextTest
         assertEquals(1000, valid().transport(small).conclude().get(MAX_SESSIONS));
     }
 
+    @Test
+    void shouldCountAnErrorThatTheBrokerSurvives()
+    {
+        final BrokerContext ctx = valid().conclude();
+
+        ctx.errorHandler().onError(new IllegalStateException("only logged"));
+
+        assertEquals(1, ctx.counters().errors().get());
+    }
+
     private static BrokerContext valid()
     {
         return new BrokerContext()
