@@ -204,6 +204,8 @@ public final class HttpEndpoint implements AutoCloseable
             }
             connection.startChunks(HTTP_OK, "text/plain; version=0.0.4; charset=utf-8");
             final MetricsWriter writer = new MetricsWriter(paced(connection));
+            writer.metric("perigee_healthy", "1 while /health answers 200.").series()
+                .value(null == problem.get() ? 1 : 0);
             source.accept(writer);
             writer.flush();
             connection.endChunks();

@@ -50,7 +50,9 @@ class HttpEndpointTest
         endpoint.serve(() -> "no leader", (out) -> out.metric("a", "A.").series().value(1));
 
         assertEquals(new HttpAnswer(503, "no leader\n"), get(address, "/health"));
-        assertEquals(new HttpAnswer(200, "# HELP a A.\n# TYPE a gauge\na 1\n"), get(address, "/metrics?x=1"));
+        assertEquals(new HttpAnswer(200, "# HELP perigee_healthy 1 while /health answers 200.\n" +
+            "# TYPE perigee_healthy gauge\nperigee_healthy 0\n# HELP a A.\n# TYPE a gauge\na 1\n"),
+            get(address, "/metrics?x=1"));
         assertEquals(404, get(address, "/metrics/other").status());
     }
 
@@ -65,10 +67,10 @@ class HttpEndpointTest
         });
 
         assertEquals(
-            List.of("# HELP t_seconds_total T.", "# TYPE t_seconds_total counter",
+            List.of("perigee_healthy 1", "# HELP t_seconds_total T.", "# TYPE t_seconds_total counter",
                 "t_seconds_total{broker=\"b0\",k=\"a\\\"b\\\\c?\",queue=\"7\"} 1.0000005",
                 "t_seconds_total{broker=\"b0\"} 2"),
-            get(address, "/metrics").text().lines().toList());
+            get(address, "/metrics").text().lines().skip(2).toList());
     }
 
     @Test
