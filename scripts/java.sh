@@ -186,6 +186,67 @@ heap_bytes()
     printf '%s' "$bytes"
 }
 
+# Sets memory_limit to the lowest limit of this process's cgroup and its parents in bytes, or to 0 without one. A
+# container may have its own cgroup mounted as the root.
+read_memory_limit()
+{
+    local controllers path mount file limit
+    memory_limit=0
+    [[ -r /proc/self/cgroup ]] || return 0
+    while IFS=: read -r _ controllers path
+    do
+        case ",$controllers," in
+            ,,) mount=/sys/fs/cgroup file=memory.max ;;
+            *,memory,*) mount=/sys/fs/cgroup/memory file=memory.limit_in_bytes ;;
+            *) continue ;;
+        esac
+        path="/${path#/}/"
+        while [[ -n "$path" ]]
+        do
+            path="${path%/*}"
+            limit=""
+            read -r limit 2> /dev/null < "$mount$path/$file" || true
+            # Without a limit, version 2 has "max", and version 1 a number of 19 digits.
+            if [[ "$limit" =~ ^[1-9][0-9]{0,17}$ ]] && (( memory_limit == 0 || limit < memory_limit ))
+            then
+                memory_limit="$limit"
+            fi
+        done
+    done < /proc/self/cgroup
+}
+
+# Prints the largest heap in MiB that leaves 512 MiB of the memory limit to the rest of a process, or half of a lower
+# limit than 1 GiB.
+heap_room_mib()
+{
+    local -r limit_mib=$((memory_limit >> 20))
+    printf '%s' $((limit_mib < 1024 ? limit_mib / 2 : limit_mib - 512))
+}
+
+# fit_heap DEFAULTS...: sets fitted_flags to the defaults, with heap sizes that the memory limit has room for.
+fit_heap()
+{
+    local flag room_mib
+    fitted_flags=("$@")
+    (( memory_limit > 0 )) || return 0
+    room_mib="$(heap_room_mib)"
+    fitted_flags=()
+    for flag
+    do
+        if [[ "$flag" == -Xm[sx]* ]] && (( $(heap_bytes '-Xm[sx]' "$flag") > room_mib << 20 ))
+        then
+            flag="${flag:0:4}${room_mib}m"
+        fi
+        fitted_flags+=("$flag")
+    done
+}
+
+# Prints the maximum heap after merge_jvm_options, or 0 if that is a share of the memory.
+max_heap_bytes()
+{
+    heap_bytes '-Xmx|-XX:MaxHeapSize=' "${jvm_flags[@]}" "${given_options[@]}"
+}
+
 # merge_jvm_options DEFAULTS...: sets jvm_flags for the command line, after read_jvm_options. The command line overrides
 # two of the JVM's variables, so replaced defaults are left out.
 merge_jvm_options()

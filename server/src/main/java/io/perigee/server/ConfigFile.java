@@ -32,7 +32,8 @@ public final class ConfigFile
 {
     private static final String PREFIX = "perigee.";
     /** Properties by which the launcher and its tools pass on what they know. */
-    private static final Set<String> INTERNAL = Set.of("perigee.home", "perigee.command", "perigee.stack.traces");
+    private static final Set<String> INTERNAL = Set.of(
+        "perigee.home", "perigee.command", "perigee.stack.traces", "perigee.memory.limit", "perigee.memory.heap");
     private static final String REFERENCE = "All settings are in docs/reference/configuration.md.";
     private static final int MAX_REPORTED = 20;
 

@@ -140,6 +140,51 @@ class LauncherTest
         assertTrue(started.contains(" -XX:-UseG1GC -XX:+UseZGC ") && started.contains(" -Xmx1g "), started);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "0::/pod/app,pod/memory.max,1073741824,-Xms256m -Xmx512m", "0::/,memory.max,268435456,-Xms128m -Xmx128m",
+        "0::/pod/app,pod/app/memory.max,max,-Xms256m -Xmx1g", "0::/,memory.max,1610612736,-Xms256m -Xmx1g",
+        "4:memory:/docker/a,memory/memory.limit_in_bytes,1342177280,-Xms256m -Xmx768m",
+        "4:memory:/,memory/memory.limit_in_bytes,9223372036854771712,-Xms256m -Xmx1g"})
+    void shouldFitTheDefaultHeapToTheMemoryLimit(
+        final String cgroup, final String file, final String limit, final String heap) throws IOException
+    {
+        install();
+        write("proc/self/cgroup", "5:cpu:/other\n" + cgroup + "\n");
+        write("sys/fs/cgroup/pod/app/memory.max", "8589934592\n");
+        write("sys/fs/cgroup/" + file, limit + "\n");
+
+        final String started = start("dev");
+        assertTrue(started.startsWith("0007 ") && started.contains(" " + heap + " "), started);
+    }
+
+    @Test
+    void shouldWarnOfAHeapAboveTheMemoryLimitAndTellTheDoctor() throws IOException
+    {
+        install();
+        write("proc/self/cgroup", "0::/\n");
+        write("sys/fs/cgroup/memory.max", "1073741824\n");
+        assertTrue(start("doctor").contains(" -Dperigee.memory.limit=1073741824 -Dperigee.memory.heap=536870912"));
+
+        for (final String option : List.of("-Xmx2g", "-Xms2g"))
+        {
+            variables.put("JAVA_TOOL_OPTIONS", option);
+            final List<String> lines = start("relay").lines().toList();
+            assertEquals("warning PG-0008: the heap of 2048 MiB does not fit the container's memory limit of 1024 " +
+                "MiB, so Linux can kill this process: raise the limit, or set PERIGEE_JVM_OPTS=-Xmx512m", lines.get(0));
+            assertTrue(lines.get(1).endsWith(" relay"), lines::toString);
+            assertTrue(start("doctor").contains(" -Dperigee.memory.heap=2147483648"));
+        }
+        variables.put("PERIGEE_JVM_OPTS", "-Xms256m -Xmx512m");
+        assertFalse(start("relay").contains("warning"));
+    }
+
+    private void write(final String file, final String text) throws IOException
+    {
+        Files.createDirectories(directory.resolve(file).getParent());
+        Files.writeString(directory.resolve(file), text);
+    }
+
     /** The verbs that start a media driver. */
     private static List<String> serverVerbs()
     {
@@ -157,10 +202,10 @@ class LauncherTest
         {
             Files.createDirectories(directory.resolve(folder));
         }
-        for (final String script : new String[]{"perigee", "java.sh"})
-        {
-            Files.copy(SCRIPTS.resolve(script), directory.resolve("scripts").resolve(script));
-        }
+        Files.copy(SCRIPTS.resolve("perigee"), directory.resolve("scripts/perigee"));
+        // The launcher sees the cgroups of the test, and not those of the machine.
+        Files.writeString(directory.resolve("scripts/java.sh"), Files.readString(SCRIPTS.resolve("java.sh"))
+            .replace("/proc/self/", directory + "/proc/self/").replace("/sys/fs/", directory + "/sys/fs/"));
         Files.writeString(directory.resolve("java/release"), "JAVA_VERSION=\"17.0.1\"\n");
         final Path java = Files.writeString(
             directory.resolve("java/bin/java"), "#!/usr/bin/env bash\necho \"$(umask) $*\"\n");

@@ -38,6 +38,8 @@ public final class MachineChecks
     /** Enough for a broker and ten clients. */
     static final long ENOUGH_SHARED_MEMORY = 128L * 1024 * 1024;
 
+    /** What a broker needs beside its heap: the JVM, buffers, the tail window, and shared memory for ten clients. */
+    private static final long BESIDE_HEAP_BYTES = 512L * 1024 * 1024;
     private static final Path AUTOGROUP = Path.of("/proc/sys/kernel/sched_autogroup_enabled");
     private static final double MAX_STOLEN_SHARE = 0.02;
     private static final int SHARED_SPINNERS = 2;
@@ -66,6 +68,7 @@ public final class MachineChecks
             scheduler(cores, isAutogroupEnabled()),
             sharedMemory(DriverDirectories.usableBytes(
                 driverDirectory.isEmpty() ? DriverDirectories.sharedMemory().toString() : driverDirectory)),
+            memoryLimit(Long.getLong("perigee.memory.limit", -1), Long.getLong("perigee.memory.heap", 0)),
             socketBuffer("rmem_max", EmbeddedDriver.grantedBufferLength(buffer, true), buffer),
             socketBuffer("wmem_max", EmbeddedDriver.grantedBufferLength(buffer, false), buffer),
             openFiles(FileBudget.ofProcess().limit()));
@@ -168,6 +171,40 @@ public final class MachineChecks
         }
         return usableBytes < ENOUGH_SHARED_MEMORY ?
             Finding.warning("memory", text + ", which is enough for a few clients", fix) : Finding.ok("memory", text);
+    }
+
+    /**
+     * The launcher finds both figures, because it chooses the heap.
+     *
+     * @param limitBytes of the cgroup; 0 without a limit, and -1 without the launcher.
+     * @param heapBytes  that a broker would get; 0 for a share of the limit.
+     */
+    static Finding memoryLimit(final long limitBytes, final long heapBytes)
+    {
+        final String check = "container";
+        if (limitBytes <= 0)
+        {
+            return Finding.ok(check,
+                0 == limitBytes ? "no memory limit was found" : "only bin/perigee can check the memory limit");
+        }
+        final String limit = "the memory limit of " + Sizes.text(limitBytes);
+        if (0 == heapBytes)
+        {
+            return Finding.ok(check, "a broker's heap is a share of " + limit);
+        }
+
+        final String heap = "a broker's heap of " + Sizes.text(heapBytes);
+        final String fix = "raise the limit to " + Sizes.text(heapBytes + BESIDE_HEAP_BYTES);
+        if (heapBytes >= limitBytes)
+        {
+            return Finding.failed(check, heap + " does not fit " + limit, fix + ", or lower -Xmx");
+        }
+        if (heapBytes + BESIDE_HEAP_BYTES > limitBytes)
+        {
+            return Finding.warning(check, heap + " leaves only " + Sizes.text(limitBytes - heapBytes) + " of " + limit +
+                " to the JVM and shared memory", fix);
+        }
+        return Finding.ok(check, heap + " fits " + limit);
     }
 
     static Finding socketBuffer(final String limit, final int granted, final int wanted)

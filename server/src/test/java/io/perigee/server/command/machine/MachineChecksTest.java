@@ -56,6 +56,19 @@ class MachineChecksTest
     }
 
     @Test
+    void shouldCompareTheHeapWithTheMemoryLimit()
+    {
+        assertEquals(
+            new Finding("container", Result.FAILED, "a broker's heap of 2 GiB does not fit the memory limit of 1 GiB",
+            "raise the limit to 2.5 GiB, or lower -Xmx"), MachineChecks.memoryLimit(1024 * MIB, 2048 * MIB));
+        assertEquals(Result.FAILED, MachineChecks.memoryLimit(1024 * MIB, 1024 * MIB).result());
+        assertEquals(Result.WARNING, MachineChecks.memoryLimit(512 * MIB, 256 * MIB).result());
+        assertEquals(Result.OK, MachineChecks.memoryLimit(1536 * MIB, 1024 * MIB).result());
+        assertEquals(Result.OK, MachineChecks.memoryLimit(0, 1024 * MIB).result());
+        assertEquals(Result.OK, MachineChecks.memoryLimit(512 * MIB, 0).result());
+    }
+
+    @Test
     void shouldJudgeForces()
     {
         assertEquals(Result.OK, DiskChecks.force(Duration.ofMillis(1).toNanos(), true, true).result());
