@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -56,6 +57,13 @@ record Mutant(String name, Path patch, String breaks, String expected)
         final List<Mutant> shuffled = new ArrayList<>(mutants);
         Collections.shuffle(shuffled, new Random(seed));
         return shuffled.stream().limit(count).sorted(Comparator.comparing(Mutant::name)).toList();
+    }
+
+    /** One of {@code count} parts, numbered from 1. Neighbours by name cost about the same, so they are dealt out. */
+    static List<Mutant> part(final List<Mutant> mutants, final int number, final int count)
+    {
+        return IntStream.range(0, mutants.size()).filter((i) -> number - 1 == i % count).mapToObj(mutants::get)
+            .toList();
     }
 
     private static void addAll(final Path directory, final List<Mutant> mutants) throws IOException

@@ -32,6 +32,10 @@ public final class MutantsCommand extends ExperimentCommand
     @Option(names = "--sample", paramLabel = "N", description = "only so many patches, which the seed chooses")
     private int sample = Integer.MAX_VALUE;
 
+    @Option(names = "--part", paramLabel = "K/N", defaultValue = "1/1",
+        description = "only every Nth patch, starting with the Kth")
+    private String part;
+
     @Option(names = "--seconds", paramLabel = "S", defaultValue = "300",
         description = "time limit of each experiment (default: ${DEFAULT-VALUE})")
     private long seconds;
@@ -75,8 +79,20 @@ public final class MutantsCommand extends ExperimentCommand
                 throw new ParameterException(
                     spec.commandLine(), "no patch in " + checkout() + " has a name with " + patch);
             }
+            mutants = partOf(mutants);
         }
         return mutants;
+    }
+
+    private List<Mutant> partOf(final List<Mutant> all)
+    {
+        final int[] numbers = !part.matches("[1-9]\\d{0,3}/[1-9]\\d{0,3}") ? null :
+            Stream.of(part.split("/")).mapToInt(Integer::parseInt).toArray();
+        if (null == numbers || numbers[0] > numbers[1])
+        {
+            throw new ParameterException(spec.commandLine(), "--part must be like 2/4, not " + part);
+        }
+        return Mutant.part(all, numbers[0], numbers[1]);
     }
 
     private static Path checkout()

@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -78,6 +80,16 @@ class MutantsSystemTest
         assertEquals(Mutant.sample(all, 5, 1), Mutant.sample(all, 5, 1));
         assertNotEquals(Mutant.sample(all, 5, 1), Mutant.sample(all, 5, 2));
         assertEquals(all, Mutant.sample(all, all.size() + 1, 1));
+    }
+
+    @Test
+    void shouldPutEachMutantIntoOnePart() throws IOException
+    {
+        final List<Mutant> all = Mutant.findAll(root());
+
+        assertEquals(all, IntStream.rangeClosed(1, 4).boxed().flatMap((number) -> Mutant.part(all, number, 4).stream())
+            .sorted(Comparator.comparing(Mutant::name)).toList());
+        assertEquals(all.size() / 4, Mutant.part(all, 4, 4).size());
     }
 
     private static Mutant mutant(final String name) throws IOException
