@@ -356,8 +356,8 @@
           <artifactId>maven-checkstyle-plugin</artifactId>
           <version>3.6.0</version>
           <configuration>
-            <configLocation>${root.dir}/config/checkstyle.xml</configLocation>
-            <suppressionsLocation>${root.dir}/config/checkstyle-suppressions.xml</suppressionsLocation>
+            <configLocation>${root.dir}/.lint/checkstyle.xml</configLocation>
+            <suppressionsLocation>${root.dir}/.lint/checkstyle-suppressions.xml</suppressionsLocation>
             <suppressionsFileExpression>checkstyle.suppressions.file</suppressionsFileExpression>
             <sourceDirectories>
               <sourceDirectory>${project.build.sourceDirectory}</sourceDirectory>
@@ -464,7 +464,7 @@
             <configuration>
               <executable>bash</executable>
               <arguments>
-                <argument>${root.dir}/scripts/manifest.sh</argument>
+                <argument>${root.dir}/scripts/support/manifest.sh</argument>
               </arguments>
               <outputFile>${project.build.directory}/commit.mf</outputFile>
             </configuration>

@@ -32,6 +32,12 @@
       <outputDirectory>bin</outputDirectory>
       <includes>
         <include>perigee</include>
+      </includes>
+    </fileSet>
+    <fileSet>
+      <directory>${root.dir}/scripts/support</directory>
+      <outputDirectory>bin</outputDirectory>
+      <includes>
         <include>java.sh</include>
         <include>compiler-commands</include>
       </includes>

@@ -22,7 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** The JVM ignores a pattern of {@code scripts/compiler-commands} that a rename has left without a method. */
+/** The JVM ignores a pattern of {@code scripts/support/compiler-commands} that a rename has left without a method. */
 class CompilerCommandsTest
 {
     /** Each JDK has at least one of these libraries for bytecode. */
@@ -61,7 +61,7 @@ class CompilerCommandsTest
     @Test
     void shouldMatchMethodWithEachPattern() throws IOException
     {
-        final List<String> patterns = Files.readAllLines(Path.of("..", "scripts", "compiler-commands")).stream()
+        final List<String> patterns = Files.readAllLines(Path.of("../scripts/support/compiler-commands")).stream()
             .filter((line) -> !line.isBlank() && !line.startsWith("#") && !"quiet".equals(line))
             .map((line) -> line.split(" ")[1]).toList();
 

@@ -204,7 +204,7 @@ class LauncherTest
         }
         Files.copy(SCRIPTS.resolve("perigee"), directory.resolve("scripts/perigee"));
         // The launcher sees the cgroups of the test, and not those of the machine.
-        Files.writeString(directory.resolve("scripts/java.sh"), Files.readString(SCRIPTS.resolve("java.sh"))
+        Files.writeString(directory.resolve("scripts/java.sh"), Files.readString(SCRIPTS.resolve("support/java.sh"))
             .replace("/proc/self/", directory + "/proc/self/").replace("/sys/fs/", directory + "/sys/fs/"));
         Files.writeString(directory.resolve("java/release"), "JAVA_VERSION=\"17.0.1\"\n");
         final Path java = Files.writeString(

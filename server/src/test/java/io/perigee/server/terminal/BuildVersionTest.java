@@ -22,7 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Follows the commit from the sources through scripts/manifest.sh and a jar to the output of {@code --version}.
+ * Follows the commit from the sources through scripts/support/manifest.sh and a jar to the output of {@code --version}.
  */
 class BuildVersionTest
 {
@@ -36,10 +36,11 @@ class BuildVersionTest
     void setUp() throws IOException
     {
         assumeTrue(!run(directory, "command -v git || true").isEmpty(), "git is missing");
-        sources = Files.createDirectories(directory.resolve("my sources/scripts")).getParent();
+        sources = Files.createDirectories(directory.resolve("my sources/scripts/support")).getParent().getParent();
         Files.copy(Path.of("..", ".gitattributes"), sources.resolve(".gitattributes"));
         // These sources may come from an archive themselves.
-        Files.writeString(sources.resolve("scripts/manifest.sh"), Files.readString(Path.of("../scripts/manifest.sh"))
+        Files.writeString(sources.resolve("scripts/support/manifest.sh"),
+            Files.readString(Path.of("../scripts/support/manifest.sh"))
             .replaceFirst("commit='[0-9a-f]+'", "commit='\\$Format:%H\\$'"));
     }
 
@@ -84,7 +85,7 @@ class BuildVersionTest
     private String lastLineOfVersion(final Path root) throws Exception
     {
         final Path manifest = Files.writeString(
-            directory.resolve("manifest"), "Manifest-Version: 1.0\n" + run(root, "bash scripts/manifest.sh"));
+            directory.resolve("manifest"), "Manifest-Version: 1.0\n" + run(root, "bash scripts/support/manifest.sh"));
         final Path jar = Files.createTempFile(directory, "server", ".jar");
         try (InputStream lines = Files.newInputStream(manifest);
             JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), new Manifest(lines));

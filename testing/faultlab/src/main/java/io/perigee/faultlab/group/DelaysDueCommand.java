@@ -60,7 +60,7 @@ public final class DelaysDueCommand extends GroupFaultCommand
         final List<String> options = new ArrayList<>(List.of("-Xms256m", "-XX:TieredStopAtLevel=4",
             "-XX:+UnlockDiagnosticVMOptions", "-XX:GuaranteedSafepointInterval=0", "-Dperigee.broker.warm.up=10s",
             "-XX:CompileCommandFile=" +
-                Path.of(System.getProperty("perigee.checkout", ""), "scripts", "compiler-commands")));
+                Path.of(System.getProperty("perigee.checkout", ""), "scripts", "support", "compiler-commands")));
         if (Runtime.getRuntime().availableProcessors() <= FEW_CORES)
         {
             options.addAll(List.of("-XX:FreqInlineSize=80", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=5"));

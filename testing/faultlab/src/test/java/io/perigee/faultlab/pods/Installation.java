@@ -22,9 +22,10 @@ public final class Installation
     {
         Files.copy(CHECKOUT.resolve("LICENSE"), home.resolve("LICENSE"));
         final Path bin = Files.createDirectory(home.resolve("bin"));
-        for (final String name : List.of("perigee", "java.sh", "compiler-commands"))
+        for (final String name : List.of("perigee", "support/java.sh", "support/compiler-commands"))
         {
-            Files.copy(CHECKOUT.resolve("scripts/" + name), bin.resolve(name), StandardCopyOption.COPY_ATTRIBUTES);
+            final Path file = CHECKOUT.resolve("scripts/" + name);
+            Files.copy(file, bin.resolve(file.getFileName()), StandardCopyOption.COPY_ATTRIBUTES);
         }
 
         final Manifest manifest = new Manifest();

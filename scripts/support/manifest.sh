@@ -2,7 +2,7 @@
 # Prints the line of the jars' manifests that names the commit of these sources. Maven runs it for each module.
 set -euo pipefail
 
-root="$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")"
+root="$(dirname "$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")")"
 # "git archive" replaces this text with the commit.
 # shellcheck disable=SC2016
 commit='$Format:%H$'
