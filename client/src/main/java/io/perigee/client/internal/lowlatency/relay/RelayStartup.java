@@ -146,7 +146,15 @@ final class RelayStartup implements Phase
         {
             nextReadNs = nowNs + setup.takeoverNs() / READS;
         }
-        else if (null == topics &&
+        else
+        {
+            prepare(bookmark);
+        }
+    }
+
+    private void prepare(final BookmarkMessage bookmark)
+    {
+        if (null == topics &&
             (null != reset || null == bookmark || BookmarkMessage.NO_VALUES != bookmark.valuesPosition))
         {
             sessions.atSource((source) -> TopicSetup.describeSource(setup, source), this::onSourceTopics);
@@ -154,7 +162,7 @@ final class RelayStartup implements Phase
         else if (null == reset && null != bookmark)
         {
             isReviewing = true;
-            review.begin(sessions, read);
+            review.begin(sessions, state);
         }
         else
         {

@@ -254,8 +254,7 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
         {
             return count;
         }
-        if (source.bookmarkPosition() >= review.nextPosition() && (!hasOldValues || 0 == review.nextPosition()) ||
-            TopicReview.NEVER != review.nextPosition() && !hasOldValues && isAtEnd())
+        if (0 == review.nextPosition() || !hasOldValues && hasReachedReview())
         {
             reachedPosition = review.nextPosition();
             return count + 1;
@@ -271,9 +270,11 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
         return count;
     }
 
-    private boolean isAtEnd()
+    /** The position of the review may lie within the last record of the log, which no bookmark passes. */
+    private boolean hasReachedReview()
     {
-        return 0 == source.lagBytes() && 0 != source.confirmedTerm();
+        return source.bookmarkPosition() >= review.nextPosition() ||
+            TopicReview.NEVER != review.nextPosition() && 0 == source.lagBytes() && 0 != source.confirmedTerm();
     }
 
     /** Store a bookmark without copies, which passes the records of other topics and keeps a standby waiting. */

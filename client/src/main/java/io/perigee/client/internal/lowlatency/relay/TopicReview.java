@@ -67,7 +67,11 @@ final class TopicReview
     /**
      * A message that the target has refused.
      *
-     * @param length of its keys, properties and body at the source.
+     * @param code       of the refusal.
+     * @param topicIndex in the setup.
+     * @param queueId    of the message.
+     * @param position   of the message at the source.
+     * @param length     of its keys, properties and body at the source.
      */
     record Refusal(ErrorCode code, int topicIndex, int queueId, long position, int length)
     {
@@ -196,7 +200,7 @@ final class TopicReview
         {
             sessions.atSource((it) -> TopicCalls.describe(topic.source()).about(topic.source()), (source) ->
                 sessions.atTarget((it) -> TopicCalls.describe(topic.target()).about(topic.target()),
-                (target) -> addQueues(message, source, target)));
+                    (target) -> addQueues(message, source, target)));
         }
         else if (ErrorCode.MESSAGE_TOO_LARGE != message.code && ValueState.KEPT == state(message.topicIndex))
         {
@@ -418,7 +422,7 @@ final class TopicReview
         final RelaySetup.Topic topic = setup.topics().get(topicIndex);
         sessions.atSource((it) -> TopicSetup.lastValues(topic.source()).about(topic.source()), (source) ->
             sessions.atTarget((it) -> TopicSetup.lastValues(topic.target()).about(topic.target()),
-            (target) -> next.accept(source, target)));
+                (target) -> next.accept(source, target)));
     }
 
     private <T> void tryChange(final Call<T> change, final Consumer<Result<T>> next)
