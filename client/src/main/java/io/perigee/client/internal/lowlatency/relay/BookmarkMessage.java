@@ -35,11 +35,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
  * source. Topics past its end are unmanaged. Version 0.5 ignores the property.
  * <p>
  * A relay that keeps up sends a step for each message, so most steps end with a <i>short</i> bookmark. It has the key
- * {@link #SHORT_KEY} and the next version, and takes all other fields from the last full bookmark:
+ * {@link #SHORT_KEY}, and takes all other fields from the last full bookmark. Its key and body fill 8 bytes:
  * <pre>
- *    0  position  i64
- *    8  laterMs   u16  storeTimeMs and completeMs, less the storeTimeMs of the full bookmark
- *   10  distance  u16  its queue offset less that of the full bookmark
+ *   body       position  u56
+ *   high flag  laterMs   u16  storeTimeMs and completeMs, less the storeTimeMs of the full bookmark
+ *   low flag   distance  u16  its queue offset less that of the full bookmark
  * </pre>
  */
 public final class BookmarkMessage
@@ -51,7 +51,6 @@ public final class BookmarkMessage
     static final long NO_VALUES = Long.MAX_VALUE;
 
     private static final int FORMAT = 0x50475201;
-    private static final int SHORT_FORMAT = FORMAT + 1;
     private static final String STATES = "values";
     private static final int STATES_OFFSET = 2 * Short.BYTES + STATES.length();
     private static final int MAX_LOG_IDS = 16;
@@ -63,9 +62,7 @@ public final class BookmarkMessage
     private static final int VALUES_OFFSET = 56;
     private static final int TARGET_TOPIC_OFFSET = 64;
     private static final int LOG_IDS_OFFSET = 68;
-    private static final int LATER_OFFSET = 8;
-    private static final int DISTANCE_OFFSET = 10;
-    private static final int SHORT_LENGTH = 12;
+    private static final int SHORT_LENGTH = 7;
     private static final int MAX_DISTANCE = 0xFFFF;
     /** A standby of version 0.5 reads only full bookmarks, and needs one in its takeover time. */
     private static final long MAX_LATER_MS = 1000;
@@ -90,8 +87,8 @@ public final class BookmarkMessage
         new UnsafeBuffer(new byte[STATES_OFFSET + FilterLimits.MAX_LOG_ORDER_TOPICS]);
     private final OutgoingMessage message =
         new OutgoingMessage().userFlag(FORMAT).keys(new UnsafeBuffer(KEY.getBytes(US_ASCII)), 0, KEY.length());
-    private final UnsafeBuffer shortBody = new UnsafeBuffer(new byte[SHORT_LENGTH]);
-    private final OutgoingMessage shortMessage = new OutgoingMessage().userFlag(SHORT_FORMAT)
+    private final UnsafeBuffer shortBody = new UnsafeBuffer(new byte[Long.BYTES]);
+    private final OutgoingMessage shortMessage = new OutgoingMessage()
         .keys(new UnsafeBuffer(SHORT_KEY.getBytes(US_ASCII)), 0, SHORT_KEY.length()).body(shortBody, 0, SHORT_LENGTH);
     /** The body of the last full bookmark that was encoded. */
     private final UnsafeBuffer full = new UnsafeBuffer(new byte[body.capacity()]);
@@ -154,12 +151,12 @@ public final class BookmarkMessage
      */
     boolean advance(final long queueOffset, final RecordView record)
     {
-        if (!isShort(record) || record.queueOffset() - queueOffset != u16(record, DISTANCE_OFFSET))
+        if (!isShort(record) || record.queueOffset() - queueOffset != (record.userFlag() & MAX_DISTANCE))
         {
             return false;
         }
         position = shortPosition(record);
-        storeTimeMs += u16(record, LATER_OFFSET);
+        storeTimeMs += record.userFlag() >>> Short.SIZE;
         completeMs = storeTimeMs;
         return true;
     }
@@ -260,9 +257,7 @@ public final class BookmarkMessage
             distance < MAX_DISTANCE && states.equals(fullStates) && hasFieldsOfFull())
         {
             shortBody.putLong(0, position, LITTLE_ENDIAN);
-            shortBody.putShort(LATER_OFFSET, (short)laterMs, LITTLE_ENDIAN);
-            shortBody.putShort(DISTANCE_OFFSET, (short)++distance, LITTLE_ENDIAN);
-            return shortMessage;
+            return shortMessage.userFlag((int)laterMs << Short.SIZE | ++distance);
         }
         full.putBytes(0, body, 0, length);
         fullStates = states;
@@ -284,17 +279,13 @@ public final class BookmarkMessage
 
     private static boolean isShort(final RecordView record)
     {
-        return SHORT_FORMAT == record.userFlag() && SHORT_LENGTH == record.bodyLength() && shortPosition(record) >= 0;
+        return SHORT_LENGTH == record.bodyLength() && 1 == record.keysLength() && 0 == record.propertiesLength() &&
+            SHORT_KEY.charAt(0) == record.buffer().getByte(record.keysOffset());
     }
 
     private static long shortPosition(final RecordView record)
     {
-        return record.buffer().getLong(record.bodyOffset(), LITTLE_ENDIAN);
-    }
-
-    private static int u16(final RecordView record, final int offset)
-    {
-        return Short.toUnsignedInt(record.buffer().getShort(record.bodyOffset() + offset, LITTLE_ENDIAN));
+        return record.buffer().getLong(record.keysOffset(), LITTLE_ENDIAN) >>> Byte.SIZE;
     }
 
     private void states(final String codes)
