@@ -21,6 +21,7 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.server.SimulatedServer;
 import io.perigee.testkit.ServiceReplay;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -713,6 +714,9 @@ class RelayTest extends ClientFixture
     @Test
     void shouldReportNoFaultWhileALongCopyIsOnASlowLink()
     {
+        // A network without any delay has no rate. This window takes all parts of the copy at once.
+        network.settings(new NetworkSettings(
+            1, 1, NetworkSettings.ETHERNET_FRAME_LENGTH, Integer.MAX_VALUE, 0, 0, 0, 1, 0, Long.MAX_VALUE, 0, 0, 0, 0));
         final Relay relay = start("orders");
         network.limitRate(target.address(), 17_000);
         broker.store(0, "x".repeat(MAX_MESSAGE_LENGTH * 7 / 8));
@@ -721,6 +725,7 @@ class RelayTest extends ClientFixture
         {
             passMs(100, relay::poll);
             assertNull(relay.status().fault());
+            assertTrue(i > 110 || 0 == relay.status().copiedCount());
         }
         assertEquals(1, relay.status().copiedCount());
     }
