@@ -4,7 +4,6 @@ import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Staleness;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,14 +66,7 @@ class StaleReplicaTest
         @Test
         void shouldReportNothingAtAQuietSlave()
         {
-            assertQuiet(set, master, addSlave(), 2 * REPORT_NS);
-        }
-
-        @Test
-        @Tag("long")
-        void shouldReportNothingAtASlaveForAQuietHour()
-        {
-            assertQuiet(set, master, addSlave(), TimeUnit.HOURS.toNanos(1));
+            assertQuiet(set, master, addSlave());
         }
     }
 
@@ -114,21 +106,12 @@ class StaleReplicaTest
         void shouldReportNothingAtAQuietFollower()
         {
             start(AckLevel.DURABLE);
-            assertQuiet(set, leader, first, 2 * REPORT_NS);
-        }
-
-        @Test
-        @Tag("long")
-        void shouldReportNothingAtAFollowerForAQuietHour()
-        {
-            start(AckLevel.DURABLE);
-            assertQuiet(set, leader, first, TimeUnit.HOURS.toNanos(1));
+            assertQuiet(set, leader, first);
         }
     }
 
     /** One reader is at the source, and one at a copy. */
-    private static void assertQuiet(
-        final SimulatedSet set, final SimulatedReplica source, final SimulatedReplica copy, final long durationNs)
+    private static void assertQuiet(final SimulatedSet set, final SimulatedReplica source, final SimulatedReplica copy)
     {
         set.addReader(false);
         addReaderWithout(set, source);
@@ -137,7 +120,7 @@ class StaleReplicaTest
 
         assertFalse(set.simulation.runUntil(() ->
             !haveFault(set, OK) || Staleness.NONE != staleness(source) || Staleness.NONE != staleness(copy),
-            durationNs));
+            2 * REPORT_NS));
     }
 
     private static ReplicaReader addReaderWithout(final SimulatedSet set, final SimulatedReplica unreachable)

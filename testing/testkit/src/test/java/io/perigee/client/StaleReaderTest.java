@@ -1,6 +1,8 @@
 package io.perigee.client;
 
 import io.perigee.client.consumer.DefaultMQPushConsumer;
+import io.perigee.client.internal.lowlatency.relay.Relay;
+import io.perigee.client.internal.lowlatency.relay.RelaySetup;
 import io.perigee.common.message.Message;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.testkit.Node;
@@ -19,6 +21,7 @@ import static io.perigee.protocol.ErrorCode.OK;
 import static io.perigee.protocol.ErrorCode.REPLICA_STALE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Readers of a Raft group whose source is cut off. */
@@ -154,6 +157,24 @@ class StaleReaderTest extends ConsumerFixture
         awaitCurrent();
         cluster.await(LIMIT, () ->
             OK == processor.fault() && OK == service.fault() && 0 == classic.getCounters().staleSubscribers());
+    }
+
+    @PerigeeSimulation(topics = "prices:1", brokers = 2)
+    void shouldReportInARelay()
+    {
+        final Relay relay = new Relay(new RelaySetup("b0", client.context(), "b0", client.context(), "b1",
+            List.of(RelaySetup.Topic.parse("prices=copies")), false, Duration.ofSeconds(1).toNanos()), null);
+        shutdowns.add(0, relay::close);
+        duties.add(relay::poll);
+        cluster.advance(Duration.ofSeconds(10));
+        assertNull(relay.status().fault());
+
+        cluster.kill(first);
+        cluster.kill(second);
+        cluster.await(REPORT_LIMIT,
+            () -> null != relay.status().fault() && REPLICA_STALE == relay.status().fault().code());
+        cluster.restart(first);
+        cluster.await(LIMIT, () -> null == relay.status().fault());
     }
 
     @PerigeeSimulation(topics = "prices:1", seeds = 3)

@@ -325,10 +325,16 @@ public final class BrokerSession
         return isOpen() && options.nanoClock().nanoTime() - lastReceivedNs < intervalNs;
     }
 
-    /** Whether the broker has shown that it is alive in a poll at or after this time, also to others on a full link. */
+    /** Whether the session is open, and a poll at or after this time has had a frame of the broker. */
     public boolean isHeardSince(final long timeNs)
     {
-        return isOpen() && (lastReceivedNs - timeNs >= 0 || link.isQueuing());
+        return isOpen() && lastReceivedNs - timeNs >= 0;
+    }
+
+    /** Whether the broker's frames may be waiting behind those of other sessions. That is up to a second old. */
+    public boolean isQueuing()
+    {
+        return isOpen() && link.isQueuing();
     }
 
     /** The time of the last poll with a frame of the broker. */

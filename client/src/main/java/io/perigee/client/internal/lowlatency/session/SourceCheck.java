@@ -59,8 +59,8 @@ public final class SourceCheck
         final Staleness before = staleness;
         staleness = connection.session().staleness();
         // Old frames can wait unread on the lane of the messages, so both lanes must be heard.
-        requestsUnheardNs = isConnected && connection.session().isHeardSince(checkNs) ? 0 : requestsUnheardNs + stepNs;
-        messagesUnheardNs = isConnected && lane.isHeardSince(checkNs) ? 0 : messagesUnheardNs + stepNs;
+        requestsUnheardNs = unheardNs(connection.session(), isConnected, requestsUnheardNs + stepNs);
+        messagesUnheardNs = unheardNs(lane, isConnected, messagesUnheardNs + stepNs);
         wasConnected |= isConnected;
         checkNs = nowNs;
         if (Math.max(requestsUnheardNs, messagesUnheardNs) >= SILENCE_NS)
@@ -99,6 +99,16 @@ public final class SourceCheck
     public String explanation()
     {
         return explanation;
+    }
+
+    /** Frames for others on a shared link limit the time. They do not reset it, because that news is late. */
+    private long unheardNs(final BrokerSession lane, final boolean isConnected, final long sumNs)
+    {
+        if (isConnected && lane.isHeardSince(checkNs))
+        {
+            return 0;
+        }
+        return isConnected && lane.isQueuing() ? Math.min(sumNs, SILENCE_NS / 2) : sumNs;
     }
 
     /** @param areLanesHeard whether the broker answers, so that a reader without a connection is only starting. */

@@ -97,7 +97,8 @@ final class SlaveDelivery
     /** A silent slave must not hold up the queues until the session's timeout. */
     private boolean isUseful(final long nowNs)
     {
-        return delivery.session().isHeardSince(nowNs - SourceCheck.SILENCE_NS) && nowNs - suggestedNs <= UNUSED_NS;
+        return (delivery.session().isHeardSince(nowNs - SourceCheck.SILENCE_NS) || delivery.session().isQueuing()) &&
+            nowNs - suggestedNs <= UNUSED_NS;
     }
 
     /** Returns false if the slave does not answer, or has another log. */
