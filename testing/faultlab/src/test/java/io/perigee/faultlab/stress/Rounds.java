@@ -28,11 +28,19 @@ public final class Rounds
     /** Run rounds until the time is over. Their numbers start at 1. */
     public static void repeat(final IntConsumer round)
     {
-        round.accept(1);
-        final long startNs = System.nanoTime();
-        for (int number = 2; System.nanoTime() - startNs < DURATION_NS; number++)
+        try
         {
-            round.accept(number);
+            round.accept(1);
+            final long startNs = System.nanoTime();
+            for (int number = 2; System.nanoTime() - startNs < DURATION_NS; number++)
+            {
+                round.accept(number);
+            }
+        }
+        catch (final AssertionError | RuntimeException failure)
+        {
+            // This ends the JVM before the test closes its objects, which could wait for a thread that is stuck.
+            Thread.getDefaultUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
         }
     }
 

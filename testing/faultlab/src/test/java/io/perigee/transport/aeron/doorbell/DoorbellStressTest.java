@@ -81,6 +81,10 @@ class DoorbellStressTest
             while (last == published.getAcquire())
             {
                 assertTrue(doorbell.tryArm());
+                if (0 == Rounds.random(8))
+                {
+                    Thread.yield(); // The ring then comes before the check, also on a busy machine.
+                }
                 if (last == published.getAcquire())
                 {
                     doorbell.await(HOUR_NS);

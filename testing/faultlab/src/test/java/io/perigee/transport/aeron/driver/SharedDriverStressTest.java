@@ -57,8 +57,8 @@ class SharedDriverStressTest
             .set(MediaDriverContext.CLIENT_LIVENESS_TIMEOUT, TIMEOUT_NS)
             .set(MediaDriverContext.IMAGE_LIVENESS_TIMEOUT, TIMEOUT_NS);
         final Thread lateCaller;
-        try (EmbeddedDriver driver =
-            EmbeddedDriver.launch(context.conclude(), 1, errors::add, CheckedReceiveEndpoint::new, threads))
+        try (EmbeddedDriver driver = EmbeddedDriver.launch(
+            context.conclude(), Integer.MAX_VALUE, errors::add, CheckedReceiveEndpoint::new, threads))
         {
             try (Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.directory())
                 .driverTimeoutMs(TimeUnit.NANOSECONDS.toMillis(TIMEOUT_NS)).errorHandler(errors::add)))
