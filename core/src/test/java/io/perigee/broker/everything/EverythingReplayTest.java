@@ -2,6 +2,7 @@ package io.perigee.broker.everything;
 
 import io.perigee.broker.everything.fault.FaultKind;
 import io.perigee.broker.everything.workload.Feature;
+import io.perigee.broker.everything.world.Cores;
 import io.perigee.broker.everything.world.FrameLength;
 import io.perigee.broker.everything.world.Topology;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class EverythingReplayTest
     {
         final EnumSet<Feature> features = EnumSet.allOf(Feature.class);
         features.removeIf((each) -> Feature.IDEMPOTENT != each && part != each.ordinal() % PARTS);
-        final Plan plan = new Plan(1, Topology.ONE_BROKER, FrameLength.ETHERNET_FRAMES, features,
+        final Plan plan = new Plan(1, Topology.ONE_BROKER, FrameLength.ETHERNET_FRAMES, Cores.TWO_CORES, features,
             EnumSet.of(FaultKind.POWER_LOSS, FaultKind.SLOW_LISTENER, FaultKind.CLIENT_LEAVES));
         final EverythingRun first = new EverythingRun(plan, null);
         final EverythingRun second = new EverythingRun(plan, (line) -> {});

@@ -49,7 +49,7 @@ public final class EverythingRun implements Scene
     public EverythingRun(final Plan plan, final Consumer<String> out)
     {
         this.plan = plan;
-        world = new World(new Simulation(plan.seed()), plan.topology(), plan.frames(), out);
+        world = new World(new Simulation(plan.seed()), plan.topology(), plan.frames(), plan.cores(), out);
     }
 
     /** Throws if a guarantee is broken. */

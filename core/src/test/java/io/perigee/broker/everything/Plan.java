@@ -2,6 +2,7 @@ package io.perigee.broker.everything;
 
 import io.perigee.broker.everything.fault.FaultKind;
 import io.perigee.broker.everything.workload.Feature;
+import io.perigee.broker.everything.world.Cores;
 import io.perigee.broker.everything.world.FrameLength;
 import io.perigee.broker.everything.world.Topology;
 import io.perigee.sim.Simulation;
@@ -14,17 +15,18 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** What a seed has drawn. */
-public record Plan(long seed, Topology topology, FrameLength frames, Set<Feature> features, Set<FaultKind> faults)
+public record Plan(
+    long seed, Topology topology, FrameLength frames, Cores cores, Set<Feature> features, Set<FaultKind> faults)
 {
     private static final double FEATURE_SHARE = 0.14;
     /** Runs with twice the features and only faults that weaken no promise. In nearly all others some fault does. */
     private static final double STRICT_SHARE = 0.15;
 
-    /** The topologies, frame lengths, features and faults of a list with commas. */
+    /** The topologies, frame lengths, cores, features and faults of a list with commas. */
     public static List<Enum<?>> parse(final String names)
     {
         final List<Enum<?>> known =
-            Stream.of(Topology.values(), FrameLength.values(), Feature.values(), FaultKind.values())
+            Stream.of(Topology.values(), FrameLength.values(), Cores.values(), Feature.values(), FaultKind.values())
             .<Enum<?>>flatMap(Stream::of).toList();
         return Stream.of(names.split(",")).filter((name) -> !name.isEmpty())
             .<Enum<?>>map((name) -> known.stream().filter((each) -> name.equalsIgnoreCase(each.name())).findAny()
@@ -36,7 +38,7 @@ public record Plan(long seed, Topology topology, FrameLength frames, Set<Feature
      *
      * @param wanted  are drawn in any case.
      * @param isAlone whether no other features and faults are drawn, except for those that every run needs. Frames
-     *                then have Ethernet's length, unless another is wanted.
+     *                then have Ethernet's length and brokers two cores, unless others are wanted.
      */
     public static Plan draw(final long seed, final List<Enum<?>> wanted, final boolean isAlone)
     {
@@ -49,6 +51,7 @@ public record Plan(long seed, Topology topology, FrameLength frames, Set<Feature
             .min(Comparator.comparingDouble((each) -> lot.applyAsDouble(each) / each.weight())).orElseThrow();
         final FrameLength frames = Stream.of(FrameLength.values())
             .min(Comparator.comparingDouble((each) -> lot.applyAsDouble(each) / each.weight())).orElseThrow();
+        final Cores cores = Stream.of(Cores.values()).min(Comparator.comparingDouble(lot)).orElseThrow();
         final boolean isStrict = wanted.isEmpty() && source.random("strict").nextDouble() < STRICT_SHARE;
         final int factor = isStrict ? 2 : 1;
         final Set<Feature> features = EnumSet.allOf(Feature.class);
@@ -60,6 +63,6 @@ public record Plan(long seed, Topology topology, FrameLength frames, Set<Feature
         {
             faults.add(Topology.RAFT_LEADER == topology ? FaultKind.HAND_OVER : FaultKind.CRASH);
         }
-        return new Plan(seed, topology, frames, features, faults);
+        return new Plan(seed, topology, frames, cores, features, faults);
     }
 }

@@ -17,7 +17,8 @@ import java.util.List;
     name = "everything",
     mixinStandardHelpOptions = true,
     description = {
-        "Simulate features and faults together. Each seed draws a topology, a frame length, features and faults.",
+        "Simulate features and faults together.",
+        "Each seed draws a topology, a frame length, cores, features and faults.",
         "Run N simulates seed --seed + N; the default of --seed is 1.",
         "From " + Coverage.SEEDS_FOR_ALL_PAIRS + " seeds on, it also fails if a feature has never met a fault."})
 public final class EverythingCommand extends ExperimentCommand
@@ -29,7 +30,7 @@ public final class EverythingCommand extends ExperimentCommand
     private long seeds;
 
     @Option(names = "--with", paramLabel = "NAMES", defaultValue = "",
-        description = "topology, frame length, features and faults that every seed has, such as RAFT,DELAY,DAMAGE")
+        description = "topology, frame length, cores, features and faults of every seed, such as RAFT,DELAY,DAMAGE")
     private String wanted;
 
     @Option(names = "--alone", description = "draw no features and faults besides those of --with")

@@ -49,13 +49,18 @@ public final class World
 
     /** @param out gets a line for each event; null for none. */
     public World(
-        final Simulation simulation, final Topology topology, final FrameLength frames, final Consumer<String> out)
+        final Simulation simulation,
+        final Topology topology,
+        final FrameLength frames,
+        final Cores cores,
+        final Consumer<String> out)
     {
         this.simulation = simulation;
         this.out = out;
         random = simulation.random("world");
         checker = new Checker(this::nowMs, this::note);
         cluster = new Cluster(simulation, checker, topology, frames);
+        cluster.addSettings((ctx) -> ctx.cpuBudget(cores.budget));
         network = cluster.set.network;
         operator = new Operator(this);
     }
