@@ -5,6 +5,7 @@ import io.perigee.broker.everything.check.Violation;
 import io.perigee.broker.everything.fault.Fault;
 import io.perigee.broker.everything.fault.FaultKind;
 import io.perigee.broker.everything.fault.Scene;
+import io.perigee.broker.everything.workload.Fanning;
 import io.perigee.broker.everything.workload.Feature;
 import io.perigee.broker.everything.workload.Workload;
 import io.perigee.broker.everything.world.World;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-/** One seed: rounds of work and faults, and then no faults until every debt is paid. */
+/** One seed: rounds of work and faults, no faults until every debt is paid, and a {@link Calm} phase. */
 public final class EverythingRun implements Scene
 {
     private static final int ROUNDS = 12;
@@ -65,6 +66,7 @@ public final class EverythingRun implements Scene
                     round();
                 }
                 heal();
+                calm();
             });
         }
         catch (final RuntimeException | AssertionError ex)
@@ -176,6 +178,16 @@ public final class EverythingRun implements Scene
         settle();
         faults.values().forEach(Fault::beforeComparison);
         world.cluster.set.awaitEqualLogs();
+    }
+
+    private void calm()
+    {
+        workloads.addAll(Fanning.withReader(world));
+        settle();
+        final Calm calm = new Calm(world, workloads);
+        calm.warmUp();
+        settle();
+        calm.run();
     }
 
     private void settle()

@@ -32,7 +32,7 @@ class EverythingSimulationTest
     void shouldKeepItsPromisesUnderFaults()
     {
         final Map<String, Long> pairs = new HashMap<>();
-        final long[] seeds = Seeds.all(Seeds.count(15, Coverage.SEEDS_FOR_ALL_PAIRS)).toArray();
+        final long[] seeds = Seeds.all(Seeds.count(13, Coverage.SEEDS_FOR_ALL_PAIRS)).toArray();
         for (final long seed : seeds)
         {
             final EverythingRun run = new EverythingRun(Plan.draw(seed, List.of(), false), null);

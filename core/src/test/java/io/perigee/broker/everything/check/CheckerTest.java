@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 /** Each case continues a history in which two messages are in one queue, and one of them is acknowledged and read. */
@@ -58,10 +59,19 @@ class CheckerTest
             case STALE -> () -> settle(Stream.of(), new ValueView(checker, "view", QUEUE.topic()).debts());
             case REFUSED -> () -> sends.onFailed(third, ErrorCode.STORAGE_FULL);
             case UNREAD -> this::settle;
+            case LATE -> () -> sample("a", "a", "a");
             case SILENT -> () -> settleWithObstacle("offset 17 of orders");
             case BLOCKED -> () -> settleWithObstacle("offset 7 of orders");
             case STUCK -> () -> settle(Stream.of("a sender"), Stream.of());
         });
+    }
+
+    @Test
+    void shouldJudgeEachDebtFromItsOwnStart()
+    {
+        sample("a", "a", "b", "b", "a", "a");
+
+        assertNull(checker.violation());
     }
 
     @Test
@@ -122,6 +132,17 @@ class CheckerTest
         settle();
         reading.onReset(log, 1, 1).run();
         assertVerdict(Verdict.UNREAD, this::settle);
+    }
+
+    /** One open debt in each sample. A debt may last for two samples. */
+    private void sample(final String... debts)
+    {
+        final Deadlines deadlines = new Deadlines(checker);
+        for (int i = 0; i < debts.length; i++)
+        {
+            deadlines.add(debts[i], 2);
+            deadlines.endSample(i);
+        }
     }
 
     private void acknowledgeInReverse()

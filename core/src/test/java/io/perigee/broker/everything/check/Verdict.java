@@ -31,6 +31,8 @@ public enum Verdict
     REFUSED,
     /** A reader never gets a message, although the faults have ended. */
     UNREAD,
+    /** Without faults, a message or an answer takes longer than a few milliseconds. */
+    LATE,
     /** An input is not processed, or a message is dropped, and no report names it. */
     SILENT,
     /** An input that cannot be processed holds up other queues. */

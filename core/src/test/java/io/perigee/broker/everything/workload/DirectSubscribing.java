@@ -24,6 +24,7 @@ final class DirectSubscribing extends Subscribing
     static void readDirectly(final Workload reader, final Subscription subscription, final Supplier<Subscriber> opened)
     {
         final SimulatedWindowMapper mapper = new SimulatedWindowMapper(() -> storageOf(reader.world, opened.get()));
+        reader.process.readsDirectly = true;
         reader.world.network.makeLocal(reader.process.address);
         reader.process.poll(() ->
         {

@@ -39,6 +39,19 @@ final class LitePulling extends Workload
         return reading.debts();
     }
 
+    /** The application polls without a pause, and consumes at once. */
+    @Override
+    public Stream<String> pending()
+    {
+        boolean hasMore = true;
+        while (hasMore)
+        {
+            hasMore = poll(0);
+        }
+        consume();
+        return super.pending();
+    }
+
     @Override
     void open()
     {
@@ -66,15 +79,15 @@ final class LitePulling extends Workload
             commit();
         }
         int polls = world.isHealed ? Integer.MAX_VALUE : random.nextInt(12);
-        while (polls > 0 && poll())
+        while (polls > 0 && poll(2))
         {
             polls--;
         }
     }
 
-    private boolean poll()
+    private boolean poll(final long timeoutMs)
     {
-        final List<MessageExt> messages = consumer.poll(2);
+        final List<MessageExt> messages = consumer.poll(timeoutMs);
         for (final MessageExt message : messages)
         {
             final MessageQueue queue =

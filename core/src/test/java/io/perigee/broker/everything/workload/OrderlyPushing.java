@@ -44,7 +44,7 @@ final class OrderlyPushing extends Pushing
             cursor.onOrderlyCall(place, () -> !life.actor.isStopped() && !mayHaveLost(place, startMs));
             life.onListenerCall();
             cursor.onOrderlyReturn(place);
-            if (!life.isAlive() || 0 == random.nextInt(20))
+            if (!life.isAlive() || !world.isCalm && 0 == random.nextInt(20))
             {
                 return ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT;
             }

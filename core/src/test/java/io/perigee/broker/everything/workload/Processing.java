@@ -55,6 +55,12 @@ final class Processing extends Workload
     }
 
     @Override
+    public int trips()
+    {
+        return 2 * super.trips();
+    }
+
+    @Override
     Stream<Violation> unprocessed(final Predicate<Place> queues)
     {
         return group.unprocessed(queues);
@@ -133,7 +139,7 @@ final class Processing extends Workload
                 step.send(processor.addTopic(ValueProducing.TOPIC),
                     Messages.outgoing(group.keyedOutput(life, sent)).queueByKey());
             }
-            if (program.isPlain() && 0 == random.nextInt(30))
+            if (program.isPlain() && !world.isCalm && 0 == random.nextInt(30))
             {
                 derivation.onFailed(outputs);
                 throw new ProgramFailure();

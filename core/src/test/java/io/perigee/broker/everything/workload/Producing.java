@@ -25,6 +25,13 @@ abstract class Producing extends Sender
     }
 
     @Override
+    public void sendOnce()
+    {
+        super.sendOnce();
+        sendAndWait();
+    }
+
+    @Override
     void connect()
     {
         producer = newProducer();

@@ -57,6 +57,13 @@ final class Pulling extends Workload
         return reading.debts();
     }
 
+    /** The application decides when it pulls. */
+    @Override
+    public int trips()
+    {
+        return 0;
+    }
+
     @Override
     void open()
     {

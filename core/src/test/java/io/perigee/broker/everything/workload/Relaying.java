@@ -65,6 +65,20 @@ final class Relaying extends Workload
     }
 
     @Override
+    public int trips()
+    {
+        return 2;
+    }
+
+    /** An instance with a fault waits for the operator. */
+    @Override
+    public Stream<String> pending()
+    {
+        final boolean isCopying = RelayStatus.Role.ACTIVE == relay.status().role() && null == relay.status().fault();
+        return isCopying ? super.pending() : Stream.empty();
+    }
+
+    @Override
     void open()
     {
         final boolean isArchive = 0 == world.simulation.seed() % 2;

@@ -20,6 +20,12 @@ final class RequestProducing extends Producing
     }
 
     @Override
+    public int trips()
+    {
+        return 2;
+    }
+
+    @Override
     void connect()
     {
         world.cluster.brokers.forEach((broker) -> Requesting.echo(this, broker));

@@ -46,6 +46,12 @@ final class Requesting extends Sender implements ReplyHandler
     }
 
     @Override
+    public int trips()
+    {
+        return 2;
+    }
+
+    @Override
     void connect()
     {
         echo(this, broker);

@@ -50,6 +50,19 @@ abstract class Sender extends Workload
     }
 
     @Override
+    public void sendOnce()
+    {
+        send();
+        process.actor.wake();
+    }
+
+    @Override
+    public Stream<String> pending()
+    {
+        return unanswered.stream().map((sent) -> process.name + " has no answer for message " + sent.id);
+    }
+
+    @Override
     final void open()
     {
         unanswered.clear();

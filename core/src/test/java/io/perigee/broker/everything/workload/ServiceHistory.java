@@ -21,6 +21,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
@@ -179,6 +180,12 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
     {
         return storedCount + " of " + expected.size() + " outputs are stored, and " + timers.size() + " timers wait" +
             (isExpired(snapshotPosition()) ? "; retention has passed the snapshot at " + snapshotPosition() : "");
+    }
+
+    /** Names the first output that is due and not stored. */
+    Optional<String> nextOutput()
+    {
+        return storedCount < expected.size() ? Optional.of(outputs + " lacks output " + storedCount) : Optional.empty();
     }
 
     /** After a step back of the broker's clock, timers wait until it has caught up. */

@@ -111,6 +111,19 @@ final class Serving extends Workload
     }
 
     @Override
+    public int trips()
+    {
+        return 2 * super.trips();
+    }
+
+    /** While no instance is active, outputs wait for the grace time. */
+    @Override
+    public Stream<String> pending()
+    {
+        return ServiceInstance.Role.ACTIVE == instance.role() ? history.nextOutput().stream() : Stream.empty();
+    }
+
+    @Override
     Stream<Violation> unprocessed(final Predicate<Place> queues)
     {
         final boolean isDone = !queues.test(new Place(broker, history.inputs, 0)) || isRuined() ||

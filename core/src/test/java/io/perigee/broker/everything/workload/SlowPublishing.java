@@ -14,6 +14,12 @@ final class SlowPublishing extends Publishing
     }
 
     @Override
+    public int trips()
+    {
+        return 0;
+    }
+
+    @Override
     void connect()
     {
         final long frameLength = world.cluster.swarm.network().maxFrameLengthBytes();

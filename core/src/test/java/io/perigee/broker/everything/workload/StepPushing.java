@@ -40,6 +40,12 @@ final class StepPushing extends Pushing
     }
 
     @Override
+    public int trips()
+    {
+        return 2 * super.trips();
+    }
+
+    @Override
     Stream<Violation> unprocessed(final Predicate<Place> queues)
     {
         return group.unprocessed(queues);

@@ -93,6 +93,23 @@ public abstract class Workload
         return program.judge(this::unprocessed);
     }
 
+    /** The trips through a broker that one of its {@link #pending} debts needs; 0 if time is not judged. */
+    public int trips()
+    {
+        return Trait.NONE == program.trait() ? 1 : 0;
+    }
+
+    /** Send once in the calm phase. May wait for the answer. */
+    public void sendOnce()
+    {
+    }
+
+    /** Describes the messages and answers that are on their way to it in the calm phase. */
+    public Stream<String> pending()
+    {
+        return debts().map(Violation::detail);
+    }
+
     /** The inputs of some queues that its {@link Program} must still process. */
     Stream<Violation> unprocessed(final Predicate<Place> queues)
     {

@@ -35,11 +35,15 @@ public final class Application implements SimulatedProcess, IdleStrategy
     public static final long ORDERLY_LEASE_MS = 3_000;
 
     private static final long ALERT_NS = MILLISECONDS.toNanos(8);
+    /** The I/O thread of a client polls for longer than this after its last work, and needs no wake-up meanwhile. */
+    private static final long POLL_NS = MILLISECONDS.toNanos(2);
     private static final long REST_NS = MILLISECONDS.toNanos(40);
 
     public final String name;
     public final String address;
     public final SimulatedActor actor;
+    /** Whether it reads mapped windows, so that no frame announces a message. */
+    public boolean readsDirectly;
     /** The warnings of its log, and the exceptions and events that its program has got. */
     public final Set<String> reports = new LinkedHashSet<>();
     /** Whether its polls and listeners may {@link #sleep}. Each then runs in a thread, which is slower to simulate. */
@@ -61,6 +65,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
     private int callCount;
     private int clientCount;
     private long deadNs;
+    private long workedNs;
 
     Application(final World world, final String name, final int number)
     {
@@ -114,6 +119,15 @@ public final class Application implements SimulatedProcess, IdleStrategy
         ((ProgramThread)Thread.currentThread()).sleepNs(MILLISECONDS.toNanos(durationMs));
         sleepingCount--;
         actor.wake();
+    }
+
+    /** Step soon if a real process would be polling now. Steps without a wake-up are rare otherwise. */
+    public void stepIfPolling()
+    {
+        if (readsDirectly || world.simulation.nowNs() - workedNs < POLL_NS)
+        {
+            actor.wake();
+        }
     }
 
     /** Whether a call is in progress, so that no other thread may use its client. */
@@ -338,6 +352,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
         {
             workCount += duties.get(i).getAsInt();
         }
+        workedNs = workCount > 0 ? world.simulation.nowNs() : workedNs;
         checkWishes();
         return workCount;
     }

@@ -2,6 +2,7 @@ package io.perigee.broker.everything.world;
 
 import io.perigee.broker.BrokerMonitor;
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.everything.check.Checker;
 import io.perigee.broker.everything.check.Verdict;
 import io.perigee.broker.everything.check.Violation;
@@ -12,6 +13,7 @@ import io.perigee.broker.simulation.SimulatedReplica;
 import io.perigee.broker.simulation.SimulatedSet;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordFormat;
+import io.perigee.journal.storage.StoragePages;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.Simulation;
@@ -23,6 +25,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -30,6 +33,9 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 public final class Cluster
 {
     static final long KEEP_ALIVE_NS = MILLISECONDS.toNanos(200);
+
+    private static final long REST_NS = MILLISECONDS.toNanos(12);
+    private static final long ALERT_NS = MICROSECONDS.toNanos(200);
 
     /** Any start, election or lost link can cause these refusals. They must end with the faults. */
     private static final ErrorCode[] PASSING =
@@ -101,7 +107,7 @@ public final class Cluster
     {
         final Runnable rules = set instanceof ReplicaSet pair ? () -> pair.check(replica) : replica.afterAgent;
         final LogObserver observer = observer(replica);
-        replica.actor().coarse().idleMaxNs(MILLISECONDS.toNanos(12));
+        replica.actor().coarse().idleMaxNs(REST_NS);
         replica.afterAgent = () ->
         {
             rules.run();
@@ -110,6 +116,23 @@ public final class Cluster
                 observer.follow(replica, set instanceof RaftSet, swarm.segmentLength());
             }
         };
+    }
+
+    /** Let the brokers poll as their hot threads do while messages flow. Otherwise they rest, which saves steps. */
+    public void isAlert(final boolean isAlert)
+    {
+        set.replicas.forEach((replica) -> replica.actor().idleMaxNs(isAlert ? ALERT_NS : REST_NS).wake());
+    }
+
+    /**
+     * How long a record can wait for the next force of async flush. Only a tail window of two pages can be too full for
+     * a long message before the flusher counts as urgent.
+     */
+    public long flushWaitNs()
+    {
+        return swarm.segmentLength() > 2 * StoragePages.PAGE_LENGTH ? 0 : set.replicas.stream()
+            .map(SimulatedReplica::context).filter((ctx) -> FlushMode.ASYNC == ctx.get(BrokerContext.FLUSH_MODE))
+            .mapToLong((ctx) -> ctx.get(BrokerContext.FLUSH_INTERVAL)).max().orElse(0);
     }
 
     /** Describes the replicas that are down. */

@@ -30,6 +30,8 @@ public final class World
     public final Operator operator;
     /** Whether the faults have ended. */
     public boolean isHealed;
+    /** Whether time is judged, so that no program may fail on purpose. */
+    public boolean isCalm;
     /** Whether senders of every kind have some messages that need several of Ethernet's frames. */
     public boolean hasLongMessages;
     /** Runs inside the next call of a listener, which is slow therefore; null for none. */

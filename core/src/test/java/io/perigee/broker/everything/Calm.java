@@ -1,0 +1,82 @@
+package io.perigee.broker.everything;
+
+import io.perigee.broker.everything.check.Deadlines;
+import io.perigee.broker.everything.workload.Workload;
+import io.perigee.broker.everything.world.World;
+
+import java.util.List;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+/**
+ * The phase without faults, in which time is judged. Senders send in waves. A silence follows each wave, so that no
+ * later message makes up for a lost wake-up.
+ */
+final class Calm
+{
+    /**
+     * The limit for each trip through a broker: from a send to its answer, and from a commit to a reader. It includes
+     * the links, which take up to 0.1 ms on average, and up to 0.2 ms for each step of a process. Disks take no time.
+     */
+    private static final long TRIP_NS = MILLISECONDS.toNanos(5);
+
+    private static final int WAVES = 4;
+    private static final long SAMPLE_NS = MILLISECONDS.toNanos(1);
+    private static final long MAX_SILENCE_NS = MILLISECONDS.toNanos(256);
+
+    private final World world;
+    private final List<Workload> workloads;
+    private final Deadlines deadlines;
+    private final long tripNs;
+    private boolean isSending;
+    private boolean isOver;
+
+    Calm(final World world, final List<Workload> workloads)
+    {
+        this.world = world;
+        this.workloads = workloads.stream().filter((each) -> each.trips() > 0).toList();
+        deadlines = new Deadlines(world.checker);
+        tripNs = TRIP_NS + world.cluster.flushWaitNs();
+    }
+
+    /** An unjudged wave, after which each client has found its topics and brokers. */
+    void warmUp()
+    {
+        workloads.forEach(Workload::sendOnce);
+    }
+
+    void run()
+    {
+        world.note(() -> "CALM");
+        world.isCalm = true;
+        for (int i = 0; i < WAVES; i++)
+        {
+            world.pass(world.random.nextLong(MAX_SILENCE_NS >> 2 * world.random.nextInt(4)));
+            wave(0 == i);
+        }
+    }
+
+    private void wave(final boolean isFull)
+    {
+        world.cluster.isAlert(true);
+        isSending = true;
+        isOver = false;
+        sample();
+        workloads.stream().filter((each) -> isFull || world.random.nextBoolean()).forEach(Workload::sendOnce);
+        isSending = false;
+        world.await(() -> isOver, MAX_SILENCE_NS);
+        world.cluster.isAlert(false);
+    }
+
+    /** Runs as an event, so that it also judges the calls that wait. */
+    private void sample()
+    {
+        workloads.forEach((each) -> each.pending().forEach((debt) -> deadlines.add(debt, each.trips() * tripNs)));
+        workloads.forEach((each) -> each.process.stepIfPolling());
+        isOver = deadlines.endSample(world.simulation.nowNs()) && !isSending;
+        if (!isOver)
+        {
+            world.simulation.queue().schedule(SAMPLE_NS, this::sample);
+        }
+    }
+}
