@@ -1,8 +1,10 @@
 package io.perigee.broker.everything;
 
 import io.perigee.broker.everything.check.Deadlines;
+import io.perigee.broker.everything.check.Verdict;
 import io.perigee.broker.everything.workload.Workload;
 import io.perigee.broker.everything.world.World;
+import io.perigee.protocol.ErrorCode;
 
 import java.util.List;
 
@@ -58,6 +60,9 @@ final class Calm
 
     private void wave(final boolean isFull)
     {
+        workloads.forEach((each) -> each.process.subscribers().forEach((subscriber) -> world.checker.require(
+            ErrorCode.OK == subscriber.fault(), Verdict.REFUSED,
+            () -> each.process.name + " reports " + subscriber.fault() + " without faults")));
         world.cluster.isAlert(true);
         isSending = true;
         isOver = false;

@@ -182,6 +182,7 @@ public final class EverythingRun implements Scene
 
     private void calm()
     {
+        faults.values().forEach(Fault::beforeCalm);
         workloads.addAll(Fanning.withReader(world));
         settle();
         final Calm calm = new Calm(world, workloads);

@@ -49,6 +49,11 @@ public abstract class Fault
     {
     }
 
+    /** Do the part that needs working clients and equal logs. */
+    public void beforeCalm()
+    {
+    }
+
     long drawDurationNs()
     {
         final long durationNs = random.nextLong(1, MAX_DURATION_NS >> random.nextInt(4));

@@ -42,7 +42,8 @@ public enum FaultKind
     SLOW_LISTENER(SlowListener::new),
     CLIENT_KILLED((scene) -> new ClientEnd(scene, Application::kill)),
     CLIENT_LEAVES((scene) -> new ClientEnd(scene, Application::exit)),
-    DISCONNECT(Disconnect::new);
+    DISCONNECT(Disconnect::new),
+    OUTAGE(Outage::new, Topology.SLAVES, Topology.RAFT);
 
     private final Function<Scene, Fault> factory;
     private final List<Topology> topologies;
@@ -69,7 +70,7 @@ public enum FaultKind
         return switch (this)
         {
             case CLOCK_STEP, RETENTION, UNEQUAL_DISKS, OFFSET_RESET, SLOW_LISTENER, CLIENT_KILLED, CLIENT_LEAVES,
-                NAMESERVER_CRASH, LOAD_PEAK -> Set.of();
+                NAMESERVER_CRASH, LOAD_PEAK, OUTAGE -> Set.of();
             case DRAIN -> Set.of(Risk.ROUTES);
             case PARTITION, HAND_OVER, FULL_DISK, SMALL_DISK, SLOW_NETWORK, DISCONNECT -> Set.of(Risk.LEASES);
             case TOPIC_DELETED, QUEUES_REMOVED, RESTORE -> EnumSet.allOf(Risk.class);

@@ -38,7 +38,7 @@ final class DirectSubscribing extends Subscribing
     Subscriber subscribe(final PerigeeClient client, final Subscription subscription)
     {
         readDirectly(this, subscription, () -> subscribers.get(subscription.broker()));
-        subscribers.put(subscription.broker(), client.addSubscriber(subscription));
+        subscribers.put(subscription.broker(), process.subscribe(client, subscription));
         return subscribers.get(subscription.broker());
     }
 

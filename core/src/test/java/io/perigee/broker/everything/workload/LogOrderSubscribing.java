@@ -108,7 +108,7 @@ final class LogOrderSubscribing extends Workload
                 .creditBytes(random.nextBoolean() ? 0 : SMALL_CREDIT)
                 .from(null == sequence ? null : Bookmark.parse(subscriber.bookmark().toString()));
             TOPICS.forEach(subscription::topic);
-            subscriber = client.addSubscriber(isFromLatest ? subscription.fromLatest() : subscription);
+            subscriber = process.subscribe(client, isFromLatest ? subscription.fromLatest() : subscription);
         }
 
         int poll()

@@ -61,7 +61,7 @@ final class OddSubscribing extends Workload
         {
             final Subscription orders = new Subscription().broker(broker).topic(World.ORDERS);
             final Subscriber subscriber =
-                client.addSubscriber(isMember ? orders.group(name).commitsDelivered(true) : orders);
+                process.subscribe(client, isMember ? orders.group(name).commitsDelivered(true) : orders);
             process.poll(() -> poll(subscriber, broker));
             process.onExit(subscriber::close);
         }

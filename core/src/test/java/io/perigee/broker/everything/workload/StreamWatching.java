@@ -111,7 +111,7 @@ final class StreamWatching extends Workload implements SubscriptionListener
         {
             DirectSubscribing.readDirectly(this, prices, () -> subscriber);
         }
-        subscriber = process.connect().addSubscriber(switch (start)
+        subscriber = process.subscribe(process.connect(), switch (start)
         {
             case 0 -> prices.fromLatest();
             case 1 -> prices.fromOffset(0);

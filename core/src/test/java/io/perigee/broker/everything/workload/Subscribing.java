@@ -77,7 +77,7 @@ class Subscribing extends Workload
 
     Subscriber subscribe(final PerigeeClient client, final Subscription subscription)
     {
-        return client.addSubscriber(subscription);
+        return process.subscribe(client, subscription);
     }
 
     void onConsumed()

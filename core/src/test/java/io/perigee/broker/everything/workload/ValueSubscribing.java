@@ -47,7 +47,7 @@ final class ValueSubscribing extends Workload
             final Subscription values = new Subscription().broker(broker).listener(events).topic(World.PRICES)
                 .creditBytes(random.nextBoolean() ? 0 : SMALL_CREDIT);
             final Subscriber subscriber =
-                client.addSubscriber(isConflated ? values.conflate() : values.fromLastValues());
+                process.subscribe(client, isConflated ? values.conflate() : values.fromLastValues());
             process.poll(() -> subscriber.poll(events, isBusy ? 0 : random.nextInt(1, 4)));
             process.onExit(subscriber::close);
         }

@@ -85,7 +85,7 @@ final class Watching extends Workload
             {
                 DirectSubscribing.readDirectly(this, values, () -> events.subscriber);
             }
-            events.subscriber = client.addSubscriber(isConflated ? values.conflate() : values);
+            events.subscriber = process.subscribe(client, isConflated ? values.conflate() : values);
             readers.add(events);
             process.poll(() -> events.subscriber.poll(events, isBusy ? 0 : random.nextInt(1, 4)));
             process.onExit(events.subscriber::close);

@@ -3,6 +3,10 @@ package io.perigee.broker.everything.world;
 import io.perigee.client.ClientConfig;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.client.consumer.DefaultLitePullConsumer;
+import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.internal.shared.BorrowedTransport;
 import io.perigee.client.internal.shared.testing.SimulatedProcess;
 import io.perigee.sim.SimulatedActor;
@@ -24,6 +28,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -48,6 +53,10 @@ public final class Application implements SimulatedProcess, IdleStrategy
     public final Set<String> reports = new LinkedHashSet<>();
     /** Whether its polls and listeners may {@link #sleep}. Each then runs in a thread, which is slower to simulate. */
     public boolean maySleep;
+    /** Whether it runs a classic consumer that reads without being asked. */
+    public boolean hasConsumer;
+    /** Set by each warning of its log. */
+    public boolean hasWarned;
 
     private final World world;
     private final SimulatedHost host;
@@ -55,6 +64,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
     private final RandomGenerator random;
     private final List<IntSupplier> duties = new ArrayList<>();
     private final List<BooleanSupplier> wishes = new ArrayList<>();
+    private final List<Subscriber> subscribers = new ArrayList<>();
     private final List<Runnable> killActions = new ArrayList<>();
     private final ArrayDeque<Runnable> exitActions = new ArrayDeque<>();
     private ClientTransport trunks;
@@ -83,12 +93,26 @@ public final class Application implements SimulatedProcess, IdleStrategy
         return PerigeeClient.connect(configure(new ClientContext().transport(transport())));
     }
 
+    /** Add a subscriber whose faults are judged. */
+    public Subscriber subscribe(final PerigeeClient client, final Subscription subscription)
+    {
+        subscribers.add(client.addSubscriber(subscription));
+        return subscribers.get(subscribers.size() - 1);
+    }
+
+    /** The open subscribers. */
+    public Stream<Subscriber> subscribers()
+    {
+        return subscribers.stream().filter((each) -> !each.isClosed());
+    }
+
     /** Run the start of a client of the classic API, which then belongs to this process. */
     public void start(final ClientConfig client, final Executable start, final Runnable shutdown)
     {
         client.setNamesrvAddr(SimulatedNameServer.ADDRESSES);
         client.setMqClientApiTimeout(300);
         client.setPersistConsumerOffsetInterval(random.nextInt(20, 1_000));
+        hasConsumer |= client instanceof DefaultMQPushConsumer || client instanceof DefaultLitePullConsumer;
         world.starting = this;
         onExit(shutdown);
         try

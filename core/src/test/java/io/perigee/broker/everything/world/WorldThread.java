@@ -176,6 +176,7 @@ public class WorldThread extends SimulatorThread implements ClientObserver
         world.note(() -> "log: " + record.getMessage() + (null == thrown ? "" : " " + thrown));
         if (null != world.running && record.getLevel().intValue() >= Level.WARNING.intValue())
         {
+            world.running.hasWarned = true;
             world.running.reports.add(record.getMessage() + (null == thrown ? "" : " " + thrown));
         }
         if (thrown instanceof Error || thrown instanceof RuntimeException &&
