@@ -8,6 +8,8 @@ import io.perigee.transport.TransportResult;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
+import java.util.Objects;
+
 /**
  * One end of a link. A client polls its own end, a {@link SimulatedAcceptor} polls that of a server.
  */
@@ -133,6 +135,12 @@ public final class SimulatedLink implements ClientLink
     public Identity identity()
     {
         return identity;
+    }
+
+    @Override
+    public boolean isOutdated()
+    {
+        return null != peer && !Objects.equals(peer.identity, network.identity(address()));
     }
 
     @Override

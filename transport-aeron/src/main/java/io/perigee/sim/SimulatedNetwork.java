@@ -77,7 +77,8 @@ public final class SimulatedNetwork
         sharedMemoryAddresses.add(address);
     }
 
-    Identity identity(final String address)
+    /** The identity that the new links of an address prove; null for none. */
+    public Identity identity(final String address)
     {
         return isSharedMemory(address) ? null : identities.get(address);
     }
@@ -136,6 +137,13 @@ public final class SimulatedNetwork
 
         link.lose(settings.endSeenMaxNs());
         return true;
+    }
+
+    /** Lose all links that a host has opened. */
+    public void loseLinks(final String address)
+    {
+        List.copyOf(links).stream().filter((link) -> address.equals(link.address()))
+            .forEach((link) -> link.lose(settings.endSeenMaxNs()));
     }
 
     /**

@@ -43,7 +43,8 @@ public enum FaultKind
     CLIENT_KILLED((scene) -> new ClientEnd(scene, Application::kill)),
     CLIENT_LEAVES((scene) -> new ClientEnd(scene, Application::exit)),
     DISCONNECT(Disconnect::new),
-    OUTAGE(Outage::new, Topology.SLAVES, Topology.RAFT);
+    OUTAGE(Outage::new, Topology.SLAVES, Topology.RAFT),
+    EXPIRY(Expiry::new);
 
     private final Function<Scene, Fault> factory;
     private final List<Topology> topologies;
@@ -95,7 +96,7 @@ public enum FaultKind
         return switch (this)
         {
             case LOAD_PEAK, NAMESERVER_CRASH, CLOCK_STEP, RETENTION, HAND_OVER, DRAIN, TOPIC_DELETED, TOPIC_CLOSED,
-                QUEUES_REMOVED, OFFSET_RESET, SLOW_LISTENER, CLIENT_KILLED, CLIENT_LEAVES, DISCONNECT -> true;
+                QUEUES_REMOVED, OFFSET_RESET, SLOW_LISTENER, CLIENT_KILLED, CLIENT_LEAVES, DISCONNECT, EXPIRY -> true;
             default -> false;
         };
     }

@@ -1,6 +1,7 @@
 package io.perigee.broker.everything.world;
 
 import io.perigee.broker.everything.check.Checker;
+import io.perigee.protocol.access.Identity;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 import io.perigee.transport.mux.MuxServerTransport;
@@ -34,6 +35,8 @@ public final class World
     public boolean isCalm;
     /** Whether senders of every kind have some messages that need several of Ethernet's frames. */
     public boolean hasLongMessages;
+    /** The credentials of new processes; null for none. */
+    public Identity identity;
     /** Runs inside the next call of a listener, which is slow therefore; null for none. */
     public Runnable slowCall;
 
@@ -77,6 +80,7 @@ public final class World
     {
         applications.add(new Application(this, name, applications.size() + 1));
         running = applications.get(applications.size() - 1);
+        network.identify(running.address, identity);
         return running;
     }
 
