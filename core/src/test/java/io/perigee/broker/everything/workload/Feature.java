@@ -32,6 +32,8 @@ public enum Feature
     ODD_SERVICE(Serving::oddGroup),
     LATE_SERVICE(Serving::lateGroup),
     RELAY(Relaying::group),
+    CHANGED_RELAY(ChangedRelaying::withPublisher),
+    TWO_WAY_RELAY(Amending::withRelays),
     ODD_PUBLISHER((world) -> List.of(new OddPublishing(world))),
     SYNC((world) -> List.of(new SyncProducing(world, false))),
     ASYNC((world) -> List.of(new AsyncProducing(world, World.ORDERS))),
