@@ -56,6 +56,8 @@ final class OddSubscribing extends Workload
             checker.group(name, World.ORDERS, Selection.ALL) : new Reading(checker, name, World.ORDERS, Selection.ALL);
         cursor = new ReaderCursor(reading, process.name, ReaderCursor.Order.ASCENDING);
         nextOffsets.clear();
+        // A killed process loses the lines that its log has not written yet.
+        gap = null;
         final PerigeeClient client = process.connect();
         for (final String broker : world.cluster.brokers)
         {
