@@ -24,6 +24,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
  */
 final class Relaying extends Workload
 {
+    private static final int MAX_DAMAGE_ORDERS = 2;
+
     private final RelayHistory history;
     private final long takeoverNs;
     private final boolean isOperator;
@@ -31,6 +33,7 @@ final class Relaying extends Workload
     private Relay relay;
     private Relay reset;
     private RelayFault lastFault;
+    private int damageOrders;
 
     private Relaying(final World world, final RelayHistory history, final long takeoverNs, final boolean isOperator)
     {
@@ -117,7 +120,9 @@ final class Relaying extends Workload
         if (null != advice.reset())
         {
             checker.require(isExplained(advice.code()), Verdict.REFUSED, () -> process.name + ": " + advice);
-            order(advice.reset());
+            // Each advised reset passes one damaged place, and many of them would outlast the time for healing.
+            damageOrders += world.isHealed && ErrorCode.LOG_DAMAGED == advice.code() ? 1 : 0;
+            order(damageOrders > MAX_DAMAGE_ORDERS ? Reset.LATEST : advice.reset());
         }
         else if (ErrorCode.CONDITION_FAILED == fault.code() && world.isHealed && isDamaged(history.target))
         {
