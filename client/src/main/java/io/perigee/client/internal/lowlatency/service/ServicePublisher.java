@@ -78,7 +78,6 @@ final class ServicePublisher implements AckHandler, AutoCloseable
         final boolean isAwaited = null != listener && awaitedSequence >= sequence && awaitedSequence < sequence + count;
         switch (code)
         {
-            case STEP_AFTER_REFUSAL -> {}
             // Another instance or a new session is no fault.
             case OK, CONDITION_FAILED, TERM_CHANGED, LOG_CHANGED, OUTCOME_UNKNOWN -> onStatus(ErrorCode.OK, isAwaited);
             // The lookups name the topic, unless it was created again.
@@ -259,6 +258,11 @@ final class ServicePublisher implements AckHandler, AutoCloseable
 
     private void onStatus(final ErrorCode code, final boolean isOfSnapshot)
     {
+        if (ErrorCode.STEP_AFTER_REFUSAL == code)
+        {
+            // The refusal before it is the reason.
+            return;
+        }
         snapshotStatus = isOfSnapshot ? code : snapshotStatus;
         outputStatus = isOfSnapshot ? outputStatus : code;
         if (code.kind().stopsClient())

@@ -217,8 +217,7 @@ final class Startup implements AutoCloseable
         final Result<Queues> result = query.result();
         query = null;
         refusal = result.isOk() ? null : result.failure();
-        final boolean isMissing = null == founder && ErrorCode.TOPIC_NOT_FOUND == result.status();
-        if (!result.isOk() && !isMissing && !result.status().kind().stopsClient())
+        if (isRepeated(result.status()))
         {
             retryNs = nowNs + (result.status().kind().endsWait() ? REFUSED_RETRY_NS : RETRY_NS);
             enter(Stage.QUERYING);
@@ -246,6 +245,12 @@ final class Startup implements AutoCloseable
                 queues.manifests.maxOffset() - 1 : Math.max(oldestOffset, queues.manifests.minOffset()));
         }
         return 1;
+    }
+
+    private boolean isRepeated(final ErrorCode status)
+    {
+        final boolean isMissing = null == founder && ErrorCode.TOPIC_NOT_FOUND == status;
+        return ErrorCode.OK != status && !isMissing && !status.kind().stopsClient();
     }
 
     private Call<Queues> describeQueues()
