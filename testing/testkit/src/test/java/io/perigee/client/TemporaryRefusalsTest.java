@@ -76,7 +76,7 @@ class TemporaryRefusalsTest extends ClientFixture
     }
 
     @ParameterizedTest
-    @EnumSource(names = "NO_USER", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource
     void shouldOutlastARefusalOfAllSessions(final Cause cause)
     {
         final List<String> inQueue = new ArrayList<>();
