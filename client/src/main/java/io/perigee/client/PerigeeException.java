@@ -3,7 +3,6 @@ package io.perigee.client;
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorKind;
-import io.perigee.remoting.exception.RemotingException;
 import io.perigee.transport.TransportException;
 
 /**
@@ -72,31 +71,11 @@ public class PerigeeException extends RuntimeException
 
     /**
      * Whether a wait such as {@code awaitConnected} throws this error at once, as {@link ErrorKind#endsWait()}. A
-     * running client outlasts many of these errors: see {@link #isTemporary}.
+     * running client outlasts many of these errors: see {@link ErrorKind#isTemporary()}.
      */
     public static boolean isFinal(final ErrorCode code)
     {
         return code.kind().endsWait();
-    }
-
-    /**
-     * Whether a call of either API that has thrown this exception can succeed if it is repeated later, as
-     * {@link ErrorKind#isTemporary()}. After a timeout or PG-2008, a repeated send may store a duplicate.
-     */
-    public static boolean isTemporary(final Throwable failure)
-    {
-        for (Throwable cause = failure; null != cause; cause = cause.getCause())
-        {
-            if (cause instanceof final PerigeeException known)
-            {
-                return known.code.kind().isTemporary();
-            }
-            if (cause instanceof RemotingException)
-            {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static String message(final ErrorCode code, final String detail)

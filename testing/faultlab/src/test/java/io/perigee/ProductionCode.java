@@ -49,8 +49,9 @@ final class ProductionCode
         "lowlatency.relay.RelayFault", "lowlatency.relay.RelaySetup", "lowlatency.relay.RelayStatus",
         "lowlatency.relay.Reset", "lowlatency.service.ArchiveReplay", "lowlatency.service.Replay",
         "lowlatency.service.ServiceSetup", "shared.BodyCompression", "shared.NameServerAddresses", "shared.NameChecks",
-        "shared.TagFilter", "shared.reply.Replies", "shared.testing.ClientObserver",
-        "shared.testing.SimulatedProcess", "shared.testing.SimulatorThread", "shared.thread.ClientRuntime"))
+        "shared.AccessRefusals", "shared.OfferResults", "shared.TagFilter", "shared.reply.Replies",
+        "shared.testing.ClientObserver", "shared.testing.SimulatedProcess", "shared.testing.SimulatorThread",
+        "shared.thread.ClientRuntime"))
         .as("shared types of the client");
 
     /** Further ones for the gateway: the client's calls, send queue, pull stream and message formats. */

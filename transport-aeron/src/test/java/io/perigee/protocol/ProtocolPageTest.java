@@ -36,7 +36,7 @@ class ProtocolPageTest
         ## Wait or stop
 
         Each code has a kind, which decides what all clients do. `ErrorCode.kind()` returns it, and
-        `PerigeeException.isTemporary(exception)` tells a program whether to repeat a failed call of either API.
+        `MQClientException.isTemporary(exception)` tells a program whether to repeat a failed call of either API.
 
         | kind | cause | a running client | `awaitConnected`, `awaitReady` | a classic send |
         |---|---|---|---|---|

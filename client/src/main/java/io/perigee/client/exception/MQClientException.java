@@ -1,5 +1,9 @@
 package io.perigee.client.exception;
 
+import io.perigee.client.PerigeeException;
+import io.perigee.protocol.ErrorKind;
+import io.perigee.remoting.exception.RemotingException;
+
 /**
  * A call of the client failed.
  */
@@ -33,6 +37,26 @@ public class MQClientException extends Exception
         super("CODE: " + responseCode + "  DESC: " + errorMessage);
         this.responseCode = responseCode;
         this.errorMessage = errorMessage;
+    }
+
+    /**
+     * Whether a call that has thrown this exception, of any class, can succeed if it is repeated later, as
+     * {@link ErrorKind#isTemporary()}. After a timeout or PG-2008, a repeated send may store a duplicate.
+     */
+    public static boolean isTemporary(final Throwable failure)
+    {
+        for (Throwable cause = failure; null != cause; cause = cause.getCause())
+        {
+            if (cause instanceof final PerigeeException known)
+            {
+                return known.code().kind().isTemporary();
+            }
+            if (cause instanceof RemotingException)
+            {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.perigee.example.trading;
 
-import io.perigee.client.PerigeeException;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.consumer.listener.ConsumeOrderlyContext;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
@@ -106,7 +105,7 @@ final class Exchange implements MessageListenerOrderly, AutoCloseable
         }
         catch (final Exception ex)
         {
-            if (PerigeeException.isTemporary(ex))
+            if (MQClientException.isTemporary(ex))
             {
                 System.err.println("an order is tried again: " + ex.getMessage());
             }

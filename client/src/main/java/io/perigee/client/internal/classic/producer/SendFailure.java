@@ -151,7 +151,7 @@ final class SendFailure
         return code.withHint(code.sentence()) + " (" + code.label() + ")";
     }
 
-    /** {@link PerigeeException#isTemporary} finds the code among the causes. */
+    /** {@link MQClientException#isTemporary} finds the code among the causes. */
     private static <E extends Exception> E causedBy(final ErrorCode code, final E failure)
     {
         failure.initCause(new PerigeeException(code, ""));
