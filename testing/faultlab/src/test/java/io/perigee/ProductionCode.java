@@ -62,7 +62,8 @@ final class ProductionCode
         "lowlatency.admin.TransactionCalls", "lowlatency.publish.DefaultPublisher", "lowlatency.session.Call",
         "lowlatency.session.Deadline", "lowlatency.session.RequestProxy", "lowlatency.session.Result",
         "lowlatency.session.Sessions", "lowlatency.subscribe.delivery.QueueRead",
-        "lowlatency.subscribe.delivery.QueueReads", "shared.AccessRefusals", "shared.KeyRoute", "shared.Namespace",
+        "lowlatency.subscribe.delivery.QueueReads", "lowlatency.session.SourceCheck", "shared.KeyRoute",
+        "shared.Namespace",
         "shared.TopicFilter", "shared.TopicRoutes", "shared.TransactionSession", "shared.reply.ReplyInbox"))
         .as("types of the client for the gateway");
 
