@@ -79,6 +79,13 @@ class TopicRelaying extends Workload implements BrokerLog.Tap
         return 2;
     }
 
+    /** A copy that the target has refused is not timed, because the relay first adds a queue or raises a limit. */
+    @Override
+    public Stream<String> pending()
+    {
+        return null == relay || null == relay.status().fault() ? super.pending() : Stream.empty();
+    }
+
     @Override
     void open()
     {
