@@ -33,7 +33,8 @@ public interface ProcessorListener
      *                    that it starts where a new group would.
      * @param reason      why the inputs are repeated: the error with which the broker has refused their outputs, or
      *                    with which the session was lost. With OFFSETS_RESET, the group's offsets were reset; the new
-     *                    offset can then be anywhere, and the outputs that were already stored remain.
+     *                    offset can then be anywhere, and the outputs that were already stored remain. The
+     *                    same holds if a restore or a promotion leaves the outcome of a step unknown.
      */
     default void onRewind(final String topic, final int queueId, final long queueOffset, final ErrorCode reason)
     {

@@ -12,6 +12,8 @@ import io.perigee.protocol.ErrorCode;
 public final class StepInput
 {
     private final QueueSubscription queue;
+    /** Of the log to which the offsets belong. */
+    private long logId;
     private long handledOffset = QueuePosition.UNKNOWN;
     private long sentOffset = QueuePosition.UNKNOWN;
     private long storedOffset = QueuePosition.UNKNOWN;
@@ -25,6 +27,7 @@ public final class StepInput
     private StepInput(final QueueSubscription queue)
     {
         this.queue = queue;
+        logId = queue.position().brokerLogId();
     }
 
     /** Null unless the queue is leased in this session. */
@@ -55,11 +58,12 @@ public final class StepInput
         }
         input.isWaiting = null != last && last.isWaiting;
 
-        if (null != last && !isReset && Math.min(groupOffset, last.sentOffset) > last.storedOffset)
+        final boolean isUnknown = isReset || null != last && last.hasStepsInOtherLog();
+        if (null != last && !isUnknown && Math.min(groupOffset, last.sentOffset) > last.storedOffset)
         {
             last.onStored(Math.min(groupOffset, last.sentOffset), listener);
         }
-        if (null != last && (isReset || groupOffset < last.handledOffset))
+        if (null != last && (isUnknown || groupOffset < last.handledOffset))
         {
             listener.onRewind(
                 queue.topic().name(), queue.queueId(), groupOffset, isReset ? ErrorCode.OFFSETS_RESET : last.endCode);
@@ -85,7 +89,7 @@ public final class StepInput
      */
     public boolean tryContinue(final ProcessorListener listener)
     {
-        if (sentOffset < 0 || sentOffset != queue.groupOffset())
+        if (sentOffset < 0 || sentOffset != queue.groupOffset() || hasStepsInOtherLog())
         {
             return false;
         }
@@ -94,6 +98,7 @@ public final class StepInput
             onStored(sentOffset, listener);
         }
         endCode = null;
+        logId = queue.position().brokerLogId();
         queue.seek(new Subscriber.Position(handledOffset, 0, 0));
         return true;
     }
@@ -178,5 +183,11 @@ public final class StepInput
     {
         storedOffset = nextOffset;
         listener.onStored(queue.topic().name(), queue.queueId(), nextOffset);
+    }
+
+    /** The group's offset in another log does not show whether an unanswered step is stored. */
+    private boolean hasStepsInOtherLog()
+    {
+        return sentOffset > storedOffset && logId != queue.position().brokerLogId();
     }
 }
