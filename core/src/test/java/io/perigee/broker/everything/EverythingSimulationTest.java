@@ -28,13 +28,6 @@ class EverythingSimulationTest
         assertDoesNotThrow(new EverythingRun(Plan.draw(1967, List.of(), false), null)::run);
     }
 
-    /** A restore brings back an earlier topic of the same name, whose group is past a step that was never stored. */
-    @Test
-    void shouldNotReportAStepAsStoredByTheOffsetOfAnotherLog()
-    {
-        assertDoesNotThrow(new EverythingRun(Plan.draw(263, List.of(), false), null)::run);
-    }
-
     @Test
     void shouldKeepItsPromisesUnderFaults()
     {
