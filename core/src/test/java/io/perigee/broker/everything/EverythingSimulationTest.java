@@ -28,6 +28,13 @@ class EverythingSimulationTest
         assertDoesNotThrow(new EverythingRun(Plan.draw(1967, List.of(), false), null)::run);
     }
 
+    /** The source lowers the length of its values, so the target refuses the first copy after the relay's switch. */
+    @Test
+    void shouldRaiseALimitForTheFirstValueThatARelayCopies()
+    {
+        assertDoesNotThrow(new EverythingRun(Plan.draw(975, List.of(), false), null)::run);
+    }
+
     @Test
     void shouldKeepItsPromisesUnderFaults()
     {

@@ -202,7 +202,7 @@ final class TopicReview
                 sessions.atTarget((it) -> TopicCalls.describe(topic.target()).about(topic.target()),
                     (target) -> addQueues(message, source, target)));
         }
-        else if (ErrorCode.MESSAGE_TOO_LARGE != message.code && ValueState.KEPT == state(message.topicIndex))
+        else if (ErrorCode.MESSAGE_TOO_LARGE != message.code && mayHaveSwitchedOn(message.topicIndex))
         {
             describe(message.topicIndex, (source, target) -> raiseLimits(message, source, target));
         }
@@ -210,6 +210,13 @@ final class TopicReview
         {
             reviewNext();
         }
+    }
+
+    /** The step that would store {@link ValueState#KEPT} can be the one that the target has refused. */
+    private boolean mayHaveSwitchedOn(final int topicIndex)
+    {
+        final ValueState present = state(topicIndex);
+        return ValueState.KEPT == present || ValueState.FIRST == present || ValueState.DUE == present;
     }
 
     private void addQueues(final Refusal message, final TopicInfo source, final TopicInfo target)
