@@ -1,5 +1,7 @@
 package io.perigee.broker.everything;
 
+import io.perigee.broker.everything.fault.FaultKind;
+import io.perigee.broker.everything.workload.Feature;
 import io.perigee.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
@@ -9,6 +11,7 @@ import java.util.Map;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class EverythingSimulationTest
 {
@@ -33,6 +36,16 @@ class EverythingSimulationTest
     void shouldRaiseALimitForTheFirstValueThatARelayCopies()
     {
         assertDoesNotThrow(new EverythingRun(Plan.draw(975, List.of(), false), null)::run);
+    }
+
+    @Test
+    void shouldReadDirectlyBesideClientsWhoseCredentialsExpire()
+    {
+        final EverythingRun run = new EverythingRun(Plan.draw(1, Plan.parse("ONE_BROKER,DIRECT,EXPIRY"), true), null);
+
+        run.run();
+
+        assertTrue(run.pairs().contains(Coverage.pair(Feature.DIRECT, FaultKind.EXPIRY)), run.pairs()::toString);
     }
 
     @Test

@@ -27,7 +27,8 @@ final class Expiry extends Fault
     {
         final List<String> addresses = (random.nextBoolean() ? drawClient((each) -> true).stream() :
             scene.workloads().stream().map((each) -> each.process).filter(Objects::nonNull))
-            .map((process) -> process.address).distinct().toList();
+            .map((process) -> process.address).filter((address) -> null != world.network.identity(address))
+            .distinct().toList();
         final long expiryMs = random.nextInt(MAX_VALID_MS) + replicas.stream().filter((each) -> null != each.context())
             .mapToLong((each) -> each.context().epochClock().time()).min().orElseThrow();
         world.checker.explain(ErrorCode.CREDENTIALS_EXPIRED);

@@ -26,6 +26,8 @@ final class DirectSubscribing extends Subscribing
         final SimulatedWindowMapper mapper = new SimulatedWindowMapper(() -> storageOf(reader.world, opened.get()));
         reader.process.readsDirectly = true;
         reader.world.network.makeLocal(reader.process.address);
+        // A broker offers its window only to clients without credentials.
+        reader.world.network.identify(reader.process.address, null);
         reader.process.poll(() ->
         {
             mapper.followRestart();
