@@ -54,8 +54,13 @@ class SharesTest
     void shouldLetPullsBeyondTheShareTakeTurns()
     {
         final Command held = greedy.pull(0).with("sysFlag", 6).with("suspendTimeoutMillis", 60_000);
-        IntStream.range(0, 8000).forEach((i) -> greedy.raw.send(held));
-        assertEquals(ResultCode.SUCCESS, greedy.raw.call(greedy.request(RequestCode.GET_TOPIC_CONFIG)).code());
+        for (int round = 0; round < 32; round++)
+        {
+            // Each pull makes a call to the broker, which fails after 4 s in line. This query joins the same line.
+            IntStream.range(0, 250).forEach((i) -> greedy.raw.send(held));
+            final Command answer = greedy.raw.call(greedy.request(RequestCode.GET_MAX_OFFSET));
+            assertEquals(ResultCode.SUCCESS, answer.code(), answer.remark());
+        }
 
         IntStream.range(8000, 8192).forEach((i) -> greedy.raw.send(held));
         Await.until(() -> ResultCode.TOPIC_NOT_EXIST == greedy.raw.call(held.with("topic", "missing")).code());
