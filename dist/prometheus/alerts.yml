@@ -37,6 +37,7 @@ groups:
           or (perigee_group_waiting_retries unless (perigee_group_dead_letters and perigee_group_expired_dead_letters))
           or ((perigee_service_instances or perigee_service_snapshot_expired) unless (perigee_service_instances
             and perigee_service_snapshot_expired and perigee_service_snapshot_age_seconds))
+          or (perigee_gateway_brokers > 0 unless on (instance) perigee_gateway_stale)
           or (perigee_relay_active unless (perigee_relay_lag_seconds and perigee_relay_retention_left_seconds))
         for: 5m
         labels: {severity: warning}
@@ -139,6 +140,14 @@ groups:
         expr: perigee_service_snapshot_expired > 0
         labels: {severity: critical}
         annotations: {summary: "Service {{ $labels.service }} may have its state in memory only. Do not stop it."}
+
+  - name: perigee-gateways
+    rules:
+      - alert: PerigeeGatewayStale
+        expr: perigee_gateway_stale > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "Consumers at {{ $labels.instance }} may miss new messages of {{ $labels.broker }}."}
 
   - name: perigee-relays
     rules:

@@ -18,11 +18,13 @@ import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageExt;
+import io.perigee.gateway.GatewayContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.protocol.access.Principal;
 import io.perigee.server.FreePorts;
+import io.perigee.server.GatewayProcess;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.SecuredServers;
@@ -80,6 +82,7 @@ class AlertsSystemTest
     private static final String DISK_FREE = "perigee_disk_free_bytes";
     private static final String ERRORS = "perigee_errors_total";
     private static final String EXPIRY = "perigee_credentials_expiry_time_seconds";
+    private static final String GATEWAY_STALE = "perigee_gateway_stale";
     private static final String RELAY_LAG = "perigee_relay_lag_seconds";
     private static final String RETENTION_LEFT = "perigee_relay_retention_left_seconds";
 
@@ -115,7 +118,7 @@ class AlertsSystemTest
             .set(BrokerContext.TRANSACTION_TIMEOUT, TimeUnit.MILLISECONDS.toNanos(10))
             .set(BrokerContext.TRANSACTION_CHECK_INTERVAL, TimeUnit.MILLISECONDS.toNanos(10)));
         final Scrape applications = startApplications(broker);
-        final Scrape healthy = applications.and(addReplicasAndRelay()).and(addCredentials());
+        final Scrape healthy = applications.and(addReplicasAndRelay()).and(addGateway()).and(addCredentials());
         cases.add("healthy", healthy, healthy);
         cases.add("no targets", Scrape.NO_TARGETS, Scrape.NO_TARGETS, "NoTargets");
         cases.add("a fifth of a large disk is free", healthy, healthy.with(DISK_FREE, (bytes) -> 20 * GIB));
@@ -254,6 +257,27 @@ class AlertsSystemTest
         targets.clear();
         targets.putAll(replicas);
         return healthy;
+    }
+
+    /** The gateway's broker is a slave that loses its master. Returns the gateway's healthy state. */
+    private Scrape addGateway()
+    {
+        final PerigeeServer master = servers.own(Servers.launch(context("served").topic("orders", 1)));
+        servers.own(Servers.launch(context("served-slave").set(BrokerContext.ROLE, ReplicaRole.SLAVE)
+            .set(NAMESERVERS, master.nameServer()).set(BROKER_PORT, 0)));
+        final GatewayContext context = new GatewayContext().set(GatewayContext.PORT, 0)
+            .client(new ClientContext().nameServers(master.nameServer()));
+        try (GatewayProcess gateway = GatewayProcess.launch(context, new PerigeeServerContext(), System.err))
+        {
+            targets.put("gateway", gateway.httpAddress());
+            final Scrape healthy = await((it) -> 1 == it.max("perigee_healthy") && 0 == it.max(GATEWAY_STALE));
+
+            master.close();
+            cases.add("a gateway at a stale slave", healthy,
+                await((it) -> 1 == it.max("perigee_healthy") && 1 == it.max(GATEWAY_STALE)), "GatewayStale");
+            targets.clear();
+            return healthy;
+        }
     }
 
     /** The credentials last for a year. Returns the healthy state. */
