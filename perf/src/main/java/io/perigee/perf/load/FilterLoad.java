@@ -1,9 +1,7 @@
 package io.perigee.perf.load;
 
-import io.perigee.client.Admin;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.OutgoingMessage;
-import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
@@ -11,28 +9,24 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
 import io.perigee.perf.scenario.LoadKey;
+import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.UnsafeBuffer;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
  * The load of {@code perf filter}. One thread publishes to a topic open loop and reads it at the tail. In every
  * second phase a filtered subscriber reads the backlog of another topic, again and again.
  */
-public final class FilterLoad
+public final class FilterLoad extends FeatureLoad
 {
     /** One message in so many passes the filter. */
     public static final int PERIOD = 1_000;
 
     private static final String SQL = "TAGS IN ('new', 'changed') AND venue = 'XNAS' AND qty > " + (PERIOD - 2);
-    private static final String TAIL = "perf-tail";
-    private static final String BACKLOG = "perf-backlog";
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final long PHASE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long FILTER_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int BODY_LENGTH = 100;
@@ -41,81 +35,38 @@ public final class FilterLoad
     private final UnsafeBuffer body = new UnsafeBuffer(new byte[BODY_LENGTH]);
     private final MessageHandler onTail = this::onTail;
     private final MessageHandler onMatch = this::onMatch;
-    private final Publisher publisher;
-    private final Subscriber tail;
-    private final Subscriber filtered;
-    private final long backlog;
-    private final long rate;
-    private Histogram latencies;
+    private final LatencyRecorder latencies = new LatencyRecorder();
+    private final String backlogTopic = createTopic("-backlog");
+    /** The number of messages in the backlog, a multiple of the period. */
+    private final int backlog = settings.get(LoadKey.MESSAGES).intValue();
+    private Publisher publisher;
+    private Subscriber tail;
+    private Subscriber filtered;
     private long unreadCount;
-    private long nextMatch;
+    private long nextMatch = backlog + PERIOD - 1;
     private long examinedCount;
     private long besideNs;
 
-    private FilterLoad(
-        final Publisher publisher,
-        final Subscriber tail,
-        final Subscriber filtered,
-        final long backlog,
-        final long rate)
+    FilterLoad(final LoadSettings settings)
     {
-        this.publisher = publisher;
-        this.tail = tail;
-        this.filtered = filtered;
-        this.backlog = backlog;
-        this.rate = rate;
-        this.nextMatch = backlog + PERIOD - 1;
+        super(settings);
     }
 
-    /** The number of messages is that of the backlog, a multiple of the period. */
-    static ObjectNode measure(final PerigeeClient client, final LoadSettings settings)
+    @Override
+    void measure(final LoadResult result)
     {
-        final long backlog = settings.get(LoadKey.MESSAGES);
-        try (Admin admin = client.admin().timeout(TIMEOUT))
-        {
-            admin.createTopic(TAIL, 1);
-            admin.createTopic(BACKLOG, 1);
-        }
-        store(client, backlog);
-        try (Publisher publisher = client.addPublisher(TAIL, 0);
-            Subscriber tail = client.addSubscriber(new Subscription().topic(TAIL));
-            Subscriber filtered = client.addSubscriber(new Subscription().topic(BACKLOG).fromOffset(backlog).sql(SQL)))
-        {
-            publisher.awaitConnected(TIMEOUT);
-            tail.awaitConnected(TIMEOUT);
-            filtered.awaitConnected(TIMEOUT);
-            final FilterLoad load = new FilterLoad(publisher, tail, filtered, backlog, settings.get(LoadKey.RATE));
-            load.run(settings.get(LoadKey.WARMUP_NS));
-            return load.run(settings.get(LoadKey.DURATION_NS));
-        }
-    }
-
-    /** Only the last comparison leaves messages out, so each costs the whole filter. */
-    private static void store(final PerigeeClient client, final long count)
-    {
-        final UnsafeBuffer body = new UnsafeBuffer(new byte[BODY_LENGTH]);
+        // Only the last comparison leaves messages out, so each costs the whole filter.
         final OutgoingMessage message = new OutgoingMessage();
-        try (Publisher publisher = client.addPublisher(BACKLOG, 0))
-        {
-            publisher.awaitConnected(TIMEOUT);
-            for (long i = 0; i < count; i++)
-            {
-                message.clear().body(body, 0, BODY_LENGTH).tagHash("new".hashCode())
-                    .property("TAGS", "new").property("venue", "XNAS").property("qty", Long.toString(i % PERIOD));
-                while (publisher.offer(message) < 0)
-                {
-                    publisher.poll();
-                    Thread.yield();
-                }
-            }
-            if (!publisher.awaitAnswers(TIMEOUT))
-            {
-                throw new IllegalStateException("the backlog was not stored");
-            }
-        }
+        store(backlogTopic, backlog, (number) -> message.clear().body(body, 0, BODY_LENGTH).tagHash("new".hashCode())
+            .property("TAGS", "new").property("venue", "XNAS").property("qty", Integer.toString(number % PERIOD)));
+        publisher = openPublisher(topic());
+        tail = openSubscriber(new Subscription().topic(topic()));
+        filtered = openSubscriber(new Subscription().topic(backlogTopic).fromOffset(backlog).sql(SQL));
+        runPhases(settings.get(LoadKey.WARMUP_NS), result.json());
+        runPhases(settings.get(LoadKey.DURATION_NS), result.json());
     }
 
-    private ObjectNode run(final long durationNs)
+    private void runPhases(final long durationNs, final ObjectNode result)
     {
         final Histogram alone = LatencyRecorder.newHistogram();
         final Histogram beside = LatencyRecorder.newHistogram();
@@ -123,23 +74,20 @@ public final class FilterLoad
         besideNs = 0;
         for (long leftNs = durationNs; leftNs > 0; leftNs -= 2 * PHASE_NS)
         {
-            runPhase(alone, false);
-            runPhase(beside, true);
+            alone.add(runPhase(false));
+            beside.add(runPhase(true));
         }
 
-        final ObjectNode result = JsonNodeFactory.instance.objectNode()
-            .put("examinedPerSecond", 1e9 * examinedCount / besideNs);
+        result.put("examinedPerSecond", 1e9 * examinedCount / besideNs);
         result.set("alone", LatencySummary.of(alone).toJson());
         result.set("beside", LatencySummary.of(beside).toJson());
-        return result;
     }
 
-    /** A phase with the filter ends with a pass over the backlog. */
-    private void runPhase(final Histogram histogram, final boolean isFiltering)
+    /** A phase with the filter ends with a pass over the backlog. Returns the latencies at the tail. */
+    private Histogram runPhase(final boolean isFiltering)
     {
         final long startNs = System.nanoTime();
-        final Schedule schedule = new Schedule(startNs, rate);
-        latencies = histogram;
+        final Schedule schedule = new Schedule(startNs, settings.get(LoadKey.RATE));
         long sentCount = 0;
         long filterPollNs = startNs;
         boolean isOver = false;
@@ -160,32 +108,26 @@ public final class FilterLoad
                 if (isFiltering && nextMatch > backlog && !isOver)
                 {
                     nextMatch = PERIOD - 1;
-                    filtered.seek(filtered.topicId(BACKLOG), 0, 0);
+                    filtered.seek(filtered.topicId(backlogTopic), 0, 0);
                 }
             }
         }
 
         besideNs += isFiltering ? System.nanoTime() - startNs : 0;
-        while (unreadCount > 0)
-        {
-            pollTail();
-        }
+        pollUntil(this::pollTail, () -> 0 == unreadCount);
+        return latencies.takeInterval();
     }
 
     private int pollTail()
     {
         final int count = tail.poll(onTail, BATCH);
-        if (0 == count + publisher.poll())
-        {
-            Thread.yield();
-        }
+        idleStrategy.idle(count + publisher.poll());
         return count;
     }
 
     private void onTail(final RecordView message)
     {
-        final long latencyNs = System.nanoTime() - message.buffer().getLong(message.bodyOffset());
-        latencies.recordValue(Math.min(latencyNs, LatencyRecorder.HIGHEST_NS));
+        latencies.record(System.nanoTime() - message.buffer().getLong(message.bodyOffset()));
         unreadCount--;
     }
 

@@ -4,7 +4,6 @@ import io.perigee.client.Admin;
 import io.perigee.client.AdminRequest;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.OutgoingMessage;
-import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
@@ -29,14 +28,11 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-import static io.perigee.perf.load.LoadTarget.CONNECT_TIMEOUT;
-import static io.perigee.perf.load.PerigeeTarget.QUEUE_ID;
-
 /**
  * Measures changes of a watch list: the time from {@code watch} to the value, in turn with the round trip of a request
  * to the broker, and then the heap that patterns take there.
  */
-final class ListChanges implements MessageHandler, SubscriptionListener
+final class ListChanges extends FeatureLoad implements MessageHandler, SubscriptionListener
 {
     private static final int LIST_KEYS = 300;
     private static final int NONE = -1;
@@ -45,30 +41,22 @@ final class ListChanges implements MessageHandler, SubscriptionListener
 
     private final Histogram watchTimes = LatencyRecorder.newHistogram();
     private final Histogram requestTimes = LatencyRecorder.newHistogram();
-    private final LoadSettings settings;
-    private final PerigeeTarget target;
     private Subscriber subscriber;
     private int awaitedInstrument = NONE;
     private int unconfirmedCount;
     private long valueNs;
 
-    private ListChanges(final LoadSettings settings, final PerigeeTarget target)
+    ListChanges(final LoadSettings settings)
     {
-        this.settings = settings;
-        this.target = target;
+        super(settings);
     }
 
-    static LoadResult measure(final LoadSettings settings)
+    @Override
+    void measure(final LoadResult result)
     {
-        try (PerigeeTarget target = new PerigeeTarget(settings))
-        {
-            final ListChanges changes = new ListChanges(settings, target);
-            final LoadResult result = new LoadResult(settings);
-            changes.storeValues();
-            changes.measureTimes(result);
-            changes.measureHeap(result);
-            return result.judge();
-        }
+        storeValues();
+        measureTimes(result);
+        measureHeap(result);
     }
 
     @Override
@@ -92,31 +80,23 @@ final class ListChanges implements MessageHandler, SubscriptionListener
     {
         final UnsafeBuffer key = Market.newKeyBuffer();
         final UnsafeBuffer body = new UnsafeBuffer(new byte[settings.get(LoadKey.SIZE_BYTES)]);
-        final OutgoingMessage message =
-            new OutgoingMessage().keys(key, 0, key.capacity()).body(body, 0, body.capacity());
-        try (Admin admin = target.client().admin().timeout(CONNECT_TIMEOUT);
-            Publisher publisher = target.client().addPublisher(target.topic(), QUEUE_ID))
+        final OutgoingMessage message = new OutgoingMessage().body(body, 0, body.capacity());
+        keepLastValues(topic(), Market.KEYS, key.capacity() + body.capacity());
+        store(topic(), Market.KEYS, (instrument) ->
         {
-            admin.keepLastValues(target.topic(), Market.KEYS, key.capacity() + body.capacity());
-            publisher.awaitConnected(CONNECT_TIMEOUT);
-            for (int instrument = 0; instrument < Market.KEYS; instrument++)
-            {
-                Market.putKey(instrument, key);
-                body.putInt(0, instrument);
-                spin(() -> publisher.poll() >= 0 && PerigeeTarget.isSent(publisher.offer(message), publisher));
-            }
-            spin(() -> publisher.poll() >= 0 && 0 == publisher.inFlight());
-        }
+            body.putInt(0, instrument);
+            return message.keys(Market.putKey(instrument, key), 0, key.capacity());
+        });
     }
 
     private void measureTimes(final LoadResult result)
     {
-        try (Admin admin = target.client().admin().timeout(CONNECT_TIMEOUT);
-            Subscriber opened = subscribe(new Subscription().topic(target.topic()).fromLastValues()))
+        try (Admin admin = firstBroker(client());
+            Subscriber opened = subscribe(new Subscription().topic(topic()).fromLastValues()))
         {
             IntStream.range(0, LIST_KEYS).forEach(this::timeWatch);
-            admin.describeTopic(target.topic());
-            final int topicId = opened.topicId(target.topic());
+            admin.describeTopic(topic());
+            final int topicId = opened.topicId(topic());
             final long pauseNs = TimeUnit.SECONDS.toNanos(1) / settings.get(LoadKey.RATE);
             timeRounds(admin, topicId, settings.get(LoadKey.WARMUP_NS) / 2, 0);
             timeRounds(admin, topicId, settings.get(LoadKey.WARMUP_NS) / 2, pauseNs);
@@ -141,7 +121,7 @@ final class ListChanges implements MessageHandler, SubscriptionListener
             timeWatch(instrument);
             pause(pauseNs);
             timeRequest(admin, topicId);
-            subscriber.unwatch(target.topic(), Market.key(instrument));
+            subscriber.unwatch(topic(), Market.key(instrument));
         }
     }
 
@@ -150,7 +130,7 @@ final class ListChanges implements MessageHandler, SubscriptionListener
         final String key = Market.key(instrument);
         awaitedInstrument = instrument;
         final long startNs = System.nanoTime();
-        watch(target.topic(), key);
+        watch(topic(), key);
         if (NONE != awaitedInstrument)
         {
             throw new RunException(key + " was confirmed without its value");
@@ -162,7 +142,7 @@ final class ListChanges implements MessageHandler, SubscriptionListener
     {
         final long startNs = System.nanoTime();
         final AdminRequest request = admin.requestMaxOffset(topicId, QUEUE_ID);
-        spin(() -> admin.poll() >= 0 && request.isDone());
+        pollUntil(admin::poll, request::isDone);
         requestTimes.recordValue(System.nanoTime() - startNs);
         if (Market.KEYS != request.queueOffset())
         {
@@ -173,7 +153,7 @@ final class ListChanges implements MessageHandler, SubscriptionListener
     private void measureHeap(final LoadResult result)
     {
         // A new subscriber and topic, whose tables have not grown yet.
-        final String topic = target.createTopic("-patterns");
+        final String topic = createTopic("-patterns");
         try (Subscriber opened = subscribe(new Subscription().topic(topic)))
         {
             final long emptyBytes = liveHeapBytes(opened);
@@ -200,15 +180,14 @@ final class ListChanges implements MessageHandler, SubscriptionListener
         final CompletableFuture<String> histogram = CompletableFuture.supplyAsync(() -> Shell.run(List.of(
             Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
             settings.get(LoadKey.SERVER_PIDS).get(0).toString(), "GC.class_histogram")));
-        LoadTarget.await(() -> polled.poll(this, POLL_LIMIT) >= 0 && histogram.isDone(), "jcmd did not end");
+        await(() -> polled.poll(this, POLL_LIMIT) >= 0 && histogram.isDone(), "jcmd did not end");
         return HEAP_TOTAL.matcher(histogram.join()).results().mapToLong((total) -> Long.parseLong(total.group(1)))
             .findFirst().orElseThrow(() -> new RunException("jcmd has printed no histogram of the broker's heap"));
     }
 
     private Subscriber subscribe(final Subscription subscription)
     {
-        subscriber = target.client().addSubscriber(subscription.keys().listener(this));
-        subscriber.awaitConnected(CONNECT_TIMEOUT);
+        subscriber = openSubscriber(subscription.keys().listener(this));
         pollUntil(subscriber::isSnapshotComplete);
         return subscriber;
     }
@@ -227,19 +206,6 @@ final class ListChanges implements MessageHandler, SubscriptionListener
 
     private void pollUntil(final BooleanSupplier condition)
     {
-        spin(() -> subscriber.poll(this, POLL_LIMIT) >= 0 && condition.getAsBoolean());
-    }
-
-    private static void spin(final BooleanSupplier condition)
-    {
-        final Deadline deadline = Deadline.after(CONNECT_TIMEOUT);
-        while (!condition.getAsBoolean())
-        {
-            if (deadline.isOver())
-            {
-                throw new RunException("the broker has not answered for " + CONNECT_TIMEOUT.toSeconds() + " s");
-            }
-            Thread.yield();
-        }
+        pollUntil(() -> subscriber.poll(this, POLL_LIMIT), condition);
     }
 }

@@ -1,7 +1,5 @@
 package io.perigee.perf.load;
 
-import io.perigee.client.ClientContext;
-import io.perigee.client.PerigeeClient;
 import io.perigee.perf.machine.CopyMeasurement;
 import io.perigee.perf.machine.ForceMeasurement;
 import io.perigee.perf.machine.HandoffMeasurement;
@@ -17,7 +15,6 @@ import io.perigee.testkit.process.RunException;
 import org.agrona.IoUtil;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -103,21 +99,11 @@ public final class LoadProcess
     {
         return switch (settings.get(LoadKey.USE_CASE))
         {
-            case LIST_CHANGES -> ListChanges.measure(settings);
-            case FILTER -> runWithClient(settings, FilterLoad::measure);
-            case LAST_VALUES -> runWithClient(settings, LastValueLoad::measure);
+            case LIST_CHANGES -> new ListChanges(settings).run();
+            case FILTER -> new FilterLoad(settings).run();
+            case LAST_VALUES -> new LastValueLoad(settings).run();
             default -> runWorkload(settings, control);
         };
-    }
-
-    private static LoadResult runWithClient(
-        final LoadSettings settings, final BiFunction<PerigeeClient, LoadSettings, ObjectNode> load)
-    {
-        try (PerigeeClient client =
-            PerigeeClient.connect(new ClientContext().nameServers(settings.get(LoadKey.NAMESERVER))))
-        {
-            return new LoadResult(load.apply(client, settings)).judge();
-        }
     }
 
     private static LoadResult runWorkload(final LoadSettings settings, final LoadControl control)

@@ -233,6 +233,31 @@ class LoadTargetSystemTest
         }
     }
 
+    @Test
+    @Tag("long")
+    void shouldMeasureAFilterInBothPhases()
+    {
+        final LoadResult result = new FilterLoad(featureSettings().with(LoadKey.MESSAGES, 2_000L)).run();
+
+        assertEquals("", result.failure());
+        Stream.of("/examinedPerSecond", "/alone/p50", "/beside/p50")
+            .forEach((figure) -> assertTrue(result.number(figure) > 0, result.json()::toString));
+    }
+
+    @Test
+    @Tag("long")
+    void shouldMeasureSnapshotsAndASlowSubscriber()
+    {
+        final LoadResult result = new LastValueLoad(featureSettings().with(LoadKey.SIZE_BYTES, 64)
+            .with(LoadKey.CONFLATED_KEYS, 10).with(LoadKey.TAKE_RATE, 100L)).run();
+
+        assertEquals("", result.failure());
+        assertEquals(11, result.json().path("snapshotMs").size());
+        assertTrue(result.number("/takenPerSecond") > 0 && result.number("/takenPerSecond") <= 101);
+        // Ten keys take turns at 100 values a second.
+        assertTrue(result.number("/maxStaleMs") >= 90, result.json()::toString);
+    }
+
     private static CompletableFuture<LoadResult> join(
         final LoadSettings load, final String role, final LoadControl control)
     {
@@ -257,6 +282,13 @@ class LoadTargetSystemTest
             assertEquals(List.of(), admin.listTopics().stream().filter((it) -> it.name().contains("perf")).toList());
             assertEquals(List.of(), admin.listGroups());
         }
+    }
+
+    private LoadSettings featureSettings()
+    {
+        return newSettings().with(LoadKey.WORKLOAD, Workload.E2E).with(LoadKey.CARRIER, Carrier.IPC)
+            .with(LoadKey.FLUSH, "async").with(LoadKey.RATE, 1_000L)
+            .with(LoadKey.DURATION_NS, TimeUnit.SECONDS.toNanos(2));
     }
 
     private LoadSettings newSettings()
