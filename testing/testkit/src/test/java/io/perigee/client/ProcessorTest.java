@@ -2,13 +2,18 @@ package io.perigee.client;
 
 import com.sun.management.ThreadMXBean;
 import io.perigee.broker.request.Server;
+import io.perigee.journal.inspect.InspectionListener;
+import io.perigee.journal.inspect.JournalBackup;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.sim.server.SimulatedServer;
 import io.perigee.transport.Lane;
 import org.junit.jupiter.api.Test;
 
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -67,6 +72,23 @@ class ProcessorTest extends ClientFixture implements ProcessorListener
 
         assertEquals(List.of("stored 1", "stored 2", "rewind 2", "stored 3"), events);
         assertStored(3, "a", "b", "c");
+    }
+
+    /** A restored log can have the same offset for other reasons, such as an earlier topic of the same name. */
+    @Test
+    void shouldNotJudgeAnUnansweredStepByTheOffsetOfAnotherLog()
+    {
+        start("a");
+        assertEquals(1, processor.poll(this::copy, 1));
+        passMs(1_000);
+        final Path backup = Path.of("/sim/backup");
+        final SimulatedStorageIo disk = broker.disk.copy();
+        new JournalBackup(disk, SimulatedServer.DIRECTORY, backup, InspectionListener.NONE).run();
+        broker.restartFrom(disk.copyDirectory(backup, SimulatedServer.DIRECTORY));
+        run(this::copy);
+
+        assertEquals(List.of("rewind 1"), events);
+        assertStored(1, "a");
     }
 
     @Test
