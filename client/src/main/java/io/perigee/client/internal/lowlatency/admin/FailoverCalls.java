@@ -40,7 +40,7 @@ public final class FailoverCalls
             (ended) -> ended.calls().expire(clock.nanoTime(), ended.explanation()));
         connection = calls.connection();
         lastOpenNs = clock.nanoTime();
-        source = new SourceCheck(connection, lastOpenNs);
+        source = new SourceCheck(connection, lastOpenNs).needsMaster();
     }
 
     /** Whether a call that has failed so can succeed later. */
@@ -60,7 +60,7 @@ public final class FailoverCalls
         return session().isOpen() ? connection.broker() : null;
     }
 
-    /** Whether readers at that replica may be missing new messages. */
+    /** Whether groups at that replica may be missing new messages. */
     public SourceCheck source()
     {
         return source;

@@ -9,11 +9,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Tells a dead source from a quiet topic. A reader is <i>stale</i> while it may be missing new messages, for one of
- * three reasons:
+ * these reasons:
  * <ul>
  * <li>Its replica has reported that it is {@linkplain Staleness stale}.
  * <li>It is connected, but not even a keep-alive has arrived for {@link #SILENCE_NS}.
  * <li>It has not been connected for that long, and its connection has a fault or gets no answer.
+ * <li>It {@linkplain #needsMaster() needs the master}, and is connected to a slave.
  * </ul>
  * It stays stale through reconnects, until it hears a current replica.
  */
@@ -30,6 +31,7 @@ public final class SourceCheck
     private ErrorCode fault = ErrorCode.OK;
     private String explanation = "";
     private Staleness staleness = Staleness.NONE;
+    private boolean needsMaster;
     private boolean wasConnected;
     private long checkNs;
     private long requestsUnheardNs;
@@ -39,6 +41,13 @@ public final class SourceCheck
     {
         this.connection = connection;
         checkNs = nowNs;
+    }
+
+    /** For an owner that reads for groups without joining them first. A slave that has its master serves no group. */
+    public SourceCheck needsMaster()
+    {
+        needsMaster = true;
+        return this;
     }
 
     /** A notice is checked at once, because the connection may leave that replica within the interval. */
@@ -75,9 +84,10 @@ public final class SourceCheck
                 report(ErrorCode.REPLICA_STALE, name(connection.broker()) + " " + staleness.predicate());
             }
         }
-        else if (isConnected)
+        else if (isConnected && connection.session().isOpen())
         {
-            report(ErrorCode.OK, "");
+            // A session that has just ended has no staleness, and its reader counts as connected until the next poll.
+            onCurrentReplica(connection.broker());
         }
     }
 
@@ -109,6 +119,18 @@ public final class SourceCheck
             return 0;
         }
         return isConnected && lane.isQueuing() ? Math.min(sumNs, SILENCE_NS / 2) : sumNs;
+    }
+
+    private void onCurrentReplica(final BrokerInfo replica)
+    {
+        if (!needsMaster || replica.isMaster())
+        {
+            report(ErrorCode.OK, "");
+        }
+        else if (ErrorCode.NOT_MASTER != fault)
+        {
+            report(ErrorCode.NOT_MASTER, name(replica) + " answers, but its master does not");
+        }
     }
 
     /** @param areLanesHeard whether the broker answers, so that a reader without a connection is only starting. */
