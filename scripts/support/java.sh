@@ -173,14 +173,14 @@ is_replaced()
 # heap_bytes PATTERN FLAGS...: the size in the last flag that starts with the pattern, or 0.
 heap_bytes()
 {
-    local -r pattern="^($1)([0-9]+)([kK]?)([mM]?)([gG]?)$"
+    local -r pattern="^($1)([0-9]+)([kK]?)([mM]?)([gG]?)([tT]?)$"
     local flag bytes=0
     for flag in "${@:2}"
     do
         if [[ "$flag" =~ $pattern ]]
         then
             bytes=$((10#${BASH_REMATCH[2]} << 10 * ${#BASH_REMATCH[3]} + 20 * ${#BASH_REMATCH[4]} +
-                30 * ${#BASH_REMATCH[5]}))
+                30 * ${#BASH_REMATCH[5]} + 40 * ${#BASH_REMATCH[6]}))
         fi
     done
     printf '%s' "$bytes"
@@ -241,10 +241,17 @@ fit_heap()
     done
 }
 
-# Prints the maximum heap after merge_jvm_options, or 0 if that is a share of the memory.
+# Prints the maximum heap after merge_jvm_options, or 0 if the JVM chooses it. A size overrides a percentage.
 max_heap_bytes()
 {
-    heap_bytes '-Xmx|-XX:MaxHeapSize=' "${jvm_flags[@]}" "${given_options[@]}"
+    local -r pattern='.* -XX:MaxRAMPercentage=([0-9]{1,3})[. ]'
+    local bytes
+    bytes="$(heap_bytes '-Xmx|-XX:MaxHeapSize=' "${jvm_flags[@]}" "${given_options[@]}")"
+    if [[ "$bytes" == 0 && " ${given_options[*]} " =~ $pattern ]]
+    then
+        bytes=$((memory_limit * 10#${BASH_REMATCH[1]} / 100))
+    fi
+    printf '%s' "$bytes"
 }
 
 # merge_jvm_options DEFAULTS...: sets jvm_flags for the command line, after read_jvm_options. The command line overrides

@@ -171,12 +171,30 @@ class LauncherTest
             variables.put("JAVA_TOOL_OPTIONS", option);
             final List<String> lines = start("relay").lines().toList();
             assertEquals("warning PG-0008: the heap of 2048 MiB does not fit the container's memory limit of 1024 " +
-                "MiB, so Linux can kill this process: raise the limit, or set PERIGEE_JVM_OPTS=-Xmx512m", lines.get(0));
+                "MiB, so Linux can kill this process: raise the limit, or lower -Xmx and -Xms to 512m", lines.get(0));
             assertTrue(lines.get(1).endsWith(" relay"), lines::toString);
             assertTrue(start("doctor").contains(" -Dperigee.memory.heap=2147483648"));
         }
         variables.put("PERIGEE_JVM_OPTS", "-Xms256m -Xmx512m");
         assertFalse(start("relay").contains("warning"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-XX:MaxRAMPercentage=100,1073741824,true", "-Xmx1t,1099511627776,true",
+        "-XX:MaxRAMPercentage=100 -XX:MaxRAMPercentage=75.0,805306368,false",
+        "-Xmx256m -XX:MaxRAMPercentage=100,268435456,false"})
+    void shouldCheckTheHeapInEachNotation(final String options, final long heapBytes, final boolean warns)
+        throws IOException
+    {
+        install();
+        write("proc/self/cgroup", "0::/\n");
+        write("sys/fs/cgroup/memory.max", "1073741824\n");
+        variables.put("PERIGEE_JVM_OPTS", options);
+
+        final String doctor = start("doctor");
+        assertTrue(doctor.contains(" -Dperigee.memory.heap=" + heapBytes + " "), doctor);
+        assertEquals(warns, start("relay").startsWith("warning PG-0008"));
     }
 
     private void write(final String file, final String text) throws IOException
