@@ -132,11 +132,12 @@ public final class FaultReporter
         final ErrorCode code = fault.get();
         sampledCheck = monitor.checkCount();
         healthyCheck = isFaulty ? healthyCheck : sampledCheck - 1;
-        isFaulty = ErrorCode.OK != code;
-        // These two codes appear only after their cause has lasted.
-        final boolean hasLasted = ErrorCode.REPLICA_STALE == code || ErrorCode.CONNECTION_SILENT == code ||
-            sampledCheck - healthyCheck >= LASTING_CHECKS;
-        if (isFaulty && hasLasted && !refresh(code, null) && isNew(code, ""))
+        // These two codes appear only after their cause has lasted. That time does not count for the next fault, which
+        // is often the short reconnect that ends the outage.
+        final boolean isStale = ErrorCode.REPLICA_STALE == code || ErrorCode.CONNECTION_SILENT == code;
+        isFaulty = ErrorCode.OK != code && !isStale;
+        final boolean hasLasted = isStale || isFaulty && sampledCheck - healthyCheck >= LASTING_CHECKS;
+        if (hasLasted && !refresh(code, null) && isNew(code, ""))
         {
             log(code, faultDetail.get());
         }

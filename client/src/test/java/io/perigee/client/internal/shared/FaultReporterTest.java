@@ -63,6 +63,20 @@ class FaultReporterTest
     }
 
     @Test
+    void shouldLogTheFaultAfterAStaleSourceOnlyIfItLastsToo()
+    {
+        reporter.sample(() -> fault, () -> "");
+        fault = ErrorCode.REPLICA_STALE;
+        check(20);
+        fault = ErrorCode.NOT_MASTER;
+        check(3);
+        assertEquals(1, lines.size(), lines::toString);
+
+        check(2);
+        assertTrue(lines.get(1).contains(ErrorCode.NOT_MASTER.label()), lines::toString);
+    }
+
+    @Test
     void shouldBoundCausesAndQueuedLines()
     {
         assertEquals(FaultReporter.MAX_CAUSES,
