@@ -31,6 +31,7 @@ final class ConsumerLog
     private ErrorCode lastRefusal = ErrorCode.OK;
     private ErrorCode lastCopyRefusal = ErrorCode.OK;
     private ErrorCode lastFault = ErrorCode.OK;
+    private String brokerName = "its broker";
     private boolean isDisconnected;
     private boolean isStale;
     private boolean wasRefused;
@@ -71,10 +72,10 @@ final class ConsumerLog
      * @param code OK if no fault is known.
      * @return the reason.
      */
-    PerigeeException onNotConnected(final String brokerName, final ErrorCode code, final String detail)
+    PerigeeException onNotConnected(final String name, final ErrorCode code, final String detail)
     {
         final PerigeeException failure = new PerigeeException(
-            ErrorCode.OK == code ? ErrorCode.BROKER_UNREACHABLE : code, detail.isEmpty() ? brokerName : detail);
+            ErrorCode.OK == code ? ErrorCode.BROKER_UNREACHABLE : code, detail.isEmpty() ? name : detail);
         if (GroupAssignment.isMismatch(code))
         {
             onFault(code);
@@ -83,7 +84,7 @@ final class ConsumerLog
         {
             isDisconnected = true;
             final boolean isAnswering = ErrorCode.OK == code && detail.isEmpty();
-            warn("is not connected to " + brokerName + " yet: " + (isAnswering ?
+            warn("is not connected to " + name + " yet: " + (isAnswering ?
                 "its start takes longer than mqClientApiTimeout, and continues in the background" :
                 MQAdminMethods.failure(failure).getErrorMessage()));
         }
@@ -101,13 +102,14 @@ final class ConsumerLog
             " before its last commits were stored: their messages may come again");
     }
 
-    void onConnected()
+    void onConnected(final String name)
     {
+        brokerName = name;
         reportTotals();
         if (isDisconnected)
         {
             isDisconnected = false;
-            info("is connected again");
+            info("is connected to " + brokerName + " again");
         }
     }
 
@@ -119,7 +121,7 @@ final class ConsumerLog
             final boolean isMeant = ErrorCode.OFFSETS_RESET == code || ErrorCode.TOPIC_CHANGED == code ||
                 GroupAssignment.isMismatch(code);
             log(isMeant ? System.Logger.Level.INFO : System.Logger.Level.WARNING,
-                "is disconnected and reconnects: " + describe(code, explanation));
+                "is disconnected from " + brokerName + " and reconnects: " + describe(code, explanation));
         }
     }
 
@@ -138,7 +140,7 @@ final class ConsumerLog
         if (isStale)
         {
             isStale = false;
-            info("reads from a current replica again");
+            info("reads " + brokerName + " from a current replica again");
         }
     }
 

@@ -262,7 +262,7 @@ final class QueueOwnership implements SubscriptionListener
     @Override
     public void onConnected()
     {
-        log.onConnected();
+        log.onConnected(subscriber.broker().name());
         queues.drop((window) ->
             !queues.isCurrent(window));
         if (null != localOffsets && !isClosed)

@@ -46,6 +46,21 @@ class ConsumerLogTest
         assertTrue(lines.get(1).contains(ErrorCode.BROKER_UNREACHABLE.label()), lines.get(1));
     }
 
+    @Test
+    void shouldNameTheBrokerOfALostConnection()
+    {
+        final List<String> lines = linesOf((log) ->
+        {
+            log.onConnected("b2");
+            log.onDisconnected(ErrorCode.SHUTTING_DOWN, "");
+            log.onConnected("b2");
+        });
+
+        assertEquals(List.of(
+            "group wide is disconnected from b2 and reconnects: the broker is shutting down (PG-5001).",
+            "group wide is connected to b2 again"), lines);
+    }
+
     private static List<String> linesOf(final Consumer<ConsumerLog> events)
     {
         final Logger logger = Logger.getLogger("io.perigee.client");
