@@ -89,7 +89,7 @@ final class ReadOptions
         return topic;
     }
 
-    /** Whether {@link #open} has left out a broker. */
+    /** Whether {@link #open} has started without a broker. */
     boolean isBrokerMissing()
     {
         return isBrokerMissing;
@@ -148,12 +148,14 @@ final class ReadOptions
     }
 
     /**
-     * Connect to all brokers of the topic that answer.
+     * Connect to all brokers of the topic that answer. The reader adds the silent ones when they answer, unless it
+     * needs their offsets for its start or end.
      *
      * @param settings completes the subscription of each broker.
      */
     TopicReader open(final Terminal terminal, final PerigeeClient perigee, final UnaryOperator<Subscription> settings)
     {
+        final long startMs = System.currentTimeMillis();
         keys.forEach((pattern) -> TypedPatterns.warn(pattern, terminal.err()));
         final Map<String, Subscriber> subscribers = new TreeMap<>();
         final TopicReader reader = new TopicReader(topic, subscribers, tags);
@@ -171,14 +173,18 @@ final class ReadOptions
             isBrokerMissing = ExitCode.OK != brokers.report(terminal);
             for (final String broker : brokerNames)
             {
-                final SubscriptionReporter reporter =
-                    new SubscriptionReporter(terminal.err(), areBrokersNamed() ? broker + ": " : "");
-                reporters.add(reporter);
-                subscribers.put(
-                    broker, perigee.addSubscriber(settings.apply(subscription().broker(broker).listener(reporter))));
+                subscribers.put(broker, perigee.addSubscriber(
+                    settings.apply(subscription().broker(broker).listener(addReporter(terminal, broker)))));
             }
             connect(perigee, subscribers.values());
             starts.forEach(reader::seek);
+            for (final String broker : null == untilMs && from.lastCount() <= 0 ? brokers.silent() : Set.<String>of())
+            {
+                final SubscriptionReporter reporter = addReporter(terminal, broker);
+                reporter.onSilentAtStart();
+                subscribers.put(broker,
+                    perigee.addSubscriber(settings.apply(lateSubscription(startMs).broker(broker).listener(reporter))));
+            }
             return reader;
         }
         catch (final RuntimeException ex)
@@ -233,6 +239,21 @@ final class ReadOptions
         }
         return Admin.EARLIEST == from.offset() ? subscription.fromEarliest() :
             Admin.LATEST == from.offset() ? subscription.fromLatest() : subscription.fromOffset(from.offset());
+    }
+
+    /** For a broker that answers after the start: its latest messages are those since that start. */
+    private Subscription lateSubscription(final long startMs)
+    {
+        return null == from.time() && Admin.LATEST == from.offset() ?
+            subscription().fromLatest(() -> startMs) : subscription();
+    }
+
+    private SubscriptionReporter addReporter(final Terminal terminal, final String broker)
+    {
+        final SubscriptionReporter reporter =
+            new SubscriptionReporter(terminal.err(), areBrokersNamed() ? broker + ": " : "");
+        reporters.add(reporter);
+        return reporter;
     }
 
     private void limit(final TopicReader reader, final PerigeeClient perigee, final BrokerAdmins brokers)

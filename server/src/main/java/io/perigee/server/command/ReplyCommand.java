@@ -83,23 +83,40 @@ final class ReplyCommand implements Callable<Integer>
         }
     }
 
-    /** Leaves out the brokers that are silent, and returns the exit code for that. */
+    /** Does not wait for the brokers that are silent, and returns the exit code for that. */
     private int connect(final PerigeeClient perigee)
     {
         try (BrokerAdmins brokers = BrokerAdmins.find(perigee, topic))
         {
             for (final String broker : brokers.request((admin) -> admin.describeTopic(topic)).keySet())
             {
-                final Responder responder = perigee.addResponder(new Subscription().broker(broker).topic(topic)
-                    .fromLatest().listener(new SubscriptionReporter(terminal.err(), "")));
-                responders.add(responder);
-                responder.awaitConnected(Admin.TIMEOUT_DEFAULT);
+                addResponder(perigee, broker, newReporter(brokers, broker)).awaitConnected(Admin.TIMEOUT_DEFAULT);
             }
             printer = new MessagePrinter(terminal.out(), topic, brokers.areSeveral(), null, client.isJson());
             final int exitCode = brokers.report(terminal);
+            for (final String broker : brokers.silent())
+            {
+                final SubscriptionReporter reporter = newReporter(brokers, broker);
+                reporter.onSilentAtStart();
+                addResponder(perigee, broker, reporter);
+            }
             terminal.err().println("waiting for requests to '" + topic + "'");
             return exitCode;
         }
+    }
+
+    private SubscriptionReporter newReporter(final BrokerAdmins brokers, final String broker)
+    {
+        return new SubscriptionReporter(terminal.err(), brokers.areSeveral() ? broker + ": " : "");
+    }
+
+    private Responder addResponder(
+        final PerigeeClient perigee, final String broker, final SubscriptionReporter reporter)
+    {
+        final Responder responder =
+            perigee.addResponder(new Subscription().broker(broker).topic(topic).fromLatest().listener(reporter));
+        responders.add(responder);
+        return responder;
     }
 
     /** Returns false if it is interrupted. */

@@ -109,6 +109,39 @@ class ManyBrokersCommandSystemTest
         }
     }
 
+    @Test
+    @Tag("long")
+    void shouldReadAndReplyAtABrokerThatWasSilentAtTheStart() throws Exception
+    {
+        run(ExitCode.OK, "topics", "create", "asked", "--queues", "1");
+        Await.until(() -> run(ExitCode.OK, "topics", "describe", "asked").out().contains("b2"));
+        first.kill();
+
+        try (ChildCommand reader = start("sub", "asked", "--from", "latest", "--raw");
+            ChildCommand member = start("sub", "asked", "--group", "g", "--raw");
+            ChildCommand responder = start("reply", "asked", "pong"))
+        {
+            for (final ChildCommand command : List.of(reader, member, responder))
+            {
+                Await.until(() -> command.errors().contains("broker b1 did not answer"));
+            }
+            first.close();
+            first = broker("b1");
+            Await.until(() -> responder.errors().contains("b1: connected again"));
+
+            assertEquals("pong\n",
+                run(ExitCode.OK, "request", "asked", "ping", "--broker", "b1", "--timeout", "30s").out());
+            reader.awaitLine("ping");
+            member.awaitLine("ping");
+        }
+    }
+
+    private ChildCommand start(final String... arguments) throws IOException
+    {
+        return ChildCommand.start(Files.createTempDirectory(directory, "command"),
+            List.of("perigee.client.nameservers=" + nameServer.address()), arguments);
+    }
+
     private void shouldCreateTopics()
     {
         assertEquals(List.of("created orders with 2 queues at each of b1, b2"),

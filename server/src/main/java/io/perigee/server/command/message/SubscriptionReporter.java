@@ -1,5 +1,6 @@
 package io.perigee.server.command.message;
 
+import io.perigee.client.PerigeeException;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.Failures;
@@ -32,6 +33,14 @@ public final class SubscriptionReporter implements SubscriptionListener
         return hasMetDamage;
     }
 
+    /** The command starts without this broker, so the subscriber counts as one that has lost its connection. */
+    public void onSilentAtStart()
+    {
+        wasConnected = true;
+        lastEnd = ErrorCode.BROKER_UNREACHABLE;
+        report("not connected yet, connecting again");
+    }
+
     @Override
     public void onConnected()
     {
@@ -50,8 +59,7 @@ public final class SubscriptionReporter implements SubscriptionListener
         if (wasConnected && lastEnd != code)
         {
             lastEnd = code;
-            report("connection lost, connecting again: " + code.label() + " " +
-                (explanation.isEmpty() ? code.sentence() : explanation));
+            report("connection lost, connecting again: " + describe(code, explanation));
         }
     }
 
@@ -61,7 +69,7 @@ public final class SubscriptionReporter implements SubscriptionListener
         if (wasConnected && ErrorCode.OK == lastEnd)
         {
             isStale = true;
-            report("new messages may be missing: " + code.label() + " " + explanation);
+            report("new messages may be missing: " + describe(code, explanation));
         }
     }
 
@@ -119,6 +127,12 @@ public final class SubscriptionReporter implements SubscriptionListener
     public void onWatchRefused(final String name, final String pattern, final ErrorCode code, final String explanation)
     {
         report("not watching '" + pattern + "': " + code.label() + " " + code.sentence() + ": " + explanation);
+    }
+
+    /** An explanation can be as short as the name of a topic, so it follows the sentence of its code. */
+    private static String describe(final ErrorCode code, final String explanation)
+    {
+        return code.label() + " " + new PerigeeException(code, explanation).getMessage();
     }
 
     private void report(final String text)

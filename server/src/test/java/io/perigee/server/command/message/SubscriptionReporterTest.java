@@ -26,6 +26,19 @@ class SubscriptionReporterTest
     }
 
     @Test
+    void shouldNameTheCauseIfTheExplanationDoesNot()
+    {
+        reporter.onConnected();
+        reporter.onStale(ErrorCode.TOPIC_NOT_READABLE, "");
+        reporter.onDisconnected(ErrorCode.TOPIC_NOT_FOUND, "prices");
+
+        assertEquals(List.of(
+            "b1: new messages may be missing: PG-1017 the topic may not be read",
+            "b1: connection lost, connecting again: PG-1004 the topic does not exist: prices"),
+            err.toString().lines().toList());
+    }
+
+    @Test
     void shouldReportEachReasonOfALossOnce()
     {
         reporter.onDisconnected(ErrorCode.BROKER_UNREACHABLE, "");
@@ -39,8 +52,8 @@ class SubscriptionReporterTest
         }
 
         final List<String> loss = List.of(
-            "b1: connection lost, connecting again: PG-2005 silent",
-            "b1: connection lost, connecting again: PG-1002 gone",
+            "b1: connection lost, connecting again: PG-2005 the session was silent for too long: silent",
+            "b1: connection lost, connecting again: PG-1002 the broker did not answer: gone",
             "b1: connected again");
         assertEquals(loss, err.toString().lines().limit(3).toList());
         assertEquals(loss, err.toString().lines().skip(3).toList());
