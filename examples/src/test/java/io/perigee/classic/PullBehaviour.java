@@ -46,6 +46,22 @@ interface PullBehaviour extends Behaviour
     }
 
     @Test
+    default void shouldTakeAMissingBrokerForATemporaryFailure() throws Exception
+    {
+        final Application app = app();
+        final MessageQueue queue = new MessageQueue(app.topic, "away", 0);
+        final DefaultMQPullConsumer consumer = app.newPullConsumer();
+        consumer.start();
+
+        for (final Exception failure : List.of(
+            assertThrows(Exception.class, () -> app.producer.send(app.newMessage(), queue)),
+            assertThrows(Exception.class, () -> consumer.pull(queue, "*", 0, 1, 100))))
+        {
+            assertTrue(MQClientException.isTemporary(failure), failure::toString);
+        }
+    }
+
+    @Test
     default void shouldShareQueuesWithMembersThatPoll() throws Exception
     {
         final Application app = app();

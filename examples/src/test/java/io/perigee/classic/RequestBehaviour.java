@@ -113,8 +113,10 @@ interface RequestBehaviour extends Behaviour
         app.producer.request(message("first"), app.firstQueue(), outcomes, TIMEOUT_MS);
         final MessageExt first = app.inbox.next();
 
-        assertEquals(ClientErrorCode.REQUEST_TIMEOUT_EXCEPTION, assertThrows(RequestTimeoutException.class,
-            () -> app.producer.request(message("late"), app.firstQueue(), 1_000)).getResponseCode());
+        final RequestTimeoutException timeout = assertThrows(RequestTimeoutException.class,
+            () -> app.producer.request(message("late"), app.firstQueue(), 1_000));
+        assertEquals(ClientErrorCode.REQUEST_TIMEOUT_EXCEPTION, timeout.getResponseCode());
+        assertTrue(MQClientException.isTemporary(timeout));
         app.producer.send(reply(app.inbox.next()));
         app.producer.send(reply(first));
         app.producer.send(reply(first));

@@ -1,6 +1,7 @@
 package io.perigee.client.consumer;
 
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.QueueOffsets;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
@@ -13,6 +14,7 @@ import io.perigee.client.internal.classic.consumer.dispatch.PollDispatcher;
 import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.exception.RemotingException;
 import org.agrona.concurrent.NanoClock;
 
@@ -506,7 +508,8 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             if (clock.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(timeoutMs))
             {
                 throw new MQClientException("no answer for " + queue + " within " + timeoutMs + " ms: its broker is " +
-                    "not connected, or another member of group " + getConsumerGroup() + " reads it", null);
+                    "not connected, or another member of group " + getConsumerGroup() + " reads it",
+                    new PerigeeException(ErrorCode.BROKER_UNREACHABLE, ""));
             }
             found = messages.take(queue, maxCount, TimeUnit.MILLISECONDS.toNanos(10));
         }

@@ -51,7 +51,7 @@ public class MQClientException extends Exception
             {
                 return known.code().kind().isTemporary();
             }
-            if (cause instanceof RemotingException)
+            if (cause instanceof RemotingException || cause instanceof RequestTimeoutException)
             {
                 return true;
             }

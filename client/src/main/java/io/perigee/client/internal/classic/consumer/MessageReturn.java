@@ -82,8 +82,11 @@ public final class MessageReturn implements PendingSendBack
         }
         if (ErrorCode.OK != last.code)
         {
-            throw new MQBrokerException(ResponseCode.forError(last.code),
-                MQAdminMethods.failure(new PerigeeException(last.code, last.explanation)).getErrorMessage(), broker);
+            final PerigeeException cause = new PerigeeException(last.code, last.explanation);
+            final MQBrokerException refusal = new MQBrokerException(
+                ResponseCode.forError(last.code), MQAdminMethods.failure(cause).getErrorMessage(), broker);
+            refusal.initCause(cause);
+            throw refusal;
         }
     }
 

@@ -1,9 +1,11 @@
 package io.perigee.client.internal.classic.producer;
 
+import io.perigee.client.PerigeeException;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.producer.MessageQueueSelector;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.protocol.ResponseCode;
 
 import java.util.ArrayList;
@@ -142,7 +144,8 @@ public interface Destination
         }
         if (!hasBrokerOf(queue, queues))
         {
-            throw new MQClientException("The broker[" + queue.getBrokerName() + "] not exist", null);
+            throw new MQClientException("The broker[" + queue.getBrokerName() + "] not exist",
+                new PerigeeException(ErrorCode.BROKER_UNREACHABLE, ""));
         }
         if (queue.getQueueId() < 0)
         {
