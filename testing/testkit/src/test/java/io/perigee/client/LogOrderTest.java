@@ -10,6 +10,8 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterLimits;
 import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.PullEndEncoder;
+import io.perigee.protocol.PullLogEncoder;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -86,6 +88,19 @@ class LogOrderTest extends SubscriberFixture
         pollMs(50);
 
         assertEquals(List.of("0:a", "1:b"), messages);
+    }
+
+    @Test
+    void shouldRepeatAPullThatANewerBrokerRefusesWithAnUnknownCode()
+    {
+        broker.store(0, "a");
+        edit(PullLogEncoder.TEMPLATE_ID, 1, (frame) -> new PullLogEncoder().wrap(frame, 0).position(-9));
+        edit(PullEndEncoder.TEMPLATE_ID, 1, (frame) -> new PullEndEncoder().wrap(frame, 0).status(9999));
+        connect(both());
+        pollMs(50);
+
+        assertEquals(List.of("0:a"), messages);
+        assertEquals(2, sent(PullLogEncoder.TEMPLATE_ID).count());
     }
 
     @Test

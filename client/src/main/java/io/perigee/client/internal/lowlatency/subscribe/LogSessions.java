@@ -281,13 +281,13 @@ final class LogSessions extends SessionPair
                 .map((topic) -> connection.needs(Right.READ, topic.name())).collect(Collectors.joining("; ")));
             default ->
             {
-                if (code.kind().isTemporary())
+                if (code.kind().stopsClient())
                 {
-                    connection.fault(code, detail);
+                    stop(code, detail);
                 }
                 else
                 {
-                    stop(code, detail);
+                    connection.fault(code, detail);
                 }
             }
         }
