@@ -64,6 +64,21 @@ class StaleReplicaTest
         }
 
         @Test
+        void shouldReturnToTheFirstSlaveWithoutWaitingForTheMaster()
+        {
+            final SimulatedReplica first = addSlave();
+            final SimulatedReplica second = addSlave();
+            final ReplicaReader reader = addReaderWithout(set, master);
+            set.await(() -> isAt(reader, first), "the reader has not reached the first slave");
+            set.network.partition(master.address(), first.address(), REPORT_NS);
+            set.await(() -> isAt(reader, second), "the reader has not left the stale slave");
+
+            set.await(() -> !isAt(reader, second), "the reader has not found the first slave again");
+            // An attempt at the master would take 400 ms.
+            assertTrue(set.simulation.runUntil(() -> isAt(reader, first), TimeUnit.MILLISECONDS.toNanos(300)));
+        }
+
+        @Test
         void shouldReportNothingAtAQuietSlave()
         {
             assertQuiet(set, master, addSlave());

@@ -52,7 +52,7 @@ public final class Connection
     private Connection probe;
     /** Tries the other slaves or followers while the replica of the session is stale; otherwise null. */
     private Connection search;
-    /** The current replica that the search has found for the next session; otherwise null. */
+    /** The slave or follower that a probe or the search has found for the next session; otherwise null. */
     private BrokerInfo found;
     /** Null unless the broker is a Raft group whose leader is wanted. */
     private Standbys standbys;
@@ -117,7 +117,7 @@ public final class Connection
         return this;
     }
 
-    /** For a reader without a group. The members of a group must stay at one replica, which divides their queues. */
+    /** For a reader without a group. A current slave or follower serves no group. */
     public void leaveStaleReplicas()
     {
         leavesStaleReplicas = true;
@@ -470,11 +470,13 @@ public final class Connection
         }
         else if (probe.session.isOpen())
         {
+            // The next choice would start with the master, and wait for it while it is silent.
+            found = probe.broker.isMaster() ? null : probe.broker;
             session.end(ErrorCode.NOT_MASTER, "a preferred replica of " + broker.name() + " answers again");
         }
     }
 
-    /** The probe and the standbys look for the master or leader meanwhile. */
+    /** The search leaves out the master or leader, which the probe or the standbys find. */
     private void pollSearch(final long nowNs)
     {
         if (Staleness.NONE == session.staleness() || broker.isMaster())
