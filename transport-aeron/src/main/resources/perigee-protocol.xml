@@ -350,15 +350,15 @@
     <field name="sequence" id="2" type="int64"/>
     <field name="beginTimestampMs" id="3" type="int64" description="Stored at this time or later; also the time for kind 4, and the first due time for kind 8"/>
     <field name="endTimestampMs" id="4" type="int64" description="Stored at this time or earlier; for kinds 1 and 2"/>
-    <field name="position" id="5" type="int64" description="Log position for kind 3; queue offset for kind 5"/>
-    <field name="kind" id="6" type="int32" description="1 by key, 2 by unique id, 3 by log position, 4 first message at or after a time, 5 first message at or after a queue offset; from version 13: 6 last value of a key, 7 list of last values, 8 list of delayed messages"/>
+    <field name="position" id="5" type="int64" description="Log position for kind 3; queue offset for kinds 5 and 9"/>
+    <field name="kind" id="6" type="int32" description="1 by key, 2 by unique id, 3 by log position, 4 first message at or after a time, 5 first message at or after a queue offset; from version 13: 6 last value of a key, 7 list of last values, 8 list of delayed messages; from version 16: 9 last values from an offset of a queue on, also of removed queues"/>
     <field name="topicId" id="7" type="int32" description="Not for kind 3"/>
-    <field name="queueId" id="8" type="int32" description="For kinds 4 and 5"/>
+    <field name="queueId" id="8" type="int32" description="For kinds 4, 5 and 9"/>
     <field name="maxCount" id="9" type="int32" description="Messages wanted, at most 64; 0 stands for 32"/>
     <data name="key" id="10" type="text" description="For kinds 1, 2 and 6; for 7 and 8 a part of the key, of at most 64 bytes"/>
   </sbe:message>
 
-  <sbe:message name="RecordsReply" id="147" sinceVersion="13" description="The records that a MessageQuery of kind 6, 7 or 8 has found; a refusal is a MessageQueryReply">
+  <sbe:message name="RecordsReply" id="147" sinceVersion="13" description="The records that a MessageQuery of kinds 6 to 9 has found; a refusal is a MessageQueryReply">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="requestSequence" id="3" type="int64"/>

@@ -20,6 +20,9 @@ public final class RecordSearch
     public static final int LAST_VALUES = 7;
     /** The waiting delayed messages whose keys contain a text, in the order of their delivery. */
     public static final int DELAYED = 8;
+    /** The whole last values from an offset of a queue on, by queue and offset. Removed queues are included. */
+    public static final int QUEUE_VALUES = 9;
+    public static final int QUEUE_VALUES_SCHEMA_VERSION = 16;
 
     public static final int MAX_ROWS = 100;
     /** Of the text that a list is searched for, in bytes. */
@@ -36,6 +39,6 @@ public final class RecordSearch
 
     public static boolean isKind(final int kind)
     {
-        return kind >= LAST_VALUE && kind <= DELAYED;
+        return kind >= LAST_VALUE && kind <= QUEUE_VALUES;
     }
 }

@@ -24,6 +24,11 @@ public final class QueueValues
         this.queueId = queueId;
     }
 
+    public int queueId()
+    {
+        return queueId;
+    }
+
     /** Deletions from this offset on still have their markers, unless a newer value has replaced them. */
     public long completeOffset()
     {

@@ -90,8 +90,8 @@ public final class TopicValues
         return slots.size();
     }
 
-    /** The queues that have had a value. */
-    List<QueueValues> queues()
+    /** The queues that have had a value, in the order of their ids. */
+    public List<QueueValues> queues()
     {
         return Arrays.stream(queues).filter(Objects::nonNull).filter((queue) -> queue.endOffset > 0).toList();
     }

@@ -3,6 +3,7 @@ package io.perigee.broker.search;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.lastvalue.LastValue;
 import io.perigee.broker.lastvalue.LastValueFeed;
+import io.perigee.broker.lastvalue.QueueValues;
 import io.perigee.broker.lastvalue.TopicValues;
 import io.perigee.journal.record.RecordView;
 import io.perigee.pipeline.Duty;
@@ -90,12 +91,32 @@ public final class LastValueSearcher implements Duty
                 return scan.step() ? ErrorCode.OK : null;
             }
 
-            final LastValue value = topic.find(search.key, 0, search.keyLength);
+            if (RecordSearch.QUEUE_VALUES == search.kind)
+            {
+                topic.queues().stream().filter((queue) -> queue.queueId() >= search.queueId).forEach(this::addQueue);
+            }
+            else
+            {
+                add(topic.find(search.key, 0, search.keyLength));
+            }
+            return ErrorCode.OK;
+        }
+
+        private void addQueue(final QueueValues queue)
+        {
+            final int first = queue.queueId() == search.queueId ? queue.indexOf(search.position) : 0;
+            for (int i = first; i < queue.size() && !search.records.isFull(); i++)
+            {
+                add(queue.value(i));
+            }
+        }
+
+        private void add(final LastValue value)
+        {
             if (null != value && !value.isMarker())
             {
                 search.records.addWhole(new RecordView().wrap(new UnsafeBuffer(value.record()), 0));
             }
-            return ErrorCode.OK;
         }
     }
 }

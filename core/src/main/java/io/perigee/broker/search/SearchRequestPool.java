@@ -72,7 +72,7 @@ public final class SearchRequestPool implements Feature
     /** Pass a search to the agent that does it. Ack only. */
     void submit(final SearchRequest search)
     {
-        final boolean isOfValues = RecordSearch.LAST_VALUE == search.kind || RecordSearch.LAST_VALUES == search.kind;
+        final boolean isOfValues = RecordSearch.isKind(search.kind) && RecordSearch.DELAYED != search.kind;
         search.transition(SearchRequest.State.SUBMITTED);
         (isOfValues ? forDelivery : forHousekeeping).add(search);
     }

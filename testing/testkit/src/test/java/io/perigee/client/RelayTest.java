@@ -560,6 +560,32 @@ class RelayTest extends ClientFixture
         assertNull(relay.status().fault());
     }
 
+    /** The removed queues have the oldest values, and more of them than one search returns. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCopyTheLastValuesOfRemovedQueues(final boolean areExpired)
+    {
+        broker.admin().createTopic("prices", 4);
+        broker.admin().keepLastValues("prices", 200, 16);
+        broker.store("prices", value("deleted", "1").queueId(1), value("deleted", "").queueId(1));
+        final List<String> keys = IntStream.range(0, 122).mapToObj((i) -> "k" + i).toList();
+        broker.store("prices", value(keys.get(0), "first").queueId(3));
+        keys.subList(1, 121).forEach((key) -> broker.store("prices", value(key, key).queueId(1)));
+        broker.store("prices", value(keys.get(121), "last"));
+        broker.admin().alterTopic("prices", 1, 1, Admin.UNCHANGED);
+        if (areExpired)
+        {
+            expire();
+        }
+        final Relay relay = start("prices");
+        broker.admin().alterTopic("prices", 4, 4, Admin.UNCHANGED);
+
+        assertNull(relay.status().fault());
+        assertEquals(values(broker, keys), values(target, keys));
+        assertEquals(keys.size(), target.admin().describeLastValues("prices").keyCount());
+        assertEquals(keys.size() + (areExpired ? 0 : 2), relay.status().copiedCount());
+    }
+
     @Test
     void shouldContinueWithoutLaterValuesThatItMayNotSwitchOn()
     {
@@ -834,10 +860,14 @@ class RelayTest extends ClientFixture
     /** Null if the topic keeps none. */
     private static List<String> values(final Server server)
     {
+        return 0 == server.admin().describeLastValues("prices").maxKeys() ? null : values(server,
+            server.stored("prices").stream().map(StoredMessage::keys).filter((key) -> !key.isEmpty()).toList());
+    }
+
+    private static List<String> values(final Server server, final List<String> keys)
+    {
         final Admin admin = server.admin();
-        return 0 == admin.describeLastValues("prices").maxKeys() ? null :
-            server.stored("prices").stream().map(StoredMessage::keys).filter((key) -> !key.isEmpty()).distinct()
-            .map((key) -> admin.lastValue("prices", key)).filter(Objects::nonNull)
+        return keys.stream().distinct().map((key) -> admin.lastValue("prices", key)).filter(Objects::nonNull)
             .map((value) -> value.keys() + "=" + body(value.record())).toList();
     }
 

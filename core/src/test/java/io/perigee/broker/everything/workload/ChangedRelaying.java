@@ -19,16 +19,12 @@ final class ChangedRelaying extends TopicRelaying
 {
     private static final String TOPIC = "rates";
     private static final int KEYS = 6;
-    private static final Consumer<Admin> REMOVE_QUEUE = (admin) -> admin.alterTopic(TOPIC, 1, 1, Admin.UNCHANGED);
     private static final List<Consumer<Admin>> CHANGES = List.of(
         (admin) -> admin.keepLastValues(TOPIC, KEYS, 512),
         (admin) -> admin.keepLastValues(TOPIC, KEYS / 2, 512),
         (admin) -> admin.keepLastValues(TOPIC, KEYS, 128),
         (admin) -> admin.keepLastValues(TOPIC, 0, 0),
-        REMOVE_QUEUE);
-
-    /** The target can then lack the values of that queue, so only those of queue 0 are compared. */
-    private boolean hasRemovedQueue;
+        (admin) -> admin.alterTopic(TOPIC, 1, 1, Admin.UNCHANGED));
 
     private ChangedRelaying(final World world, final String source)
     {
@@ -49,9 +45,7 @@ final class ChangedRelaying extends TopicRelaying
     {
         if (!world.isHealed && 0 == random.nextInt(3))
         {
-            final Consumer<Admin> change = world.any(CHANGES);
-            hasRemovedQueue |= REMOVE_QUEUE == change;
-            world.operator.attempt(source.broker, change);
+            world.operator.attempt(source.broker, world.any(CHANGES));
         }
         if (null != process || world.isHealed || 0 == random.nextInt(5))
         {
@@ -78,8 +72,7 @@ final class ChangedRelaying extends TopicRelaying
         {
             values.clear();
             final int keyCount = admin.describeLastValues(topicName).maxKeys() > 0 ? KEYS : 0;
-            IntStream.range(0, keyCount).filter((key) -> !hasRemovedQueue || 0 == key % World.QUEUES)
-                .mapToObj((key) -> admin.lastValue(topicName, TOPIC + key))
+            IntStream.range(0, keyCount).mapToObj((key) -> admin.lastValue(topicName, TOPIC + key))
                 .filter((value) -> null != value).map(StoredMessage::record)
                 .forEach((value) -> values.add(checker.sends.identify(value)));
         });

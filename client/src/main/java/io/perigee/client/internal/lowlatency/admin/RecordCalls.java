@@ -54,6 +54,15 @@ public final class RecordCalls
                 "broker %s cannot search last values or delayed messages; that needs version 0.4");
     }
 
+    /** The first rows of a search of the kind {@link RecordSearch#QUEUE_VALUES}; none if no value is left. */
+    public static Call<RecordList> queueValues(
+        final String topic, final int queueId, final long queueOffset, final Function<RecordView, StoredMessage> copier)
+    {
+        return TopicCalls.describe(topic).then((info) -> Call.reading(
+            (out) -> out.search(RecordSearch.QUEUE_VALUES, info.topicId(), queueId, "", 0, 0, queueOffset, 0),
+            (answer) -> new RecordCalls(copier).collect(answer)));
+    }
+
     private Call<RecordList> collect(final Answer answer)
     {
         if (ErrorCode.OK != answer.status())

@@ -48,7 +48,7 @@ final class OldestValue implements AutoCloseable
 
     RelayFault fault()
     {
-        return null == values ? RelayFault.atSource(setup, log.fault(), log.faultDetail()) : values.fault(setup);
+        return null == values ? RelayFault.atSource(setup, log.fault(), log.faultDetail()) : values.fault();
     }
 
     @Override

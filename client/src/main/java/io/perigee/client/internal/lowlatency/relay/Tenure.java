@@ -155,7 +155,7 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
             return RelayFault.atSource(setup, ErrorCode.NOT_MASTER, "the relay has read all that this replica has")
                 .withFix("Start the master or leader, or let the relay reach it.");
         }
-        return null == oldValues || null != sender.fault() ? sender.fault() : oldValues.fault(setup);
+        return null == oldValues || null != sender.fault() ? sender.fault() : oldValues.fault();
     }
 
     @Override
