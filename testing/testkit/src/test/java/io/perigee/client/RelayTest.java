@@ -724,9 +724,10 @@ class RelayTest extends ClientFixture
         assertTrue(bytesPerCopy(400) <= 300, bytesPerCopy(400) + " bytes");
     }
 
+    /** Version 0.5 creates such a topic, and continues only if the key "bookmark" has the last message of it. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldContinueInABookmarkTopicWithOneKey(final boolean mayManage)
+    void shouldStoreOnlyFullBookmarksUntilTheOperatorAddsAKey(final boolean mayManage)
     {
         target.admin().createTopic("b0%bookmark", 1);
         target.admin().keepLastValues("b0%bookmark", 1, 256);
@@ -734,7 +735,30 @@ class RelayTest extends ClientFixture
         copyLive(100);
 
         assertEquals(100, relay.status().copiedCount());
-        assertEquals(mayManage, bytesPerCopy(100) <= 300, bytesPerCopy(100) + " bytes");
+        assertEquals(List.of("bookmark"), bookmarkKeys().stream().distinct().toList());
+        assertEquals(mayManage ? 512 : 256, target.admin().describeLastValues("b0%bookmark").maxLengthBytes());
+        assertTrue(relay.status().notice().contains("b0%bookmark --max-keys 2"), relay.status().notice());
+
+        relay.close();
+        target.admin().keepLastValues("b0%bookmark", 2, 0);
+        start("orders");
+        copyLive(100);
+        assertEquals(List.of("bookmark", "+"), bookmarkKeys().stream().distinct().toList());
+    }
+
+    @Test
+    void shouldTurnAShortBookmarkIntoAFullOneAtAResetToTheCurrentPlace()
+    {
+        final Relay busy = start("orders");
+        copyLive(100);
+        busy.close();
+        broker.store(0, "last");
+        final int count = bookmarkKeys().size();
+        reset(Reset.CURRENT, "orders");
+
+        assertEquals(List.of("+", "bookmark"), bookmarkKeys().subList(count - 1, count + 1));
+        start("orders");
+        assertEquals(bodies(broker, "orders"), bodies(target, "orders"));
     }
 
     @Test
@@ -832,6 +856,11 @@ class RelayTest extends ClientFixture
             }
         }
         run(20);
+    }
+
+    private List<String> bookmarkKeys()
+    {
+        return target.stored("b0%bookmark").stream().map(StoredMessage::keys).toList();
     }
 
     private long bytesPerCopy(final int count)

@@ -74,16 +74,21 @@ final class TopicSetup
     }
 
     /**
-     * Whether the bookmark's topic has room for short bookmarks. Version 0.5 has created it with one key.
+     * Whether the bookmark's topic has room for short bookmarks. Version 0.5 has created it with one key, and cannot
+     * continue after a short bookmark. So only the operator adds the second key, once no such instance is left.
      *
-     * @param raises whether to try to add the room.
+     * @param raises whether to try to raise the length that version 0.5 has set, which has no room for value states.
      */
     static Call<Boolean> takesShortBookmarks(final RelaySetup setup, final boolean raises)
     {
         final String topic = setup.bookmarkTopic();
-        return lastValues(topic).then((limits) -> 1 != limits.maxKeys() || !raises ?
-            Call.value(limits.maxKeys() >= BOOKMARK_KEYS) :
-            tolerant(TopicCalls.lastValues(topic, BOOKMARK_KEYS, BOOKMARK_LENGTH)).map(Result::isOk)).about(topic);
+        return lastValues(topic).then((limits) ->
+        {
+            final boolean hasRoom = limits.maxKeys() >= BOOKMARK_KEYS;
+            return raises && limits.maxKeys() > 0 && limits.maxLengthBytes() < BOOKMARK_LENGTH ?
+                tolerant(TopicCalls.lastValues(topic, limits.maxKeys(), BOOKMARK_LENGTH)).map((result) -> hasRoom) :
+                Call.value(hasRoom);
+        }).about(topic);
     }
 
     /** The longest value of the source, with room for the origin. */
