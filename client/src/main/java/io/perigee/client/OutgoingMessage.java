@@ -1,9 +1,9 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
-import io.perigee.client.internal.shared.OriginProperty;
 import io.perigee.client.internal.shared.TagProperty;
 import io.perigee.common.message.MessageConst;
+import io.perigee.journal.record.OriginProperty;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.protocol.Delay;
 import org.agrona.DirectBuffer;

@@ -10,10 +10,12 @@ import io.perigee.broker.request.EventKind;
 import io.perigee.journal.index.KeyHash;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.MessageCursor;
+import io.perigee.journal.record.OriginProperty;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.LastValueBounds;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 
@@ -102,6 +104,25 @@ public final class LastValueKeys implements ReplicatedTable
     {
         return check(topic, buffer, BatchEntry.payloadOffset(entry), BatchEntry.keysLength(buffer, entry),
             BatchEntry.propertiesLength(buffer, entry), BatchEntry.payloadLength(buffer, entry));
+    }
+
+    /**
+     * Whether a {@link BatchEntry} is a relay's copy of a message that cannot be a value under any limits. Its source
+     * has stored it without a check, as it does with a delayed message that was sent before the values were kept. The
+     * copy needs no check either, and does not become a value.
+     */
+    public static boolean isUncheckedCopy(final DirectBuffer buffer, final int entry)
+    {
+        final int keyLength = BatchEntry.keysLength(buffer, entry);
+        final int length = BatchEntry.payloadLength(buffer, entry);
+        if (keyLength > 0 && length <= LastValueBounds.MOST_LENGTH)
+        {
+            return false;
+        }
+        final int originLength = OriginProperty.length(
+            buffer, BatchEntry.payloadOffset(entry) + keyLength, BatchEntry.propertiesLength(buffer, entry));
+
+        return originLength > 0 && (0 == keyLength || length - originLength > LastValueBounds.MOST_LENGTH);
     }
 
     /**

@@ -126,7 +126,7 @@ public final class SendAdmission
      */
     boolean admitEntry(final BrokerEvent step, final DirectBuffer source, final int entry)
     {
-        if (findTarget(step) && null != targetKeys)
+        if (findTarget(step) && null != targetKeys && !LastValueKeys.isUncheckedCopy(source, entry))
         {
             step.status = lastValues.checkEntry(targetKeys, source, entry).status();
         }

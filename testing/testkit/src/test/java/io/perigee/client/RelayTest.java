@@ -511,6 +511,28 @@ class RelayTest extends ClientFixture
         assertSamePrices(last);
     }
 
+    @ParameterizedTest
+    @CsvSource({ "'', 5, false", "'', 5, true", "long, 70000, false" })
+    void shouldCopyADelayedMessageThatCannotBeAValue(final String key, final int length, final boolean isUnmanaged)
+    {
+        broker.admin().createTopic("prices", 1);
+        final Relay relay = start("prices");
+        broker.store("prices", value(key, "x".repeat(length)).delayMs(3_000));
+        if (isUnmanaged)
+        {
+            target.admin().keepLastValues("prices", 2, 100);
+        }
+        broker.admin().keepLastValues("prices", 2, 16);
+        broker.store("prices", value("a", "1"));
+        run(4_000);
+        broker.store("prices", value("b", "2"));
+        run(TAKEOVER_MS);
+
+        assertSamePrices(relay);
+        assertEquals(3, relay.status().copiedCount());
+        assertEquals(List.of("a=1", "b=2"), values(target));
+    }
+
     @Test
     void shouldSwitchLastValuesOffForAMessageWithoutAKeyThatFollowsAGap()
     {

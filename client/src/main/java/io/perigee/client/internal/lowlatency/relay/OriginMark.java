@@ -1,7 +1,7 @@
 package io.perigee.client.internal.lowlatency.relay;
 
 import io.perigee.client.OutgoingMessage;
-import io.perigee.client.internal.shared.OriginProperty;
+import io.perigee.journal.record.OriginProperty;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;

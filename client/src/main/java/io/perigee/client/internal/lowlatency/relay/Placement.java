@@ -51,9 +51,16 @@ final class Placement implements Phase
         bookmark.topics(setup.topicsHash());
         for (int i = 0; i < setup.topics().size(); i++)
         {
-            if (startup.newValueTopics().contains(setup.topics().get(i).target()))
+            final RelaySetup.Topic topic = setup.topics().get(i);
+            if (startup.newValueTopics().contains(topic.target()))
             {
                 bookmark.valueState(setup.rank(i), ValueState.FIRST);
+            }
+            else if (ValueState.KEPT == bookmark.valueState(setup.rank(i)) &&
+                !startup.valueTopics().contains(topic.source()))
+            {
+                // The record that has switched the source's values off may lie before the new place.
+                bookmark.valueState(setup.rank(i), ValueState.STALE);
             }
         }
         bookmark.addTargetLogIds(target);

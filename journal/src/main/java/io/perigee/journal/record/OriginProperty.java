@@ -1,6 +1,5 @@
-package io.perigee.client.internal.shared;
+package io.perigee.journal.record;
 
-import io.perigee.journal.record.PropertiesCodec;
 import org.agrona.DirectBuffer;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
