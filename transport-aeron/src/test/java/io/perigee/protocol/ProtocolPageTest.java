@@ -55,7 +55,8 @@ class ProtocolPageTest
         output that is `DENIED`, or whose topic or queue is missing. |
         | service | The instance ends, [unless a snapshot helps](../services.md#failures). | It also ends if the topic \
         or queue of an output is missing. |
-        | relay | It [waits for an operator](relay.md#faults). | |
+        | relay | It [waits for an operator](relay.md#faults). | Without the right `manage`, it can do without \
+        last values. |
         | command | It exits. | It starts like `awaitConnected`, and always exits at `DENIED`. `pub` waits for 15 s. |
 
         ## Codes

@@ -622,6 +622,39 @@ class RelayTest extends ClientFixture
     }
 
     @Test
+    void shouldWaitUntilTheTargetHasRoomForLaterValues()
+    {
+        target.restart((ctx) -> ctx.set(BrokerContext.MAX_LAST_VALUES_LENGTH, 64 * 1024));
+        broker.admin().createTopic("prices", 1);
+        final Relay relay = start("prices");
+        broker.admin().keepLastValues("prices", 1_000, 100);
+        broker.store("prices", value("a", "1"));
+        assertWaits(relay, ErrorCode.LIMIT_REACHED, "target b1");
+
+        target.restart((ctx) -> {});
+        run(5_000);
+        assertSamePrices(relay);
+    }
+
+    @Test
+    void shouldLetAResetWaitForADrainedTarget()
+    {
+        start("orders").close();
+        broker.store(0, "skipped");
+        target.admin().drainBroker();
+        final Relay reset = new Relay(setup("b0", "b1", "orders"), Reset.LATEST);
+        relays.add(reset);
+        assertWaits(reset, ErrorCode.BROKER_DRAINED, "target b1");
+
+        target.admin().resumeBroker();
+        run(2 * TAKEOVER_MS);
+        assertNotNull(reset.resetBookmark());
+        broker.store(0, "a");
+        start("orders");
+        assertCopies("a");
+    }
+
+    @Test
     void shouldWaitBeforeAMessageWithoutAQueueThatItMayNotAdd()
     {
         final Relay relay = startWithoutTheRightToManage();

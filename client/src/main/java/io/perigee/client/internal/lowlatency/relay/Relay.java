@@ -2,6 +2,7 @@ package io.perigee.client.internal.lowlatency.relay;
 
 import io.perigee.client.Bookmark;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ErrorKind;
 import org.agrona.CloseHelper;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -159,7 +160,7 @@ public final class Relay implements AutoCloseable
                 sendsSingly = tenure.hasRefusedMessage();
                 topics.onRefused(tenure.refusal());
             }
-            onFailure(ended.failure(), nowNs);
+            onFailure(ended, nowNs);
         }
         else if (ended instanceof RelayStartup startup)
         {
@@ -180,14 +181,21 @@ public final class Relay implements AutoCloseable
         return null;
     }
 
-    private void onFailure(final RelayFault failure, final long nowNs)
+    private void onFailure(final Phase failed, final long nowNs)
     {
+        final RelayFault failure = failed.failure();
         pauseNs = status.hasFailed() ? Math.min(2 * pauseNs, Math.min(MAX_PAUSE_NS, setup.takeoverNs())) : MIN_PAUSE_NS;
         resumeNs = nowNs + pauseNs;
         final boolean hasLostRace = null != reset && ErrorCode.CONDITION_FAILED == failure.code();
         status.onFailure(hasLostRace ?
             failure.withFix("Stop the running instances, and repeat the reset. " + failure.fix()) : failure);
-        // A reset with any other failure may be stored, and a second one would skip or repeat further messages.
-        isEnded = null != reset && (!hasLostRace || RESET_ATTEMPTS == ++failureCount);
+        isEnded = hasLostRace ? RESET_ATTEMPTS == ++failureCount :
+            null != reset && endsReset(failure.code().kind(), failed instanceof Placement);
+    }
+
+    /** A reset that may be stored is not repeated, because a second one would skip or repeat further messages. */
+    private static boolean endsReset(final ErrorKind kind, final boolean mayBeSent)
+    {
+        return kind.endsWait() || mayBeSent && ErrorKind.BUSY != kind && ErrorKind.OUTAGE != kind;
     }
 }

@@ -373,7 +373,7 @@ final class TopicReview
             sessions.atTarget((it) -> change.about(topic.target()), (limits) -> finish(ValueState.KEPT));
             return;
         }
-        tryChange(change, (result) ->
+        sessions.atTarget((it) -> TopicSetup.optional(change.about(topic.target())), (result) ->
         {
             status.onNotice("topic " + topic.target() + (result.isOk() ? " keeps last values at the target now" :
                 " is copied without its last values: " + result.failure().getMessage()));
@@ -397,10 +397,11 @@ final class TopicReview
             return;
         }
 
+        final Call<LastValueInfo> change = TopicCalls.lastValues(topic, 0, 0).about(topic);
         // A standby may have taken over during the search, and copied newer values.
         sessions.atTarget((it) -> TargetState.read(setup, it).then((read) -> read.end() == state.end() ?
             Call.value(read) : Call.failed(ErrorCode.CONDITION_FAILED, setup.bookmarkTopic() + " has a newer message")),
-            (read) -> tryChange(TopicCalls.lastValues(topic, 0, 0), (result) ->
+            (read) -> sessions.atTarget((it) -> TopicSetup.optional(change), (result) ->
             {
                 status.onNotice("topic " + topic + (result.isOk() ? " keeps no last values at the target now" :
                     " keeps last values that the source has dropped: " + result.failure().getMessage()));

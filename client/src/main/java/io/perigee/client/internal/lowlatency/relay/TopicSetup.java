@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -98,15 +99,30 @@ final class TopicSetup
             source.maxLengthBytes() + OriginMark.maxLength(setup.sourceBroker(), topic.source()));
     }
 
-    /** Turn the refusal of a change into a result. The call still fails if a later attempt may succeed. */
+    /** For a change that the relay tries again later: a refusal is a result if time alone rarely removes it. */
     static <T> Call<Result<T>> tolerant(final Call<T> change)
     {
-        return change.handle((result) -> switch (result.status())
-        {
-            case OK, NOT_AUTHORIZED, ACCESS_DENIED, LIMIT_REACHED, QUEUE_COUNT_INVALID, LAST_VALUE_LIMITS_INVALID ->
-                Call.value(result);
-            default -> Call.done(result).map((unused) -> result);
-        });
+        return orResult(change, (code) -> code.kind().endsWait());
+    }
+
+    /**
+     * For a change that the relay gives up after a refusal: a temporary one fails the call, so that the relay waits.
+     * The exception is a missing right, because a relay need not have the right to change topics.
+     */
+    static <T> Call<Result<T>> optional(final Call<T> change)
+    {
+        return orResult(change, (code) -> code.kind().stopsClient() || isMissingRight(code));
+    }
+
+    private static <T> Call<Result<T>> orResult(final Call<T> change, final Predicate<ErrorCode> isResult)
+    {
+        return change.handle((result) ->
+            isResult.test(result.status()) ? Call.value(result) : Call.done(result).map((unused) -> result));
+    }
+
+    private static boolean isMissingRight(final ErrorCode code)
+    {
+        return ErrorCode.NOT_AUTHORIZED == code || ErrorCode.ACCESS_DENIED == code;
     }
 
     private Call<?> describe(final RelaySetup.Topic topic, final Connection source)
@@ -167,8 +183,7 @@ final class TopicSetup
     /** Name the command that an operator runs if the relay has no right to. */
     private static <T> Call<T> orRun(final Call<T> change, final String command)
     {
-        return change.handle((result) -> Call.done(
-            ErrorCode.NOT_AUTHORIZED != result.status() && ErrorCode.ACCESS_DENIED != result.status() ? result :
+        return change.handle((result) -> Call.done(!isMissingRight(result.status()) ? result :
             result.explained("this client cannot change topics; run 'perigee topics " + command + "' there once")));
     }
 
