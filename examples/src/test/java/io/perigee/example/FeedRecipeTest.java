@@ -34,9 +34,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class FeedRecipeTest
 {
     private static final String FENCE = ".expectEnd(publisher.topic(), 0, generation)";
-    private static final String END_CONDITION = ".expectEnd(numbers, 0, end)";
+    private static final String END_CONDITION = ".expectEnd(numbers, 0, end + ahead)";
     private static final List<String> TOPICS = List.of(NUMBERS + ":1", STARTS + ":1");
     private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final Duration OUTAGE = Duration.ofMillis(500);
     private static final int MAX_BURST = 8;
 
     private static ReleasedPrograms page;
@@ -104,15 +105,36 @@ class FeedRecipeTest
     }
 
     @PerigeeSimulation(topics = {"numbers:1", "numbers-starts:1"}, replicas = 1)
-    void shouldStopWhenItsTopicIsDeleted(final SimulatedCluster cluster)
+    void shouldStopWhenItsTopicIsRecreated(final SimulatedCluster cluster)
     {
         final Instance feed = new Instance(cluster, page).awaitPolls(100);
         try (PerigeeClient client = connect(cluster); Admin admin = client.admin())
         {
             admin.deleteTopic(NUMBERS);
+            cluster.advance(OUTAGE);
+            assertNull(feed.failure);
+            admin.createTopic(NUMBERS, 1);
         }
 
-        assertEquals("a send has failed: TOPIC_NOT_FOUND", feed.awaitFailure());
+        assertEquals(FENCED, feed.awaitFailure());
+    }
+
+    @PerigeeSimulation(topics = {"numbers:1", "numbers-starts:1"}, replicas = 1)
+    void shouldWaitWhileItsBrokerIsDrained(final SimulatedCluster cluster)
+    {
+        drainAtStartAndLater(cluster, page);
+    }
+
+    @Test
+    void shouldStopAtADrainedBrokerWithoutTheKindOfTheError(@TempDir final Path directory) throws IOException
+    {
+        try (ReleasedPrograms edited = FeedRecipe.compile(
+            directory, (text) -> text.replace("code.kind().stopsClient()", "code != ErrorCode.OK")))
+        {
+            final AssertionError error = assertThrows(AssertionError.class,
+                () -> SimulatedCluster.run(1, TOPICS, (cluster) -> drainAtStartAndLater(cluster, edited)));
+            assertTrue(error.getMessage().contains("BROKER_DRAINED"), error::getMessage);
+        }
     }
 
     @PerigeeSimulation(topics = "numbers-starts:1", replicas = 1)
@@ -191,6 +213,23 @@ class FeedRecipeTest
             former = successor;
         }
         former.kill();
+    }
+
+    private static void drainAtStartAndLater(final SimulatedCluster cluster, final ReleasedPrograms programs)
+    {
+        try (PerigeeClient client = connect(cluster); Admin admin = client.admin())
+        {
+            admin.drainBroker();
+            cluster.schedule(OUTAGE, admin::resumeBroker);
+            final Instance feed = new Instance(cluster, programs).awaitPolls(100);
+
+            admin.drainBroker();
+            cluster.advance(OUTAGE);
+            final long end = FeedRecipe.end(admin, NUMBERS);
+            admin.resumeBroker();
+            feed.awaitPolls(100).kill();
+            assertTrue(assertEachNumberOnceInOrder(cluster) > end);
+        }
     }
 
     private static void assertFails(final String message, final Path directory, final UnaryOperator<String> edit)
