@@ -511,6 +511,17 @@ class RelayTest extends ClientFixture
         assertSamePrices(last);
     }
 
+    @Test
+    void shouldRaiseALimitThatTheFirstValueExceeds()
+    {
+        broker.admin().createTopic("prices", 1);
+        broker.admin().keepLastValues("prices", 2, 900);
+        broker.store("prices", value("a", "x".repeat(800)));
+        broker.admin().keepLastValues("prices", 2, 8);
+
+        assertSamePrices(start("prices"));
+    }
+
     @ParameterizedTest
     @CsvSource({ "'', 5, false", "'', 5, true", "long, 70000, false" })
     void shouldCopyADelayedMessageThatCannotBeAValue(final String key, final int length, final boolean isUnmanaged)
