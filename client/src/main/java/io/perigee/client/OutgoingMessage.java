@@ -35,6 +35,8 @@ public final class OutgoingMessage
     private DirectBuffer properties = EMPTY;
     private int propertiesOffset;
     private int propertiesLength;
+    /** Of the {@link OriginProperty} at the start of the properties, which is not sent. */
+    private int originLength;
     private DirectBuffer body = EMPTY;
     private int bodyOffset;
     private int bodyLength;
@@ -326,8 +328,9 @@ public final class OutgoingMessage
      */
     public OutgoingMessage properties(final DirectBuffer buffer, final int offset, final int length)
     {
-        final int originLength = OriginProperty.length(buffer, offset, length);
-        return propertiesWithOrigin(buffer, offset + originLength, length - originLength);
+        propertiesWithOrigin(buffer, offset, length);
+        originLength = OriginProperty.length(buffer, offset, length);
+        return this;
     }
 
     /** Set the encoded properties unchanged, as a relay does for its copies. */
@@ -338,24 +341,30 @@ public final class OutgoingMessage
         properties = buffer;
         propertiesOffset = offset;
         propertiesLength = length;
+        originLength = 0;
         return this;
+    }
+
+    /** Refer to the keys, properties and body of another message, including an origin that it would not send. */
+    @Internal
+    public OutgoingMessage payloadWithOrigin(final OutgoingMessage other)
+    {
+        return keys(other.keys, other.keysOffset, other.keysLength)
+            .propertiesWithOrigin(other.properties, other.propertiesOffset, other.propertiesLength)
+            .body(other.body, other.bodyOffset, other.bodyLength);
     }
 
     /**
      * Add a property (a header) to the message. The name and value are copied, and stay until {@link #clear()}. For
      * ASCII text the call allocates no memory once the message's property buffer has grown large enough.
      *
-     * @param name  not empty; of two properties with one name the later counts. {@code RELAYED_FROM} is ignored.
+     * @param name  not empty; of two properties with one name the later counts.
      * @param value of the property.
      * @return this.
      * @throws IllegalArgumentException if the name is empty, or all properties take more than 32,767 bytes.
      */
     public OutgoingMessage property(final CharSequence name, final CharSequence value)
     {
-        if (OriginProperty.NAME.contentEquals(name))
-        {
-            return this;
-        }
         copyProperties();
         return properties(ownProperties, 0, PropertiesCodec.append(ownProperties, 0, propertiesLength, name, value));
     }
@@ -380,7 +389,7 @@ public final class OutgoingMessage
     @Internal
     public void truncateProperties(final int length)
     {
-        propertiesLength = Math.min(propertiesLength, length);
+        propertiesLength = Math.min(propertiesLength, originLength + length);
     }
 
     /**
@@ -413,7 +422,7 @@ public final class OutgoingMessage
      */
     public int propertiesLength()
     {
-        return propertiesLength;
+        return propertiesLength - originLength;
     }
 
     /**
@@ -429,7 +438,7 @@ public final class OutgoingMessage
      */
     public long payloadLength()
     {
-        return (long)keysLength + propertiesLength + bodyLength;
+        return (long)keysLength + propertiesLength() + bodyLength;
     }
 
     /**
@@ -444,11 +453,11 @@ public final class OutgoingMessage
         {
             buffer.putBytes(offset, keys, keysOffset, keysLength);
         }
-        if (propertiesLength > 0)
+        if (propertiesLength() > 0)
         {
-            buffer.putBytes(offset + keysLength, properties, propertiesOffset, propertiesLength);
+            buffer.putBytes(offset + keysLength, properties, propertiesOffset + originLength, propertiesLength());
         }
-        buffer.putBytes(offset + keysLength + propertiesLength, body, bodyOffset, bodyLength);
+        buffer.putBytes(offset + keysLength + propertiesLength(), body, bodyOffset, bodyLength);
     }
 
     private static void checkLength(final int length)

@@ -284,7 +284,8 @@ class RelayTest extends ClientFixture
 
         assertEquals(List.of("new", "amended"), bodies(broker, "orders"));
         assertCopies("new", "amended");
-        assertEquals("moved".equals(form), null != target.stored("orders").get(1).record().property("RELAYED_FROM"));
+        assertEquals("moved".equals(form) || "named".equals(form),
+            null != target.stored("orders").get(1).record().property("RELAYED_FROM"));
         final RecordView returned = broker.stored("orders").get(1).record();
         assertTrue(returned.property("RELAYED_FROM").matches("b1:\\d+/orders"), returned.property("RELAYED_FROM"));
         assertEquals("1", returned.property("desk"));

@@ -19,7 +19,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *   keys, properties, body, zeros up to a multiple of 8
  * </pre>
  * The hash covers that of the output before, the topic's name, and the entry from its second line on. It is stored in
- * progress messages, so this layout must not change.
+ * progress messages, so this layout must not change. For that reason an entry keeps the origin of a relay's copy, which
+ * only the send leaves out.
  */
 final class OutputBuffer
 {
@@ -39,6 +40,7 @@ final class OutputBuffer
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(64 * 1024);
     private final Object2IntHashMap<String> topicIndexes = new Object2IntHashMap<>(-1);
     private final List<String> topics = new ArrayList<>();
+    private final OutgoingMessage added = new OutgoingMessage();
     private final OutgoingMessage view = new OutgoingMessage();
     /** Address of the buffer's first byte. */
     private long base;
@@ -58,18 +60,19 @@ final class OutputBuffer
 
     void add(final long position, final String topic, final int queueId, final OutgoingMessage message)
     {
+        added.payloadWithOrigin(message);
         final int at = offset(tail);
-        final int end = at + entryLength(message.payloadLength());
+        final int end = at + entryLength(added.payloadLength());
         buffer.putLong(end - Long.BYTES, 0);
         buffer.putLong(at + TOPIC_OFFSET, indexOf(topic));
         buffer.putLong(at + POSITION_OFFSET, position, LITTLE_ENDIAN);
         buffer.putLong(at + TAG_OFFSET, message.tagHash(), LITTLE_ENDIAN);
         buffer.putInt(at + QUEUE_OFFSET, queueId, LITTLE_ENDIAN);
         buffer.putInt(at + FLAG_OFFSET, message.userFlag(), LITTLE_ENDIAN);
-        buffer.putInt(at + KEYS_LENGTH_OFFSET, message.keysLength(), LITTLE_ENDIAN);
-        buffer.putInt(at + PROPERTIES_LENGTH_OFFSET, message.propertiesLength(), LITTLE_ENDIAN);
-        buffer.putLong(at + LENGTH_OFFSET, message.payloadLength(), LITTLE_ENDIAN);
-        message.copyPayload(buffer, at + PAYLOAD_OFFSET);
+        buffer.putInt(at + KEYS_LENGTH_OFFSET, added.keysLength(), LITTLE_ENDIAN);
+        buffer.putInt(at + PROPERTIES_LENGTH_OFFSET, added.propertiesLength(), LITTLE_ENDIAN);
+        buffer.putLong(at + LENGTH_OFFSET, added.payloadLength(), LITTLE_ENDIAN);
+        added.copyPayload(buffer, at + PAYLOAD_OFFSET);
 
         long hash = mix(lastHash, topic.hashCode());
         for (int i = at + POSITION_OFFSET; i < end; i += Long.BYTES)

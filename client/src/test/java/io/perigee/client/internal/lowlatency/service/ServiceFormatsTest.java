@@ -2,6 +2,7 @@ package io.perigee.client.internal.lowlatency.service;
 
 import io.perigee.client.Bookmark;
 import io.perigee.client.OutgoingMessage;
+import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.protocol.ServiceNames;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,34 @@ class ServiceFormatsTest
             "05000000000000000600000000000000070000000000000008000000090000000a0000000b000000014d4750a5c4e049"),
             Stream.of(body, MANIFEST.encode()).map((it) -> HexFormat.of().formatHex(it.byteArray())).toList());
         assertEquals(3, ServiceNames.snapshotPosition(MANIFEST.encode(), 0, MANIFEST.encode().capacity()));
+    }
+
+    /** The hash is that of version 0.5, which has sent the origin too. */
+    @Test
+    void shouldHashTheOriginOfAForwardedCopyAndNotSendIt()
+    {
+        final UnsafeBuffer copy = new UnsafeBuffer(new byte[64]);
+        final int origin = PropertiesCodec.append(copy, 0, 0, "RELAYED_FROM", "b0:1/orders");
+        final int length = PropertiesCodec.append(copy, 0, origin, "desk", "1");
+        final OutputBuffer outputs = new OutputBuffer(0, 0);
+        outputs.add(64, "fills", 0, new OutgoingMessage().properties(copy, 0, length));
+        outputs.add(64, "fills", 0, new OutgoingMessage().property("RELAYED_FROM", "b0:1/orders").tag("t"));
+
+        assertEquals(0x26145A10EE52F8C7L, outputs.lastHash());
+        assertEquals(payload(new OutgoingMessage().property("desk", "1")), payload(outputs.message(0)));
+        assertEquals(payload(new OutgoingMessage().tag("t")), payload(outputs.message(outputs.next(0))));
+    }
+
+    @Test
+    void shouldKeepThePropertiesWhenANewTagMovesTheOriginToTheStart()
+    {
+        final UnsafeBuffer copy = new UnsafeBuffer(new byte[64]);
+        int length = PropertiesCodec.append(copy, 0, 0, "TAGS", "old");
+        length = PropertiesCodec.append(copy, 0, length, "RELAYED_FROM", "b0:1/orders");
+        length = PropertiesCodec.append(copy, 0, length, "desk", "1");
+
+        assertEquals(payload(new OutgoingMessage().property("desk", "1").tag("new")),
+            payload(new OutgoingMessage().properties(copy, 0, length).tag("new")));
     }
 
     @Test
@@ -86,5 +115,12 @@ class ServiceFormatsTest
             assertEquals(model.remove(timeMs), timers.removeDue(timeMs));
             assertEquals(model.first(), timers.nextMs());
         }
+    }
+
+    private static String payload(final OutgoingMessage message)
+    {
+        final byte[] bytes = new byte[(int)message.payloadLength()];
+        message.copyPayload(new UnsafeBuffer(bytes), 0);
+        return HexFormat.of().formatHex(bytes);
     }
 }
