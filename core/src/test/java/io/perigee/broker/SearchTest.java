@@ -152,7 +152,7 @@ class SearchTest
     @Test
     void shouldRejectInvalidSearches()
     {
-        client.search(9, 0, "k", 0, 0);
+        client.search(99, 0, "k", 0, 0);
         assertEquals(List.of(), positions(ErrorCode.REQUEST_INVALID));
         client.search(SearchRequest.KIND_TIME, 7, "", 0, 0);
         assertEquals(List.of(), positions(ErrorCode.QUEUE_NOT_FOUND));
