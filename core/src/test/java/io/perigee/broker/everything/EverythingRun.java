@@ -8,6 +8,7 @@ import io.perigee.broker.everything.fault.Scene;
 import io.perigee.broker.everything.workload.Fanning;
 import io.perigee.broker.everything.workload.Feature;
 import io.perigee.broker.everything.workload.Workload;
+import io.perigee.broker.everything.world.Application;
 import io.perigee.broker.everything.world.World;
 import io.perigee.broker.everything.world.WorldThread;
 import io.perigee.journal.storage.SimulatedStorageIo;
@@ -183,6 +184,11 @@ public final class EverythingRun implements Scene
     private void calm()
     {
         faults.values().forEach(Fault::beforeCalm);
+        if (has(FaultKind.QUEUES_REMOVED))
+        {
+            // A subscriber looks for added queues once in this interval.
+            world.pass(Application.ROUTE_INTERVAL_NS);
+        }
         workloads.addAll(Fanning.withReader(world));
         settle();
         final Calm calm = new Calm(world, workloads);

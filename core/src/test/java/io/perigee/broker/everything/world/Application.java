@@ -38,6 +38,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
 {
     public static final long SESSION_TIMEOUT_MS = 700;
     public static final long ORDERLY_LEASE_MS = 3_000;
+    public static final long ROUTE_INTERVAL_NS = MILLISECONDS.toNanos(700);
 
     private static final long ALERT_NS = MILLISECONDS.toNanos(8);
     /** The I/O thread of a client polls for longer than this after its last work, and needs no wake-up meanwhile. */
@@ -313,7 +314,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
             .set(ClientContext.CONNECT_TIMEOUT, MILLISECONDS.toNanos(400))
             .set(ClientContext.NAMESERVER_TIMEOUT, MILLISECONDS.toNanos(200))
             .set(ClientContext.NAMESERVER_RESEND, MILLISECONDS.toNanos(50))
-            .set(ClientContext.ROUTE_INTERVAL, MILLISECONDS.toNanos(700))
+            .set(ClientContext.ROUTE_INTERVAL, ROUTE_INTERVAL_NS)
             .set(ClientContext.RECONNECT_MIN, MILLISECONDS.toNanos(20))
             .set(ClientContext.RECONNECT_MAX, MILLISECONDS.toNanos(200))
             .set(ClientContext.COMMIT_INTERVAL, MILLISECONDS.toNanos(100))
