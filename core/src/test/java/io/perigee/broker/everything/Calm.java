@@ -29,7 +29,7 @@ final class Calm
     private final World world;
     private final List<Workload> workloads;
     private final Deadlines deadlines;
-    private final long tripNs;
+    private long tripNs;
     private boolean isSending;
     private boolean isOver;
 
@@ -38,7 +38,6 @@ final class Calm
         this.world = world;
         this.workloads = workloads.stream().filter((each) -> each.trips() > 0).toList();
         deadlines = new Deadlines(world.checker);
-        tripNs = TRIP_NS + world.cluster.flushWaitNs();
     }
 
     /** An unjudged wave, after which each client has found its topics and brokers. */
@@ -64,6 +63,7 @@ final class Calm
             ErrorCode.OK == subscriber.fault(), Verdict.REFUSED,
             () -> each.process.name + " reports " + subscriber.fault() + " without faults")));
         world.cluster.isAlert(true);
+        tripNs = TRIP_NS;
         isSending = true;
         isOver = false;
         sample();
@@ -76,6 +76,7 @@ final class Calm
     /** Runs as an event, so that it also judges the calls that wait. */
     private void sample()
     {
+        tripNs = Math.max(tripNs, TRIP_NS + world.cluster.flushWaitNs());
         workloads.forEach((each) -> each.pending().forEach((debt) -> deadlines.add(debt, each.trips() * tripNs)));
         workloads.forEach((each) -> each.process.stepIfPolling());
         isOver = deadlines.endSample(world.simulation.nowNs()) && !isSending;

@@ -96,6 +96,12 @@ public final class SimulatedReplica extends SimulatedServer
         return null == broker() ? null : view;
     }
 
+    /** Whether its log has a record of Raft members that is not committed. */
+    public boolean isChangingMembers()
+    {
+        return isReady() && null != view && view.log().isChanging();
+    }
+
     /** Whether it serves clients as a leader. */
     public boolean isLeader()
     {

@@ -126,11 +126,15 @@ public final class Cluster
 
     /**
      * How long a record can wait for the next force of async flush. Only a tail window of two pages can be too full for
-     * a long message before the flusher counts as urgent.
+     * a long message before the flusher counts as urgent. A record of Raft members is committed only from the disk, and
+     * holds back those behind it.
      */
     public long flushWaitNs()
     {
-        return swarm.segmentLength() > 2 * StoragePages.PAGE_LENGTH ? 0 : set.replicas.stream()
+        final boolean mayWait = swarm.segmentLength() <= 2 * StoragePages.PAGE_LENGTH ||
+            set.replicas.stream().anyMatch(SimulatedReplica::isChangingMembers);
+
+        return !mayWait ? 0 : set.replicas.stream()
             .map(SimulatedReplica::context).filter((ctx) -> FlushMode.ASYNC == ctx.get(BrokerContext.FLUSH_MODE))
             .mapToLong((ctx) -> ctx.get(BrokerContext.FLUSH_INTERVAL)).max().orElse(0);
     }
