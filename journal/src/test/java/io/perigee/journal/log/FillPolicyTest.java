@@ -12,7 +12,7 @@ class FillPolicyTest
     private final FillPolicy policy = new FillPolicy(LogPreparer.SLICE_LENGTH);
     private long position;
     private long forceCount;
-    private long nowNs = -LogPreparer.RATE_INTERVAL_NS;
+    private long nowNs;
 
     @Test
     void shouldReserveOnlyWhileTheLogGrowsFastAndInLongForces()
@@ -33,11 +33,28 @@ class FillPolicyTest
         assertFalse(policy.isReserving());
     }
 
+    @Test
+    void shouldNotCountTheTimeInWhichThePreparerStoodStill()
+    {
+        isReservingAfterASecond(0, 0);
+        assertFalse(isReservingAfterASecond(200, 256 * KIB));
+        nowNs += LogPreparer.RATE_INTERVAL_NS / 2;
+        assertTrue(isReservingAfter(LogPreparer.RATE_INTERVAL_NS / 2, 200, 256 * KIB));
+    }
+
     private boolean isReservingAfterASecond(final int forces, final int forceLength)
     {
+        return isReservingAfter(LogPreparer.RATE_INTERVAL_NS, forces, forceLength);
+    }
+
+    private boolean isReservingAfter(final long timeNs, final int forces, final int forceLength)
+    {
+        for (final long endNs = nowNs + timeNs; nowNs < endNs; nowNs += LogPreparer.PACE_NS)
+        {
+            policy.update(position, forceCount, nowNs);
+        }
         position += (long)forces * forceLength;
         forceCount += forces;
-        nowNs += LogPreparer.RATE_INTERVAL_NS;
         policy.update(position, forceCount, nowNs);
         return policy.isReserving();
     }

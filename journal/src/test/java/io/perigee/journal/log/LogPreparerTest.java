@@ -43,7 +43,10 @@ class LogPreparerTest
                 fixture.force();
             }
         }
-        nowNs += LogPreparer.RATE_INTERVAL_NS;
+        for (final long endNs = nowNs + LogPreparer.RATE_INTERVAL_NS; nowNs < endNs; nowNs += LogPreparer.PACE_NS)
+        {
+            preparer.doWork(nowNs);
+        }
 
         return longest;
     }
