@@ -1,77 +1,181 @@
 package io.perigee.client.internal.lowlatency.subscribe.queue;
 
+import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.shared.TopicFilter;
+import io.perigee.protocol.PullEncoder;
+import io.perigee.protocol.PullLastValuesEncoder;
+import org.agrona.concurrent.NanoClock;
+
+import java.util.function.IntUnaryOperator;
+
 /**
- * How far a subscriber has read the last values of a queue. The broker leaves out replaced values, so all that was
- * received depends on the messages up to the end of the queue at that time, and the next pull has that end confirmed.
+ * The kind of a queue that starts with a snapshot of its last values. Every message follows the snapshot, unless the
+ * queue is <i>conflated</i>: the broker then keeps sending last values, in any order, within a {@link PacedCredit}.
+ * <p>
+ * The broker leaves out replaced values, so all that was received depends on the messages up to the end of the queue at
+ * that time, and the next pull has that end confirmed.
  */
-public final class LastValueRead
+final class LastValueRead implements QueueKind
 {
     private static final long NONE = -1;
 
+    private final PullCursor cursor;
     private final boolean conflates;
+    private final IntUnaryOperator maxCredit;
+    private final PacedCredit credit = new PacedCredit();
     /** End of the queue when the last snapshot started. */
     private long snapshotOffset = NONE;
+    /** A conflated queue has the last values before this offset, and perhaps some later ones. */
     private long resumeOffset;
     private long endOffset;
     private boolean isSnapshotComplete;
 
-    LastValueRead(final boolean conflates)
+    /** @param maxCredit returns the highest credit of a conflated queue, given the usual credit. */
+    LastValueRead(final PullCursor cursor, final boolean conflates, final IntUnaryOperator maxCredit)
     {
+        this.cursor = cursor;
         this.conflates = conflates;
+        this.maxCredit = maxCredit;
     }
 
-    public boolean conflates()
-    {
-        return conflates;
-    }
-
-    public boolean isSnapshotComplete()
-    {
-        return isSnapshotComplete;
-    }
-
-    /** Whether the broker sends last values, and not all messages. */
-    public boolean isActive()
+    @Override
+    public boolean readsLastValues()
     {
         return conflates || !isSnapshotComplete;
     }
 
-    boolean needsSnapshot()
+    @Override
+    public boolean needsSnapshot()
     {
-        return NONE == snapshotOffset;
+        return readsLastValues() && NONE == snapshotOffset;
     }
 
-    long snapshotOffset()
+    @Override
+    public boolean awaitsSnapshot()
     {
-        return snapshotOffset;
+        return !isSnapshotComplete;
     }
 
-    /** Of a subscriber that conflates: it has the last values before this offset, and perhaps some later ones. */
-    long resumeOffset()
+    @Override
+    public boolean isLastValue(final long queueOffset)
     {
-        return resumeOffset;
+        return conflates || !isSnapshotComplete && queueOffset > cursor.position.nextOffset();
     }
 
-    long endOffset()
+    @Override
+    public long resumeOffset(final long nextOffset)
     {
-        return endOffset;
+        return conflates ? resumeOffset : nextOffset;
     }
 
-    /** The values that were read may be wrong or incomplete. */
-    void restart()
+    @Override
+    public int creditBytes(final int usualBytes)
+    {
+        return conflates ? credit.bytes(maxCredit.applyAsInt(usualBytes)) : usualBytes;
+    }
+
+    @Override
+    public void renewCredit(final int usualBytes, final NanoClock clock)
+    {
+        if (conflates)
+        {
+            credit.renew(maxCredit.applyAsInt(usualBytes), clock.nanoTime());
+        }
+    }
+
+    @Override
+    public void onPull(final PullLastValuesEncoder frame)
+    {
+        frame.snapshotOffset(snapshotOffset)
+            .resumeOffset(resumeOffset(cursor.position.nextOffset()))
+            .isInSnapshot(isSnapshotComplete ? 0 : 1)
+            .conflates(conflates ? 1 : 0);
+    }
+
+    @Override
+    public void onPull(final PullEncoder frame)
+    {
+        if (needsSnapshot())
+        {
+            frame.queueOffset(TopicFilter.LATEST).lastTerm(0).logId(0).positionTerm(0);
+        }
+        else if (readsLastValues())
+        {
+            frame.queueOffset(endOffset).lastTerm(0);
+        }
+    }
+
+    @Override
+    public void onRecords(final long queueEndOffset, final long drainCount)
+    {
+        extendEnd(queueEndOffset);
+        credit.onValues(drainCount, cursor.pull.keptBytes() > 0);
+    }
+
+    @Override
+    public void onReadTo(final long queueOffset)
+    {
+        if (readsLastValues())
+        {
+            resumeAt(queueOffset);
+            cursor.position.moveTo(queueOffset);
+        }
+    }
+
+    @Override
+    public boolean onSnapshotMark(final boolean isEnd, final long queueOffset)
+    {
+        if (!readsLastValues())
+        {
+            return false;
+        }
+
+        if (isEnd)
+        {
+            endSnapshot(queueOffset);
+        }
+        else
+        {
+            startSnapshot(queueOffset);
+        }
+        cursor.position.moveTo(resumeOffset);
+        cursor.maxOffset = endOffset;
+        return true;
+    }
+
+    @Override
+    public void onWatchMark()
+    {
+        extendEnd(cursor.maxOffset);
+        // The next session must not reread skipped messages: those of an added key are older than its value.
+        cursor.position.moveTo(cursor.position.nextOffset());
+    }
+
+    @Override
+    public void onSought(final long queueOffset)
+    {
+        startSnapshot(queueOffset);
+        endSnapshot(queueOffset);
+    }
+
+    /** The values that were read may be wrong or incomplete, so the next pull starts a snapshot. */
+    @Override
+    public void onMoved()
     {
         snapshotOffset = NONE;
         isSnapshotComplete = false;
     }
 
-    /** The application has the values before an offset. */
-    void seek(final long queueOffset)
+    /** An empty snapshot lets the application drop its values. */
+    @Override
+    public void onQueueEnded(final SubscriptionListener listener)
     {
-        onSnapshotStart(queueOffset);
-        onSnapshotEnd(queueOffset);
+        onMoved();
+        listener.onSnapshotStart(cursor.selection().name(), cursor.queueId);
+        listener.onSnapshotEnd(cursor.selection().name(), cursor.queueId, 0);
     }
 
-    void onSnapshotStart(final long queueEndOffset)
+    private void startSnapshot(final long queueEndOffset)
     {
         snapshotOffset = queueEndOffset;
         endOffset = queueEndOffset;
@@ -79,21 +183,20 @@ public final class LastValueRead
         isSnapshotComplete = false;
     }
 
-    void onSnapshotEnd(final long queueOffset)
+    private void endSnapshot(final long queueOffset)
     {
-        onReadTo(queueOffset);
+        resumeAt(queueOffset);
         isSnapshotComplete = true;
     }
 
-    /** Called before the values of a frame are handed out. */
-    void onQueueEnd(final long queueEndOffset)
-    {
-        endOffset = Math.max(endOffset, queueEndOffset);
-    }
-
-    void onReadTo(final long queueOffset)
+    private void resumeAt(final long queueOffset)
     {
         resumeOffset = queueOffset;
-        onQueueEnd(queueOffset);
+        extendEnd(queueOffset);
+    }
+
+    private void extendEnd(final long queueEndOffset)
+    {
+        endOffset = Math.max(endOffset, queueEndOffset);
     }
 }

@@ -39,10 +39,7 @@ public final class QueueSubscription extends PullCursor
     private final TopicSubscription topic;
     private final QueueCommit commit = new QueueCommit();
     private final QueueLease lease = new QueueLease();
-    /** Null unless the topic is read from its last values. */
-    private final LastValueRead lastValues;
-    /** Null unless the topic is conflated. */
-    private final PacedCredit pacedCredit;
+    private final QueueKind kind;
     private State state = State.START_OFFSET_DUE;
     private String reason = "new";
     private boolean isLocating;
@@ -61,8 +58,7 @@ public final class QueueSubscription extends PullCursor
     {
         super(topic, queueId);
         this.topic = topic;
-        this.lastValues = topic.newLastValueRead();
-        this.pacedCredit = null != lastValues && lastValues.conflates() ? new PacedCredit() : null;
+        this.kind = topic.newKind(this);
     }
 
     public TopicSubscription topic()
@@ -74,6 +70,11 @@ public final class QueueSubscription extends PullCursor
     public long startOffset()
     {
         return topic.startOffset(queueId);
+    }
+
+    QueueKind kind()
+    {
+        return kind;
     }
 
     public QueueCommit commit()
@@ -238,11 +239,9 @@ public final class QueueSubscription extends PullCursor
     /** The broker does not have the queue any more. Called between two sessions. */
     void end(final ErrorCode code, final SubscriptionListener listener)
     {
-        if (null != lastValues && State.NOT_OWNED != state)
+        if (State.NOT_OWNED != state)
         {
-            lastValues.restart();
-            listener.onSnapshotStart(topic.name(), queueId);
-            listener.onSnapshotEnd(topic.name(), queueId, 0);
+            kind.onQueueEnded(listener);
         }
         listener.onQueueEnded(topic.name(), queueId, code);
         pull.end();
@@ -307,10 +306,7 @@ public final class QueueSubscription extends PullCursor
     {
         position.moveTo(newPosition);
         moveWatch();
-        if (null != lastValues)
-        {
-            lastValues.seek(newPosition.queueOffset());
-        }
+        kind.onSought(newPosition.queueOffset());
         isSought = true;
         clearRefusal();
         pull.end();
@@ -331,32 +327,26 @@ public final class QueueSubscription extends PullCursor
         refusal = ErrorCode.OK;
     }
 
-    /** Null unless the broker sends last values now, and not all messages. */
-    LastValueRead lastValues()
-    {
-        return null != lastValues && lastValues.isActive() ? lastValues : null;
-    }
-
     public boolean readsLastValues()
     {
-        return null != lastValues();
+        return kind.readsLastValues();
     }
 
     public boolean awaitsSnapshot()
     {
-        return null != lastValues && !lastValues.isSnapshotComplete() && State.NOT_OWNED != state;
+        return kind.awaitsSnapshot() && State.NOT_OWNED != state;
     }
 
     @Override
     public boolean isLastValue(final long queueOffset)
     {
-        return null != lastValues() && (lastValues.conflates() || queueOffset > position.nextOffset());
+        return kind.isLastValue(queueOffset);
     }
 
     /** The offset before which nothing is left to read. Conflated values arrive in any order. */
-    long resumeOffset()
+    private long resumeOffset()
     {
-        return null != lastValues && lastValues.conflates() ? lastValues.resumeOffset() : position.nextOffset();
+        return kind.resumeOffset(position.nextOffset());
     }
 
     public Subscriber.Position positionToStore()
@@ -368,16 +358,13 @@ public final class QueueSubscription extends PullCursor
     @Override
     public int creditBytes(final int usualBytes)
     {
-        return null == pacedCredit ? usualBytes : pacedCredit.bytes(topic.creditBytes(usualBytes));
+        return kind.creditBytes(usualBytes);
     }
 
     @Override
     public int renewCredit(final int usualBytes, final NanoClock clock)
     {
-        if (null != pacedCredit)
-        {
-            pacedCredit.renew(topic.creditBytes(usualBytes), clock.nanoTime());
-        }
+        kind.renewCredit(usualBytes, clock);
         return creditBytes(usualBytes);
     }
 
@@ -385,25 +372,14 @@ public final class QueueSubscription extends PullCursor
     public void onRecords(final long endOffset, final long drainCount)
     {
         onConfirmed();
-        if (null != lastValues)
-        {
-            lastValues.onQueueEnd(endOffset);
-        }
-        if (null != pacedCredit)
-        {
-            pacedCredit.onValues(drainCount, pull.keptBytes() > 0);
-        }
+        kind.onRecords(endOffset, drainCount);
     }
 
     @Override
     public void onReadTo(final long queueOffset)
     {
-        if (null != lastValues())
-        {
-            lastValues.onReadTo(queueOffset);
-            position.moveTo(queueOffset);
-        }
-        else if (null != watch && queueOffset > position.nextOffset())
+        kind.onReadTo(queueOffset);
+        if (null != watch && queueOffset > position.nextOffset())
         {
             // Otherwise the next session has the broker read every record since the last message of a watched key.
             position.moveTo(queueOffset);
@@ -414,21 +390,11 @@ public final class QueueSubscription extends PullCursor
     /** Returns false if the pull has not asked for last values. */
     public boolean onSnapshotMark(final boolean isEnd, final long queueOffset)
     {
-        if (null == lastValues())
+        if (!kind.onSnapshotMark(isEnd, queueOffset))
         {
             return false;
         }
 
-        if (isEnd)
-        {
-            lastValues.onSnapshotEnd(queueOffset);
-        }
-        else
-        {
-            lastValues.onSnapshotStart(queueOffset);
-        }
-        position.moveTo(lastValues.resumeOffset());
-        maxOffset = lastValues.endOffset();
         onConfirmed();
         moveWatch();
         return true;
@@ -439,12 +405,7 @@ public final class QueueSubscription extends PullCursor
         onConfirmed();
         onReadTo(mark.nextQueueOffset());
         maxOffset = mark.maxQueueOffset();
-        if (null != lastValues)
-        {
-            lastValues.onQueueEnd(maxOffset);
-            // The next session must not reread skipped messages: those of an added key are older than its value.
-            position.moveTo(position.nextOffset());
-        }
+        kind.onWatchMark();
         watch.onMark(mark);
     }
 
@@ -474,14 +435,10 @@ public final class QueueSubscription extends PullCursor
         isPaused = false;
     }
 
-    /** Messages are left out or repeated, so the last values need a new snapshot. */
     private void moveTo(final long queueOffset)
     {
         position.moveTo(queueOffset);
-        if (null != lastValues)
-        {
-            lastValues.restart();
-        }
+        kind.onMoved();
     }
 
     private void moveWatch()

@@ -2,7 +2,6 @@ package io.perigee.client.internal.lowlatency.subscribe.queue;
 
 import io.perigee.client.internal.lowlatency.session.RequestProxy;
 import io.perigee.client.internal.shared.Namespace;
-import io.perigee.client.internal.shared.TopicFilter;
 import io.perigee.client.internal.shared.start.StartPoint;
 import io.perigee.protocol.ClientRow;
 import io.perigee.protocol.CreditEncoder;
@@ -105,9 +104,8 @@ public final class SubscriberProxy extends RequestProxy
 
     public long pull(final GroupMembership membership, final QueueSubscription queue, final int longPollMs)
     {
-        final LastValueRead lastValues = queue.lastValues();
-        final long selected = pullWatch(queue, null != lastValues && lastValues.needsSnapshot());
-        final long announced = null == lastValues || selected <= 0 ? selected : pullLastValues(queue, lastValues);
+        final long selected = pullWatch(queue, queue.kind().needsSnapshot());
+        final long announced = selected > 0 && queue.readsLastValues() ? pullLastValues(queue) : selected;
         if (announced <= 0)
         {
             return announced;
@@ -115,15 +113,7 @@ public final class SubscriberProxy extends RequestProxy
 
         encodePull(queue, longPollMs);
         pullEncoder.generation(queue.lease().generation()).groupId(queue.lease().isHeld() ? membership.groupId() : 0);
-        if (null != lastValues && lastValues.needsSnapshot())
-        {
-            pullEncoder.queueOffset(TopicFilter.LATEST).lastTerm(0).logId(0).positionTerm(0);
-        }
-        else if (null != lastValues)
-        {
-            pullEncoder.queueOffset(lastValues.endOffset()).lastTerm(0);
-        }
-
+        queue.kind().onPull(pullEncoder);
         return write(pullEncoder.encodedLength());
     }
 
@@ -183,14 +173,9 @@ public final class SubscriberProxy extends RequestProxy
         return write(pullWatchEncoder.encodedLength());
     }
 
-    private long pullLastValues(final QueueSubscription queue, final LastValueRead lastValues)
+    private long pullLastValues(final QueueSubscription queue)
     {
-        lastValuesEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .pullId(queue.pull().id())
-            .snapshotOffset(lastValues.snapshotOffset())
-            .resumeOffset(queue.resumeOffset())
-            .isInSnapshot(lastValues.isSnapshotComplete() ? 0 : 1)
-            .conflates(lastValues.conflates() ? 1 : 0);
+        queue.kind().onPull(lastValuesEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).pullId(queue.pull().id()));
         return write(lastValuesEncoder.encodedLength());
     }
 

@@ -79,10 +79,10 @@ public final class TopicSubscription extends TopicSelection
         return 0 == totalBytes ? usualBytes : Math.max(1, totalBytes / Math.max(1, queues.length));
     }
 
-    /** For a new queue; null if the topic is not read from its last values. */
-    LastValueRead newLastValueRead()
+    QueueKind newKind(final PullCursor queue)
     {
-        return filter.readsLastValues() ? new LastValueRead(filter.conflationCreditBytes() > 0) : null;
+        return filter.readsLastValues() ?
+            new LastValueRead(queue, filter.conflationCreditBytes() > 0, this::creditBytes) : QueueKind.EVERY_MESSAGE;
     }
 
     /** Whether the latest message is that of a certain moment, and not that of the time when a queue is located. */
