@@ -5,6 +5,7 @@ import io.perigee.client.internal.lowlatency.subscribe.queue.DefinitionProxy;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSelection;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.WatchChange;
+import io.perigee.client.internal.lowlatency.subscribe.queue.WatchedKeys;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
@@ -109,7 +110,7 @@ final class Definitions
         }
         if (!tagLists.containsKey(topic))
         {
-            tagLists.put(topic, newDefinition(topic, false));
+            tagLists.put(topic, newDefinition(topic, null));
             unsent.add(WatchChange.defineTags(lastId, topic));
         }
         return tagLists.get(topic).isAnswered;
@@ -131,7 +132,7 @@ final class Definitions
     void endLists()
     {
         tagLists.keySet().forEach((topic) -> topic.tagListId(0));
-        keyLists.forEach((list) -> list.topic.keys().onSessionEnded());
+        keyLists.forEach((list) -> list.keys.onSessionEnded());
         tagLists.clear();
         keyLists.clear();
         byId.clear();
@@ -180,7 +181,7 @@ final class Definitions
     {
         for (int i = 0; i < keyLists.size(); i++)
         {
-            keyLists.get(i).topic.keys().report(listener);
+            keyLists.get(i).keys.report(listener);
         }
     }
 
@@ -217,7 +218,7 @@ final class Definitions
         }
 
         final ErrorCode status = ErrorCode.of(reply.status());
-        if (!list.hasKeys)
+        if (!list.hasKeys())
         {
             list.isAnswered = true;
             list.topic.tagListId(ErrorCode.OK == status ? list.id : 0);
@@ -225,11 +226,11 @@ final class Definitions
         else if (ErrorCode.OK == status)
         {
             list.isAnswered = true;
-            list.topic.keys().onAccepted(reply.number());
+            list.keys.onAccepted(reply.number());
         }
         else if (ErrorCode.ACCESS_DENIED == status || ErrorCode.TOPIC_NOT_FOUND == status)
         {
-            list.topic.keys().onDenied();
+            list.keys.onDenied();
         }
         else
         {
@@ -277,7 +278,7 @@ final class Definitions
     private void onKeysRefused(final Definition list, final ErrorCode status, final String explanation)
     {
         final boolean isShorter = (list.isAnswered || ErrorCode.TOO_MANY_PATTERNS == status) &&
-            list.topic.keys().onRefused(reply.number(), status, explanation, listener);
+            list.keys.onRefused(reply.number(), status, explanation, listener);
         if (!list.isAnswered && isShorter)
         {
             defineKeys(list);
@@ -295,10 +296,10 @@ final class Definitions
             topics.stream().filter(TopicSubscription::isDescribed).forEach(this::define);
         }
         areListsDefined = session.isOpen() &&
-            byId.values().stream().allMatch((list) -> list.isAnswered || list.hasKeys && list.topic.keys().isDenied());
+            byId.values().stream().allMatch((list) -> list.isAnswered || list.hasKeys() && list.keys.isDenied());
     }
 
-    private void define(final TopicSelection topic)
+    private void define(final TopicSubscription topic)
     {
         if (null != topic.keys() && !supportsLists())
         {
@@ -307,7 +308,7 @@ final class Definitions
         }
         else if (null != topic.keys())
         {
-            final Definition list = newDefinition(topic, true);
+            final Definition list = newDefinition(topic, topic.keys());
             keyLists.add(list);
             defineKeys(list);
         }
@@ -316,13 +317,13 @@ final class Definitions
 
     private void defineKeys(final Definition list)
     {
-        list.topic.keys().define(list.id);
-        unsent.add(list.topic.keys().takeChange());
+        list.keys.define(list.id);
+        unsent.add(list.keys.takeChange());
     }
 
-    private Definition newDefinition(final TopicSelection topic, final boolean hasKeys)
+    private Definition newDefinition(final TopicSelection topic, final WatchedKeys keys)
     {
-        final Definition list = new Definition(++lastId, topic, hasKeys);
+        final Definition list = new Definition(++lastId, topic, keys);
         byId.put(list.id, list);
         return list;
     }
@@ -333,7 +334,7 @@ final class Definitions
         for (int i = unsent.isEmpty() ? keyLists.size() - 1 : -1; i >= 0; i--)
         {
             final Definition list = keyLists.get(i);
-            final WatchChange change = list.isAnswered ? list.topic.keys().takeChange() : null;
+            final WatchChange change = list.isAnswered ? list.keys.takeChange() : null;
             if (null != change)
             {
                 unsent.add(change);
@@ -357,14 +358,20 @@ final class Definitions
     {
         private final int id;
         private final TopicSelection topic;
-        private final boolean hasKeys;
+        /** Null for a list of tags. */
+        private final WatchedKeys keys;
         private boolean isAnswered;
 
-        Definition(final int id, final TopicSelection topic, final boolean hasKeys)
+        Definition(final int id, final TopicSelection topic, final WatchedKeys keys)
         {
             this.id = id;
             this.topic = topic;
-            this.hasKeys = hasKeys;
+            this.keys = keys;
+        }
+
+        boolean hasKeys()
+        {
+            return null != keys;
         }
     }
 }

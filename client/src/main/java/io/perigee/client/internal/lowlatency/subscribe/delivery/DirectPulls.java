@@ -93,7 +93,7 @@ public final class DirectPulls
 
     private void giveBackIfChanged(final QueueSubscription queue)
     {
-        if (null != queue.watch() && queue.watch().isBehind())
+        if (queue.keys().isBehind())
         {
             giveBack(queue);
         }

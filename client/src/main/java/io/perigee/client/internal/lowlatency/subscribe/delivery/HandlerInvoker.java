@@ -101,7 +101,7 @@ public final class HandlerInvoker
      */
     boolean holdsPosition(final PullCursor queue)
     {
-        return null != queue.watch() && !queue.watch().takesValues() && delivered > 0 && delivered >= limit;
+        return queue.keys().addsAtReader() && delivered > 0 && delivered >= limit;
     }
 
     public boolean hasFailed()
@@ -152,7 +152,7 @@ public final class HandlerInvoker
         pull.onKept(keptLength);
         if (pull.id() == pullId)
         {
-            queue.watch().onValue(queueOffset);
+            queue.keys().onValue(queueOffset);
             pull.onConsumed(length - keptLength);
         }
         return true;
@@ -160,7 +160,7 @@ public final class HandlerInvoker
 
     private static boolean isSelected(final PullCursor queue, final RecordView message)
     {
-        return queue.selection().tags().accepts(message) && (null == queue.watch() || queue.watch().accepts(message));
+        return queue.selection().tags().accepts(message) && queue.keys().accepts(message);
     }
 
     /** @param entry null for a message that has a record of its own. */
@@ -169,7 +169,7 @@ public final class HandlerInvoker
         final Pull pull = queue.pull();
         final long pullId = pull.id();
         final QueuePosition queuePosition = queue.position();
-        final boolean takesAll = null == queue.watch() && queue.selection().tags().acceptsAll();
+        final boolean takesAll = !queue.keys().isWatchList() && queue.selection().tags().acceptsAll();
         // A direct reader checks its credit after each message that is kept.
         final boolean mayContinue = null != entry && !keepsMessages;
         final long term = message.term();
@@ -193,7 +193,7 @@ public final class HandlerInvoker
             {
                 return false;
             }
-            if (pull.id() == pullId || null != queue.watch() && queue.watch().wasInterrupted(pullId))
+            if (pull.id() == pullId || queue.keys().wasInterrupted(pullId))
             {
                 queuePosition.onRead(queueOffset++, term);
                 pull.onConsumed(length - keptLength);

@@ -257,7 +257,7 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
         {
             return refuseRecord();
         }
-        if (null != queue.watch() && queue.watch().isInValues())
+        if (queue.keys().isInValues())
         {
             return invoker.onAddedValue(queue, buffer, offset, length) ? FrameAction.CONTINUE : FrameAction.ABORT;
         }

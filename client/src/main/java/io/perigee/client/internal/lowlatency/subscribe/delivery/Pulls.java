@@ -131,7 +131,7 @@ public final class Pulls
 
     void onKeysAdded(final QueueSubscription queue)
     {
-        if (0 != queue.pull().id() && queue.watch().onAddition(queue.position().nextOffset()))
+        if (0 != queue.pull().id() && queue.keys().onAddition(queue.position().nextOffset()))
         {
             interrupt(queue);
         }
@@ -142,7 +142,7 @@ public final class Pulls
     {
         direct.report(queue);
         interrupted.addLong(queue.pull().id());
-        queue.watch().onInterrupted(queue.pull().id());
+        queue.keys().onInterrupted(queue.pull().id());
         onPullEnd(queue, ErrorCode.PULL_STOPPED);
     }
 
@@ -342,7 +342,7 @@ public final class Pulls
 
     private boolean pull(final QueueSubscription queue, final int index)
     {
-        if (null != queue.watch() && !queue.watch().mayPull())
+        if (!queue.keys().mayPull())
         {
             return false;
         }

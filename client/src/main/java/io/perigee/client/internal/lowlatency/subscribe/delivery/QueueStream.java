@@ -216,7 +216,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
         {
             return FrameAction.CONTINUE;
         }
-        if (null == queue.watch())
+        if (!queue.keys().isWatchList())
         {
             return refuseFrame(WatchMarkDecoder.TEMPLATE_ID);
         }
@@ -274,7 +274,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
         {
             commits.commit(queue, queue.position().nextOffset());
         }
-        if (null != queue.watch() && queue.watch().onProgress(queue.position().nextOffset(), queue.maxOffset()))
+        if (queue.keys().onProgress(queue.position().nextOffset(), queue.maxOffset()))
         {
             pulls.interrupt(queue);
         }
@@ -291,7 +291,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
         {
             return true;
         }
-        if (null != queue.watch() && queue.watch().selectAtBroker())
+        if (queue.keys().selectAtBroker())
         {
             // The key of the record may not be watched.
             pulls.interrupt(queue);

@@ -11,17 +11,23 @@ public class PullCursor
     final int queueId;
     final Pull pull = new Pull();
     final QueuePosition position = new QueuePosition();
-    final QueueWatch watch;
+    final QueueKeys keys;
     long minOffset = QueuePosition.UNKNOWN;
     long maxOffset = QueuePosition.UNKNOWN;
 
     private final TopicSelection selection;
 
+    /** A cursor without a watch list. */
     public PullCursor(final TopicSelection selection, final int queueId)
+    {
+        this(selection, queueId, QueueKeys.ALL);
+    }
+
+    PullCursor(final TopicSelection selection, final int queueId, final QueueKeys keys)
     {
         this.selection = selection;
         this.queueId = queueId;
-        this.watch = null == selection.keys() ? null : new QueueWatch(selection.keys(), selection.readsLastValues());
+        this.keys = keys;
     }
 
     public TopicSelection selection()
@@ -44,10 +50,9 @@ public class PullCursor
         return pull;
     }
 
-    /** Null without a watch list. */
-    public QueueWatch watch()
+    public QueueKeys keys()
     {
-        return watch;
+        return keys;
     }
 
     /** First stored offset, as the broker last reported it; {@link QueuePosition#UNKNOWN} if it has not. */

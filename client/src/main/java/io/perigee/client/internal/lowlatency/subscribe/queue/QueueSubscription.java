@@ -56,7 +56,7 @@ public final class QueueSubscription extends PullCursor
 
     QueueSubscription(final TopicSubscription topic, final int queueId)
     {
-        super(topic, queueId);
+        super(topic, queueId, topic.newQueueKeys());
         this.topic = topic;
         this.kind = topic.newKind(this);
     }
@@ -200,10 +200,7 @@ public final class QueueSubscription extends PullCursor
         groupOffset = UNKNOWN;
         isPaused = false;
         wasPulled = false;
-        if (null != watch)
-        {
-            watch.selectAtBroker();
-        }
+        keys.selectAtBroker();
         startAtFixedOffset();
         transition(!membership.isMember() ? afterGroupOffset() :
             membership.hasLeases() ? State.NOT_OWNED : State.GROUP_OFFSET_DUE, "session opened");
@@ -305,7 +302,7 @@ public final class QueueSubscription extends PullCursor
     public void seek(final Subscriber.Position newPosition)
     {
         position.moveTo(newPosition);
-        moveWatch();
+        keys.onMoved();
         kind.onSought(newPosition.queueOffset());
         isSought = true;
         clearRefusal();
@@ -379,7 +376,7 @@ public final class QueueSubscription extends PullCursor
     public void onReadTo(final long queueOffset)
     {
         kind.onReadTo(queueOffset);
-        if (null != watch && queueOffset > position.nextOffset())
+        if (keys.isWatchList() && queueOffset > position.nextOffset())
         {
             // Otherwise the next session has the broker read every record since the last message of a watched key.
             position.moveTo(queueOffset);
@@ -396,7 +393,7 @@ public final class QueueSubscription extends PullCursor
         }
 
         onConfirmed();
-        moveWatch();
+        keys.onMoved();
         return true;
     }
 
@@ -406,7 +403,7 @@ public final class QueueSubscription extends PullCursor
         onReadTo(mark.nextQueueOffset());
         maxOffset = mark.maxQueueOffset();
         kind.onWatchMark();
-        watch.onMark(mark);
+        keys.onMark(mark);
     }
 
     public void onPullEnd(final ErrorCode status)
@@ -439,14 +436,6 @@ public final class QueueSubscription extends PullCursor
     {
         position.moveTo(queueOffset);
         kind.onMoved();
-    }
-
-    private void moveWatch()
-    {
-        if (null != watch)
-        {
-            watch.onMoved();
-        }
     }
 
     private State afterGroupOffset()

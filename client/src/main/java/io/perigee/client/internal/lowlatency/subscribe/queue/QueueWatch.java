@@ -13,7 +13,7 @@ import io.perigee.protocol.watch.WatchList;
  * remaining frames are dropped, and the next pull starts at the reader's offset. Additions that follow each other
  * faster than a round trip would stop the queue, so it is then pulled <i>whole</i>, and the client selects.
  */
-public final class QueueWatch
+final class QueueWatch implements QueueKeys
 {
     /** After so many pulls in a row that were interrupted early, the queue is pulled whole. */
     private static final int MAX_EARLY_INTERRUPTIONS = 4;
@@ -21,6 +21,7 @@ public final class QueueWatch
     private static final int SETTLING_OFFSETS = 1024;
 
     private final WatchedKeys keys;
+    /** Whether an added key starts with its last value, and not at the offset of the reader. */
     private final boolean takesValues;
     /** As in WatchMark; 0 before the first pull. */
     private int startedNumber;
@@ -41,13 +42,19 @@ public final class QueueWatch
         this.takesValues = takesValues;
     }
 
-    /** Whether an added key starts with its last value, and not at the offset of the reader. */
-    public boolean takesValues()
+    @Override
+    public boolean isWatchList()
     {
-        return takesValues;
+        return true;
     }
 
-    /** Keys were added while a pull is open. Returns whether that pull must be interrupted. */
+    @Override
+    public boolean addsAtReader()
+    {
+        return !takesValues;
+    }
+
+    @Override
     public boolean onAddition(final long nextOffset)
     {
         additionOffset = nextOffset;
@@ -59,7 +66,7 @@ public final class QueueWatch
         return true;
     }
 
-    /** A frame of messages was read. Returns whether the pull must be interrupted, for the broker to select again. */
+    @Override
     public boolean onProgress(final long nextOffset, final long maxOffset)
     {
         final boolean hasSettled = Math.abs(nextOffset - additionOffset) >= SETTLING_OFFSETS;
@@ -70,7 +77,7 @@ public final class QueueWatch
         return hasSettled && selectAtBroker();
     }
 
-    /** Let the next pull name the list. Returns false if it would have done so anyway. */
+    @Override
     public boolean selectAtBroker()
     {
         if (!isWhole)
@@ -83,52 +90,57 @@ public final class QueueWatch
         return true;
     }
 
+    @Override
     public void onInterrupted(final long pullId)
     {
         interruptedPullId = pullId;
     }
 
-    /** Whether a pull has ended without a move of its queue. */
+    @Override
     public boolean wasInterrupted(final long pullId)
     {
         return pullId == interruptedPullId;
     }
 
-    /** A pull that overtook an addition would pass the messages of its keys. */
+    @Override
     public boolean mayPull()
     {
         return takesValues || keys.areAdditionsSent();
     }
 
     /** With last values a key counts from its mark on: an earlier message was sent before the key was removed. */
+    @Override
     public boolean accepts(final RecordView message)
     {
         return takesValues ? keys.since(message) <= startedNumber : WatchList.NEVER != keys.since(message);
     }
 
-    /** Whether the next records are last values of added keys, which do not move the position. */
+    @Override
     public boolean isInValues()
     {
         return startedNumber > appliedNumber;
     }
 
-    /** Whether the broker has yet to apply a change to this queue. */
+    @Override
     public boolean isBehind()
     {
         return !isWhole && completeNumber < keys.expectedNumber();
     }
 
+    @Override
     public void onValue(final long queueOffset)
     {
         valuesOffset = queueOffset + 1;
     }
 
-    int completeNumber()
+    @Override
+    public boolean isComplete(final int changeNumber)
     {
-        return isWhole ? keys.acceptedNumber() : completeNumber;
+        return (isWhole ? keys.acceptedNumber() : completeNumber) >= changeNumber;
     }
 
-    void onMark(final WatchMarkDecoder mark)
+    @Override
+    public void onMark(final WatchMarkDecoder mark)
     {
         earlyInterruptions = mark.nextQueueOffset() >= mark.maxQueueOffset() ? 0 : earlyInterruptions;
         startedNumber = mark.startedNumber();
@@ -138,8 +150,9 @@ public final class QueueWatch
         keys.onProgress();
     }
 
-    /** The queue continues elsewhere, so the remaining values no longer precede its position. */
-    void onMoved()
+    /** The remaining values no longer precede the position of the queue. */
+    @Override
+    public void onMoved()
     {
         interruptedPullId = 0;
         appliedNumber = startedNumber;
@@ -148,7 +161,8 @@ public final class QueueWatch
     }
 
     /** The first pull, and one that starts a snapshot, read with the list as the broker has it. */
-    void onPull(final PullWatchEncoder frame, final boolean startsSnapshot)
+    @Override
+    public void onPull(final PullWatchEncoder frame, final boolean startsSnapshot)
     {
         if (0 == startedNumber || startsSnapshot)
         {

@@ -157,7 +157,7 @@ public final class SubscriberProxy extends RequestProxy
     /** Name the lists of the next pull, if it has any. */
     private long pullWatch(final PullCursor queue, final boolean startsSnapshot)
     {
-        if (null == queue.watch() && 0 == queue.selection().tagListId())
+        if (!queue.keys().isWatchList() && 0 == queue.selection().tagListId())
         {
             return 1;
         }
@@ -166,10 +166,7 @@ public final class SubscriberProxy extends RequestProxy
             .tagListId(queue.selection().tagListId())
             .takesValues(queue.selection().readsLastValues() ? 1 : 0)
             .keyListId(0).valuesOffset(0).startedNumber(0).appliedNumber(0).completeNumber(0);
-        if (null != queue.watch())
-        {
-            queue.watch().onPull(pullWatchEncoder, startsSnapshot);
-        }
+        queue.keys().onPull(pullWatchEncoder, startsSnapshot);
         return write(pullWatchEncoder.encodedLength());
     }
 

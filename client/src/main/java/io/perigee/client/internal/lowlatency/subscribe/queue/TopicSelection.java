@@ -36,10 +36,9 @@ public class TopicSelection
         this.tagHashes = tags.hashes();
     }
 
-    /** Null without a watch list. */
-    public WatchedKeys keys()
+    boolean hasWatchList()
     {
-        return null;
+        return false;
     }
 
     boolean readsLastValues()
@@ -140,17 +139,17 @@ public class TopicSelection
     /** Whether the broker leaves messages out. */
     public boolean hasGaps()
     {
-        return tagHashes().length > 0 || 0 != tagListId || null != keys() || hasSql();
+        return tagHashes().length > 0 || 0 != tagListId || hasWatchList() || hasSql();
     }
 
     /** Whether a session must define keys or tags before it pulls. */
     public boolean needsList()
     {
-        return null != keys() || needsTagList();
+        return hasWatchList() || needsTagList();
     }
 
     public boolean hasDeniedKeys()
     {
-        return null != keys() && keys().isDenied();
+        return false;
     }
 }

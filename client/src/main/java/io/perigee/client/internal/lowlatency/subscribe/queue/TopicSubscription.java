@@ -66,10 +66,22 @@ public final class TopicSubscription extends TopicSelection
         return queueCount;
     }
 
-    @Override
+    /** Null without a watch list. */
     public WatchedKeys keys()
     {
         return keys;
+    }
+
+    @Override
+    boolean hasWatchList()
+    {
+        return null != keys;
+    }
+
+    @Override
+    public boolean hasDeniedKeys()
+    {
+        return hasWatchList() && keys.isDenied();
     }
 
     /** The credit of one queue, given that of a topic without conflation. */
@@ -77,6 +89,11 @@ public final class TopicSubscription extends TopicSelection
     {
         final int totalBytes = filter.conflationCreditBytes();
         return 0 == totalBytes ? usualBytes : Math.max(1, totalBytes / Math.max(1, queues.length));
+    }
+
+    QueueKeys newQueueKeys()
+    {
+        return hasWatchList() ? new QueueWatch(keys, filter.readsLastValues()) : QueueKeys.ALL;
     }
 
     QueueKind newKind(final PullCursor queue)

@@ -249,7 +249,7 @@ public final class WatchedKeys
         for (final QueueSubscription queue : topic.queues())
         {
             if (QueueSubscription.State.NOT_OWNED != queue.state() &&
-                (queue.awaitsSnapshot() || queue.watch().completeNumber() < changeNumber))
+                (queue.awaitsSnapshot() || !queue.keys().isComplete(changeNumber)))
             {
                 return false;
             }
