@@ -7,8 +7,17 @@ import static io.perigee.client.internal.lowlatency.subscribe.queue.QueuePositio
  */
 public final class QueueCommit
 {
-    /** Takes the place of the offsets below while a processor owns the queue; otherwise null. */
-    StepInput stepInput;
+    /** The progress of a processor that owns the queue. It takes the place of the offsets of this class. */
+    interface Steps
+    {
+        /** No processor owns the queue. */
+        Steps NONE = () -> false;
+
+        /** Whether the queue is not pulled, because its next input has failed. */
+        boolean isWaiting();
+    }
+
+    Steps steps = Steps.NONE;
 
     private long offset = UNKNOWN;
     private long sentOffset = UNKNOWN;
@@ -42,7 +51,7 @@ public final class QueueCommit
     /** The queue is not this member's any more. */
     void forget()
     {
-        stepInput = null;
+        steps = Steps.NONE;
         offset = UNKNOWN;
         isHeld = false;
         onSessionOpen(false);

@@ -140,7 +140,7 @@ public final class QueueSubscription extends PullCursor
     /** Whether it waits for the next attempt after a refusal. */
     public boolean isPaused()
     {
-        return isPaused || null != commit.stepInput && commit.stepInput.isWaiting();
+        return isPaused || commit.steps.isWaiting();
     }
 
     void isPaused(final boolean isToBePaused)

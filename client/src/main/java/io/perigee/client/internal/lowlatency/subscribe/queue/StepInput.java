@@ -9,7 +9,7 @@ import io.perigee.protocol.ErrorCode;
  * The progress of a processor in one queue: {@code stored <= sent <= handled}. Lives as long as the member owns the
  * queue, also between two sessions.
  */
-public final class StepInput
+public final class StepInput implements QueueCommit.Steps
 {
     private final QueueSubscription queue;
     /** Of the log to which the offsets belong. */
@@ -33,25 +33,25 @@ public final class StepInput
     /** Null unless the queue is leased in this session. */
     public static StepInput of(final QueueSubscription queue)
     {
-        return null != queue && queue.lease().isHeld() ? queue.commit().stepInput : null;
+        return null != queue && queue.lease().isHeld() ? lastOf(queue) : null;
     }
 
     /** Also between two sessions; null if the member does not own the queue. */
     public static StepInput lastOf(final QueueSubscription queue)
     {
-        return queue.commit().stepInput;
+        return queue.commit().steps instanceof final StepInput input ? input : null;
     }
 
     /** A new lease has fenced all earlier steps, so the offset of the group decides which of them are stored. */
     public static void onLease(final QueueSubscription queue, final boolean isReset, final ProcessorListener listener)
     {
-        final StepInput last = queue.commit().stepInput;
+        final StepInput last = lastOf(queue);
         final StepInput input = new StepInput(queue);
         final long groupOffset = queue.groupOffset();
         input.handledOffset = groupOffset;
         input.sentOffset = groupOffset;
         input.storedOffset = groupOffset;
-        queue.commit().stepInput = input;
+        queue.commit().steps = input;
         if (null != last && !isReset && groupOffset >= last.storedOffset)
         {
             input.suspectEndOffset = last.suspectEndOffset;
@@ -73,12 +73,12 @@ public final class StepInput
     /** The next session reads the queue from the offset of the group, and not after the last message. */
     public static void onSessionEnded(final QueueSubscription queue, final ErrorCode code)
     {
-        final StepInput input = queue.commit().stepInput;
+        final StepInput input = lastOf(queue);
         if (null != input)
         {
             input.endCode = null == input.endCode ? code : input.endCode;
             queue.forget();
-            queue.commit().stepInput = input;
+            queue.commit().steps = input;
         }
     }
 
@@ -128,8 +128,8 @@ public final class StepInput
         return Math.max(0, queueOffset) < suspectEndOffset;
     }
 
-    /** Whether the queue is not pulled, because its next input has failed. */
-    boolean isWaiting()
+    @Override
+    public boolean isWaiting()
     {
         return isWaiting;
     }
