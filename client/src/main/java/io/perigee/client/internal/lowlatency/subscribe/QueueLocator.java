@@ -3,7 +3,6 @@ package io.perigee.client.internal.lowlatency.subscribe;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.lowlatency.session.Answer;
 import io.perigee.client.internal.lowlatency.session.BoundCalls;
-import io.perigee.client.internal.lowlatency.session.Calls;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.RequestProxy;
 import io.perigee.client.internal.lowlatency.subscribe.delivery.Pulls;
@@ -41,6 +40,7 @@ final class QueueLocator
     private final RequestProxy requests;
     private final SubscriptionListener listener;
     private final SubscriberTopics topics;
+    private final SubscriberStarts starts;
     private final GroupMembership membership;
     private final OffsetCommits commits;
     private final QueueRefusals refusals;
@@ -53,20 +53,21 @@ final class QueueLocator
     private long openedNs;
 
     QueueLocator(
-        final BrokerSession session,
-        final Calls calls,
+        final Connection connection,
         final SubscriptionListener listener,
         final SubscriberTopics topics,
+        final SubscriberStarts starts,
         final GroupMembership membership,
         final OffsetCommits commits,
         final QueueRefusals refusals,
         final Pulls pulls)
     {
-        this.session = session;
-        this.requests = calls.requests();
-        this.pending = calls.bind(this::onAnswer);
+        this.session = connection.session();
+        this.requests = connection.calls().requests();
+        this.pending = connection.calls().bind(this::onAnswer);
         this.listener = listener;
         this.topics = topics;
+        this.starts = starts;
         this.membership = membership;
         this.commits = commits;
         this.refusals = refusals;
@@ -113,7 +114,7 @@ final class QueueLocator
     private void locate(final QueueSubscription queue)
     {
         final TopicSubscription topic = queue.topic();
-        final BrokerStart start = TopicFilter.LATEST == queue.startOffset() ? topic.start() : null;
+        final BrokerStart start = TopicFilter.LATEST == queue.startOffset() ? starts.of(topic) : null;
         if (QueueSubscription.State.GROUP_OFFSET_DUE == queue.state())
         {
             query(queue, membership.groupId(), RequestProxy.OFFSET_COMMITTED);
@@ -201,7 +202,7 @@ final class QueueLocator
         else if (null != search)
         {
             search.queueOffset = answer.queueOffset();
-            search.reading = queue.topic().start().nextReading();
+            search.reading = starts.of(queue.topic()).nextReading();
         }
         else if (QueueSubscription.State.GROUP_OFFSET_DUE == queue.state())
         {

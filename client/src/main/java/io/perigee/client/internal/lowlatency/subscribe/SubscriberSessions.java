@@ -72,7 +72,7 @@ final class SubscriberSessions extends SessionPair
         }
         this.starts = new SubscriberStarts(context, connection, requests, subscription, topics, membership, commits);
         final QueueLocator locator = new QueueLocator(
-            session, calls, subscription.listener(), topics, membership, commits, refusals, delivery.pulls());
+            connection, subscription.listener(), topics, starts, membership, commits, refusals, delivery.pulls());
         this.setup = new SubscriptionSetup(
             this, requests, subscription, membership, starts, locator, context.get(ROUTE_INTERVAL));
         this.sentBack = new SentBackMessages(calls, membership, subscription.listener());

@@ -10,7 +10,9 @@ import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -23,7 +25,8 @@ final class SubscriberStarts
     /** How often settled starts are compared with those that the member has found at other brokers. */
     private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final TopicSubscription[] topics;
+    private final BrokerStart[] starts;
+    private final Map<TopicSubscription, BrokerStart> byTopic = new HashMap<>();
     private boolean areOwnStartsSet;
     private boolean areSettled;
     private long nextCheckNs;
@@ -37,17 +40,24 @@ final class SubscriberStarts
         final GroupMembership membership,
         final OffsetCommits commits)
     {
-        topics = Stream.of(allTopics.topics())
+        final TopicSubscription[] topics = Stream.of(allTopics.topics())
             .filter((topic) -> topic.hasTimedStart(subscription.hasGroup()))
             .toArray(TopicSubscription[]::new);
         for (final TopicSubscription topic : topics)
         {
-            topic.start(new BrokerStart(context, connection, requests, membership, topic, commits.mayRepeat()));
+            byTopic.put(topic, new BrokerStart(context, connection, requests, membership, topic, commits.mayRepeat()));
             if (!subscription.broker().isEmpty())
             {
                 membership.assignment().start(topic.name()).expect(List.of(subscription.broker()));
             }
         }
+        starts = Stream.of(topics).map(byTopic::get).toArray(BrokerStart[]::new);
+    }
+
+    /** Returns null if the start of the topic is not a moment in time. */
+    BrokerStart of(final TopicSubscription topic)
+    {
+        return byTopic.get(topic);
     }
 
     /** Also without a session: another member may store a later start before this one reaches a broker. */
@@ -56,29 +66,29 @@ final class SubscriberStarts
         if (!areOwnStartsSet)
         {
             areOwnStartsSet = true;
-            for (final TopicSubscription topic : topics)
+            for (final BrokerStart start : starts)
             {
-                areOwnStartsSet &= topic.start().isOwnStartSet();
+                areOwnStartsSet &= start.isOwnStartSet();
             }
         }
     }
 
     void onSessionOpen()
     {
-        for (final TopicSubscription topic : topics)
+        for (final BrokerStart start : starts)
         {
-            topic.start().onSessionOpen();
+            start.onSessionOpen();
         }
     }
 
     void begin(final long nowNs)
     {
         areSettled = false;
-        for (final TopicSubscription topic : topics)
+        for (final BrokerStart start : starts)
         {
-            if (topic.isDescribed())
+            if (start.topic().isDescribed())
             {
-                topic.start().begin(nowNs);
+                start.begin(nowNs);
             }
         }
     }
@@ -93,10 +103,10 @@ final class SubscriberStarts
 
         nextCheckNs = nowNs + CHECK_INTERVAL_NS;
         areSettled = true;
-        for (final TopicSubscription topic : topics)
+        for (final BrokerStart start : starts)
         {
-            topic.start().poll(nowNs);
-            areSettled &= topic.start().isSettled();
+            start.poll(nowNs);
+            areSettled &= start.isSettled();
         }
 
         return areSettled;

@@ -170,9 +170,9 @@ final class SubscriptionSetup
             {
                 topics.onDescribed(topic);
             }
-            if (topic.isAbsent() && null != topic.start())
+            if (topic.isAbsent() && null != starts.of(topic))
             {
-                topic.start().onAbsent(pollTimeNs);
+                starts.of(topic).onAbsent(pollTimeNs);
             }
         }
         else

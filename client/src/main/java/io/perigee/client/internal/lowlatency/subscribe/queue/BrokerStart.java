@@ -108,6 +108,11 @@ public final class BrokerStart
         start.onConnecting(context.nanoClock().nanoTime());
     }
 
+    public TopicSubscription topic()
+    {
+        return topic;
+    }
+
     /** Take over the time that the application has named, if it has one by now. Returns whether the start is set. */
     public boolean isOwnStartSet()
     {

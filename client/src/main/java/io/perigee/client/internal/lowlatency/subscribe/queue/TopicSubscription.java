@@ -39,7 +39,6 @@ public final class TopicSubscription extends TopicSelection
 
     private final TopicFilter filter;
     private final WatchedKeys keys;
-    private BrokerStart start;
     private QueueSubscription[] queues = {};
     /** Also the queues that the topic has lost: they keep their offsets if they return. */
     private QueueSubscription[] knownQueues = {};
@@ -106,17 +105,6 @@ public final class TopicSubscription extends TopicSelection
     public boolean hasTimedStart(final boolean hasGroup)
     {
         return TopicFilter.LATEST == filter.startOffset() && (hasGroup || filter.hasStartTimestamp());
-    }
-
-    /** Null without a timed start. */
-    public BrokerStart start()
-    {
-        return start;
-    }
-
-    public void start(final BrokerStart newStart)
-    {
-        start = newStart;
     }
 
     /** Where to start in a queue. One that was created after its subscriber is read from its first message. */
