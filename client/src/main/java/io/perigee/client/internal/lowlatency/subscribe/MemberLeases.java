@@ -19,12 +19,24 @@ import io.perigee.protocol.GroupMembersDecoder;
 import io.perigee.protocol.LeaseReplyDecoder;
 import io.perigee.protocol.Limit;
 
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the broker for the queues that this member of a group is to read, gives up the others, and renews the leases.
+ * Decides which queues a member of a group may read at one broker. Belongs to the thread of the subscriber. While the
+ * session has joined, a poll takes these steps:
+ * <ol>
+ * <li>Renew all leases with one request, several times in a session timeout.</li>
+ * <li>Check the {@link MemberList}, and mark the queues that the {@link GroupAssignment} gives to this member.</li>
+ * <li>Request those queues, and the ones that the member had in the last session. A grant names the offset of the
+ * group. A refused request is repeated.</li>
+ * <li>Give up the other queues: offer, stop reading, let the application finish, commit, release.</li>
+ * </ol>
+ * {@link MemberLifecycle} has the states of the member, and {@link QueueLease} those of each lease. Invariants:
+ * <ul>
+ * <li>A queue is pulled only while its lease is held in this session.</li>
+ * <li>A member releases a queue only after its listener has agreed.</li>
+ * <li>No renewal counts while a queue of the last session may belong to another member.</li>
+ * </ul>
  */
 final class MemberLeases
 {
@@ -51,22 +63,18 @@ final class MemberLeases
     private final BoundCalls<QueueSubscription> requested;
     private final BoundCalls<GroupMembership> renewal;
     private final BoundCalls<GroupMembership> releases;
-    private Map<Long, String> members = new HashMap<>();
-    private boolean hasMembers;
-    private boolean wasMember;
+    private final MemberLifecycle lifecycle = new MemberLifecycle();
+    private final MemberList members = new MemberList();
     private long assignedVersion;
-    /** Of the last release after the member has left. The end of the session does not answer it. */
+    /** Whether the last release after leaving awaits its answer. The end of the session does not answer it. */
     private boolean isReleaseUnanswered;
     private long pollSentNs;
     private long nextPollNs;
     private long nowNs;
     private long nextStepNs;
+    /** No queue is given up before this time. */
     private long releaseNs;
-    private long graceEndNs;
-    private boolean lacksMembers;
     private boolean isStepDue;
-    private boolean isSettled;
-    private boolean hasLeft;
     /** Whether leases may have been requested with another timeout. */
     private boolean isTimeoutDue;
 
@@ -103,8 +111,8 @@ final class MemberLeases
             return;
         }
         nowNs = newNowNs;
-        releaseNs = wasMember ? newNowNs + REJOIN_NS : newNowNs;
-        wasMember = true;
+        releaseNs = MemberLifecycle.State.NEW == lifecycle.state() ? newNowNs : newNowNs + REJOIN_NS;
+        lifecycle.onJoined();
         nextPollNs = newNowNs;
         nextStepNs = newNowNs;
         assignedVersion = -1;
@@ -125,10 +133,9 @@ final class MemberLeases
         {
             queue.lease().onSessionEnded();
         }
-        hasMembers = false;
-        lacksMembers = false;
+        members.onSessionEnded();
         requested.cancelAll();
-        isSettled = false;
+        lifecycle.onSessionEnded();
         if (null != connection.broker())
         {
             assignment.onBrokerLost(brokerName());
@@ -138,7 +145,7 @@ final class MemberLeases
     /** Whether each queue of this member is read, or still belongs to another one. */
     boolean isSettled()
     {
-        return isSettled || !membership.hasLeases();
+        return lifecycle.isSettled() || !membership.hasLeases();
     }
 
     /** At a broker without leases the only member of a group reads all queues. */
@@ -181,17 +188,17 @@ final class MemberLeases
     /** Leave the group, and keep the leases. Returns false if there is none, or the broker cannot do it. */
     boolean leave()
     {
-        hasLeft = requestForAll(SubscriberProxy.LEAVE);
-        if (hasLeft)
+        if (requestForAll(SubscriberProxy.LEAVE))
         {
+            lifecycle.onLeft();
             releaseAll();
         }
-        return hasLeft;
+        return hasLeft();
     }
 
     boolean hasLeft()
     {
-        return hasLeft;
+        return MemberLifecycle.State.LEFT == lifecycle.state();
     }
 
     /** In the place of {@link #poll} after the member has left: release the queues that the listener is done with. */
@@ -221,18 +228,9 @@ final class MemberLeases
 
     void onMembers(final GroupMembersDecoder frame)
     {
-        if (0 == frame.firstMember())
+        if (members.onFrame(frame))
         {
-            members = new HashMap<>();
-        }
-        for (final GroupMembersDecoder.MembersDecoder member : frame.members())
-        {
-            members.put(member.memberId(), member.clientId());
-        }
-        if (members.size() >= frame.memberCount())
-        {
-            hasMembers = true;
-            assignment.onMembers(brokerName(), members);
+            assignment.onMembers(brokerName(), members.clientIds());
             // The list is also sent when a queue has become free or wanted, or a topic was changed.
             setup.checkSoon();
             for (final QueueSubscription queue : topics.queues())
@@ -311,14 +309,11 @@ final class MemberLeases
     /** Members at other brokers have a session timeout to join here. Then they get no queues of this broker. */
     private void checkMembers()
     {
-        graceEndNs = lacksMembers ? graceEndNs : nowNs + timeoutNs();
-        lacksMembers = hasMembers && !assignment.isComplete(brokerName());
-        assignment.separate(brokerName(), lacksMembers && !isAwaitingMembers());
-    }
-
-    private boolean isAwaitingMembers()
-    {
-        return lacksMembers && nowNs - graceEndNs < 0;
+        if (members.isKnown())
+        {
+            members.onChecked(assignment.isComplete(brokerName()), nowNs + timeoutNs());
+        }
+        assignment.separate(brokerName(), members.isOverdue(nowNs));
     }
 
     private void assign()
@@ -339,8 +334,8 @@ final class MemberLeases
         isStepDue = false;
         nextStepNs = nowNs + RETRY_NS;
         // Until a new member has joined here, too, its queues would have no reader.
-        final boolean isReleasing = hasMembers && !isAwaitingMembers();
-        boolean areAllRead = hasMembers;
+        final boolean isReleasing = members.isFinal(nowNs);
+        boolean areAllRead = members.isKnown();
         boolean isAnyHeld = false;
         final QueueSubscription[] queues = topics.queues();
         for (int i = 0; i < queues.length; i++)
@@ -366,8 +361,11 @@ final class MemberLeases
             isAnyHeld |= lease.isHeld() || lease.isUnreleased() && lease.isAwaitingReply();
             areAllRead &= !lease.isAssigned() || isReadOrRefused(queue);
         }
-        isSettled |= areAllRead;
-        isStepDue |= !isSettled;
+        if (areAllRead)
+        {
+            lifecycle.onAllRead();
+        }
+        isStepDue |= !lifecycle.isSettled();
         if (null != assignment.refusingBroker() && !isAnyHeld)
         {
             // Members with another subscription are to have the queues of this broker, too.
