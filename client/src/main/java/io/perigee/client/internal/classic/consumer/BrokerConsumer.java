@@ -25,8 +25,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Consumes from one broker: polls the subscriber, serves the queues of its {@link QueueOwnership}, and commits their
- * offsets from time to time. It never waits, so it closes in steps. Belongs to the I/O thread.
+ * Consumes from one broker the queues of its {@link QueueOwnership}. It never waits, so it closes in several cycles.
+ * Belongs to the I/O thread. A cycle takes these steps:
+ * <ol>
+ * <li>Poll the subscriber, whose messages go to the {@link BrokerQueues}.</li>
+ * <li>Send the outputs of a step listener, and hand a run of each queue to the dispatcher.</li>
+ * <li>Send failed messages back, and return the credit of the messages that are done.</li>
+ * <li>Commit the queues that have advanced by a batch, and from time to time all queues.</li>
+ * </ol>
  */
 public final class BrokerConsumer
 {

@@ -19,7 +19,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Consumes from each broker that has topics of a consumer. It never waits, and the trouble of one broker stops no
- * other. Belongs to the I/O thread, except where a method says otherwise.
+ * other. Belongs to the I/O thread, except where a method says otherwise. A cycle takes these steps:
+ * <ol>
+ * <li>Run the tasks of other threads.</li>
+ * <li>Poll the routes. After a change of routes or subscription, open and close {@link BrokerConsumer}s.</li>
+ * <li>Apply the seeks whose queues have become known.</li>
+ * <li>Give each broker its turn, also those that are closing.</li>
+ * </ol>
  */
 final class BrokerConsumers
 {

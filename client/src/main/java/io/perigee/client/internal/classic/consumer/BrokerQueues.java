@@ -21,8 +21,12 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
- * The queues that a consumer reads at one broker: copies their messages for the dispatcher within the limits, and
- * returns credit for those that are done. Belongs to the I/O thread.
+ * The queues that a consumer reads at one broker. Belongs to the I/O thread, which calls these steps in each cycle:
+ * <ol>
+ * <li>{@link #poll} copies each record of the subscriber into the {@link QueueIntake} of its queue.</li>
+ * <li>{@link #handOver()} gives the dispatcher a <i>run</i> of each queue: the messages that the limits admit.</li>
+ * <li>{@link #returnRoom} returns the credit of the messages that are done, so that the broker sends more.</li>
+ * </ol>
  */
 final class BrokerQueues
 {

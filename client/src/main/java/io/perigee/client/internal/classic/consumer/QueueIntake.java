@@ -14,9 +14,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Decides when the messages of a queue enter its window, a run at a time. Until then a message waits with its body as
- * it was stored, so the credit of the queue bounds those that a limit or the pull interval holds back, and other queues
- * go on. Belongs to the I/O thread.
+ * Decides when the messages of a queue enter its window, a run at a time. Belongs to the I/O thread.
+ * <ol>
+ * <li>A message is held with its body as it was stored. The credit of the queue bounds the held messages, and other
+ * queues go on.</li>
+ * <li>It is admitted when the cache limits, the span of offsets and the pull interval allow that.</li>
+ * <li>It is decoded, and enters the {@link QueueWindow}. The queue waits at a message that cannot be decoded.</li>
+ * </ol>
  */
 final class QueueIntake
 {

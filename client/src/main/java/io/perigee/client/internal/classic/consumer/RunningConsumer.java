@@ -42,9 +42,16 @@ import java.util.function.ToIntFunction;
 import java.util.function.ToLongBiFunction;
 
 /**
- * A consumer from its start to its shutdown: an agent on an I/O thread that the clients of the process share, which
- * also runs the requests of the application. Work that can wait, or is code of the application, runs in threads that
- * exist only while there is such work.
+ * A consumer from its start to its shutdown: an agent on an I/O thread that the clients of the process share. Work that
+ * can wait, or is code of the application, runs in threads that exist only while there is such work. A cycle takes
+ * these steps:
+ * <ol>
+ * <li>Let the {@link MessageDispatcher} start the retries that are due.</li>
+ * <li>Let the {@link BrokerConsumers} run the requests of the application, and consume from each broker.</li>
+ * <li>Run the periodic tasks, and poll the group's subscription and the watch lists.</li>
+ * <li>End the start when the brokers are connected, and the shutdown when the last commits are stored. Both have a
+ * timeout.</li>
+ * </ol>
  */
 public final class RunningConsumer implements Agent, AutoCloseable
 {

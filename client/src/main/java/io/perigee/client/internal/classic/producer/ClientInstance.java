@@ -14,7 +14,12 @@ import java.util.function.ToIntFunction;
 
 /**
  * What the producers of a process share if they have equal settings for connections: an agent, and a low-latency client
- * with one publisher for each broker. The first producer opens it, and the last one closes it.
+ * with one publisher for each broker. The first producer opens it, and the last one closes it. A send takes two steps:
+ * <ol>
+ * <li>The sender offers it to the {@link ProducerAgent} in its own thread, if it can take the agent's cycle. Otherwise
+ * the send is submitted as a command for the next cycle.</li>
+ * <li>A synchronous sender polls briefly for its answer. The I/O thread reads all other answers.</li>
+ * </ol>
  */
 public final class ClientInstance
 {

@@ -12,8 +12,11 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Starts each attempt of a send: chooses a queue of its route, and passes the send to the {@link BrokerSends} of that
- * queue. A send fails here if the route has no queue for it. Belongs to the agent's cycle.
+ * Starts each attempt of a send. Belongs to the agent's cycle.
+ * <ol>
+ * <li>Choose a queue of the send's route. The send fails here if the route has no queue for it.</li>
+ * <li>Pass the send to the {@link BrokerSends} of that queue, which returns it for a further attempt.</li>
+ * </ol>
  */
 final class SendRouter
 {

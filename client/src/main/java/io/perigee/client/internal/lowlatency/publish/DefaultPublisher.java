@@ -25,8 +25,13 @@ import org.agrona.DirectBuffer;
 import java.time.Duration;
 
 /**
- * The application's side of a publisher at one broker: checks each offer against the limits and the window, and writes
- * it. Its {@link PublisherSessions} do the rest when it is polled.
+ * The application's side of a publisher at one broker. A message takes these steps, all in the caller's thread:
+ * <ol>
+ * <li>An offer chooses the queue, and checks the topic, the limits and the window.</li>
+ * <li>The {@link SendProxy} writes the frame, and {@link InFlightSends} keeps its sequence.</li>
+ * <li>A later poll lets the {@link PublisherSessions} read the answer, which goes to the ack handler.</li>
+ * </ol>
+ * Polls also connect, look topics up, and write the remaining parts of a long message.
  */
 public final class DefaultPublisher implements Publisher, MessageClaim.Owner
 {

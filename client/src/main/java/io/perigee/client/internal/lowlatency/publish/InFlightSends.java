@@ -12,12 +12,16 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Matches answers to sends and reports them to the ack handler. Keeps the sequences of unanswered sends in their order;
- * they are not consecutive, because parts of large messages and other requests take sequences too.
- * <p>
+ * Matches answers to sends and reports them to the ack handler. A send takes these steps:
+ * <ol>
+ * <li>Its sequence is added after it was written. Sequences are in order, but not consecutive, because parts of large
+ * messages and other requests take sequences too.</li>
+ * <li>If its session ends first, a send with a copy is written again in the next one, under another frame sequence.
+ * The outcome of any other send is unknown.</li>
+ * <li>The ack handler gets the answer or the unknown outcome, and the send leaves the window.</li>
+ * </ol>
  * Frame sequences start with 1 in every session. Callers get them added to a base that grows by the sequences of each
- * ended session, so that they are unique for a publisher. A send with a copy outlives its session: it is written again
- * in the next one, under another frame sequence.
+ * ended session, so that they are unique for a publisher.
  */
 final class InFlightSends
 {

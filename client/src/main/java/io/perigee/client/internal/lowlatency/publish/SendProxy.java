@@ -24,9 +24,13 @@ import java.util.random.RandomGenerator;
 import static io.perigee.client.ClientContext.MAX_MESSAGE_LENGTH;
 
 /**
- * Writes sends to a session, and keeps copies of them if the publisher is idempotent. A payload that is longer than a
- * frame is copied, and goes out in parts by further calls of {@link #sendParts()}; until then nothing else may be
- * written. Each send returns the sequence of its first frame, or a negative transport result if it was not written.
+ * Writes sends to a session. A send takes these steps:
+ * <ol>
+ * <li>Write its first frame, and keep a copy of the send if the publisher is idempotent.</li>
+ * <li>Copy a payload that is longer than a frame, and write its parts in further calls of {@link #sendParts()}. Until
+ * the last part nothing else may be written.</li>
+ * </ol>
+ * Each send returns the sequence of its first frame, or a negative transport result if it was not written.
  */
 final class SendProxy
 {

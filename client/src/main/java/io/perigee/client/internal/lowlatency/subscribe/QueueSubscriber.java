@@ -24,7 +24,13 @@ import static io.perigee.client.ClientContext.CLOSE_TIMEOUT;
 
 /**
  * The application's side of a subscriber at one broker: checks its calls, finds the queues that they name, and waits
- * where they block. Its {@link SubscriberSessions} do the rest when it is polled.
+ * where they block. In a poll, its {@link SubscriberSessions} take these steps in the caller's thread:
+ * <ol>
+ * <li>Serve the request lane if it is due: connect, set up the session, renew and move leases, and send commits.</li>
+ * <li>Let the {@link QueueStream} hand out messages, and send the pulls and credits that are due.</li>
+ * <li>Report a new connection to the listener, and once a second the progress to the broker.</li>
+ * <li>Throw the exception of the handler, if it has thrown one.</li>
+ * </ol>
  */
 public final class QueueSubscriber extends PolledSubscriber
 {

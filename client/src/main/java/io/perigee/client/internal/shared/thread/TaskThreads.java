@@ -11,11 +11,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
 /**
- * Runs the tasks of one client, such as callbacks, in a limited number of the {@link Workers} of the process. A worker
- * has the client's thread name and class loader while it runs them.
- * <p>
- * The client has at most one request for a worker at a time. A worker that takes a task and leaves others makes the
- * next request, so that a task that blocks holds up no other one.
+ * Runs the tasks of one client, such as callbacks, in a limited number of the {@link Workers} of the process.
+ * <ol>
+ * <li>A task waits in the client's queue, and the client requests a worker. It has at most one request at a time.</li>
+ * <li>The worker runs tasks with the client's thread name and class loader.</li>
+ * <li>A worker that takes a task and leaves others makes the next request, so that a task that blocks holds up no other
+ * one.</li>
+ * </ol>
  */
 public final class TaskThreads implements Executor
 {

@@ -12,8 +12,14 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Runs a concurrent listener. Messages that it fails on, or does not finish in time, are sent back to the broker, and
- * come again in a retry topic. Those that the broker does not take back are retried here.
+ * Runs a concurrent listener. A run of messages takes these steps:
+ * <ol>
+ * <li>The I/O thread divides it into batches, each a task for the {@link ConsumeThreads}.</li>
+ * <li>A task calls the listener. It pauses first while the lease of its queue is in doubt.</li>
+ * <li>The consumed messages end in their {@link QueueWindow}.</li>
+ * <li>Messages that the listener fails on, or does not finish in time, are sent back to the broker, and come again in a
+ * retry topic. Those that the broker does not take back are retried here.</li>
+ * </ol>
  */
 public final class ConcurrentDispatcher implements MessageDispatcher
 {

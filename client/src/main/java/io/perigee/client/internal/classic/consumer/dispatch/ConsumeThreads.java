@@ -21,8 +21,12 @@ import java.util.stream.Stream;
 import static io.perigee.protocol.ErrorCode.LISTENER_SLOW;
 
 /**
- * The threads that run a listener, and its retries, which the I/O thread starts when they are due. Tracks the running
- * calls, to interrupt slow ones and to wait for them at the end. The cache limits bound the waiting tasks.
+ * The threads that run a listener. The cache limits bound the waiting tasks. A task takes these steps:
+ * <ol>
+ * <li>It goes to the consumer's {@link TaskThreads}: at once, or as a retry when the I/O thread finds it due.</li>
+ * <li>Its call is tracked, so that the I/O thread can interrupt a slow call, and a shutdown can wait.</li>
+ * <li>Its end wakes the consumer's agent, if that rests.</li>
+ * </ol>
  */
 public final class ConsumeThreads implements AutoCloseable
 {

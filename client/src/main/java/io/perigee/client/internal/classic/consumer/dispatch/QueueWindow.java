@@ -17,8 +17,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The messages of a queue that are not consumed yet. The offset of the first one may be committed, even if later ones
- * are done. The I/O thread adds messages, the threads of the listener end them.
+ * The messages of a queue that are not consumed yet. A message takes these steps:
+ * <ol>
+ * <li>The I/O thread adds it.</li>
+ * <li>A thread of the listener ends it. A failed message ends when the broker has taken it back.</li>
+ * <li>The I/O thread takes its bytes as room, for which the broker gets credit.</li>
+ * </ol>
+ * The offset of the first message may be committed, even if later ones are done.
  */
 public final class QueueWindow
 {

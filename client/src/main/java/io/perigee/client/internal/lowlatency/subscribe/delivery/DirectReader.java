@@ -22,8 +22,13 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Hands out the messages of {@link DirectPulls} from the broker's tail window, in one pass over the log for all queues.
- * Queue offsets decide which message is next, so a record may be passed twice. In every unusual case the pull returns
- * to the broker.
+ * <ol>
+ * <li>The {@link DirectWindow} maps the window, and reports that to the broker.</li>
+ * <li>The broker hands a pull over with a DirectStart, which names a position in the log.</li>
+ * <li>Each poll reads the committed records, and gives the messages of those pulls to the {@link HandlerInvoker}.</li>
+ * <li>In every unusual case the pull returns to the broker.</li>
+ * </ol>
+ * Queue offsets decide which message is next, so a record may be passed twice.
  */
 public final class DirectReader
 {

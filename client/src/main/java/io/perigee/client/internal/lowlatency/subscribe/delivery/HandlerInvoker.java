@@ -16,7 +16,14 @@ import org.agrona.LangUtil;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Hands the next message of a queue to the handler of a poll, and moves the position, credit and commit of that queue.
+ * Hands the next messages of a queue to the handler of a poll. Each message takes these steps:
+ * <ol>
+ * <li>Check its tag and its keys. A message that is not selected continues at step 4.</li>
+ * <li>Call the handler, unless the poll is at its limit or deadline. If the handler is not called or throws, the queue
+ * stays at the message.</li>
+ * <li>Count the message as kept, or commit it, if the subscription asks for that.</li>
+ * <li>Move the position and the credit of the queue, unless the handler has moved the queue.</li>
+ * </ol>
  */
 public final class HandlerInvoker
 {

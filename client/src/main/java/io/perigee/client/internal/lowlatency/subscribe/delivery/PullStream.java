@@ -35,8 +35,13 @@ import java.util.Locale;
 
 /**
  * Reads the frames of a session on the delivery lane, and hands out its records in the transport's buffer. A subclass
- * decides which queues are pulled, and when. Belongs to one thread.
- * <p>
+ * decides which queues are pulled, and when. Belongs to one thread. A frame of records takes these steps:
+ * <ol>
+ * <li>Find the cursor of its pull, and confirm the position. The frame of an ended pull is dropped.</li>
+ * <li>Check each record, and give its messages to the {@link HandlerInvoker}. A repeated message is skipped, and an
+ * unexpected gap ends the session. A record that is longer than a frame is first assembled from its parts.</li>
+ * <li>Move the position past the messages that the broker has left out, and let the subclass give credit.</li>
+ * </ol>
  * A poll may end in the middle of a frame, when the caller wants no more messages. Then the frame is aborted, so that
  * the transport delivers it again, and records that were handed out already are skipped.
  *

@@ -10,7 +10,14 @@ import org.agrona.concurrent.NanoClock;
 import static io.perigee.client.internal.lowlatency.subscribe.queue.QueuePosition.UNKNOWN;
 
 /**
- * A queue that a subscriber reads. Lives as long as its topic; in each session it is located, then pulled.
+ * A queue that a subscriber reads. Lives as long as its topic. In each session it takes these steps:
+ * <ol>
+ * <li>A member of a group waits for its {@link QueueLease}.</li>
+ * <li>The queue is <i>located</i>: it continues at its own position, at the offset of the group, or at its start.</li>
+ * <li>It is pulled, and pulled again whenever a pull ends. After a refusal it pauses first.</li>
+ * </ol>
+ * Two parts, which are chosen when the queue is created, decide what a pull brings: the {@link QueueKind} and the
+ * {@link QueueKeys}.
  */
 public final class QueueSubscription extends PullCursor
 {
