@@ -40,6 +40,14 @@ class AllocationSystemTest
     }
 
     @Test
+    void shouldBundleEthernetsDatagramsWithoutGarbage()
+    {
+        final TransportPair pair = new TransportPair(ChannelPreference.UDP);
+        pair.clientContext.set(AeronClientContext.UDP_MTU_LENGTH, 1408);
+        assertNoGarbage(pair);
+    }
+
+    @Test
     void shouldEncryptWithoutGarbage(@TempDir final Path directory)
     {
         assertNoGarbage(new TransportPair(ChannelPreference.UDP).secure(directory));
@@ -109,7 +117,8 @@ class AllocationSystemTest
         long sent = 0;
         while (received < ROUNDS)
         {
-            if (sent < ROUNDS && sent - received < 64 && link.offer(frame, 0, 100, empty, 0, 0) > 0)
+            final int length = frame.capacity() - (int)(sent % 61); // Unequal datagrams need padding.
+            if (sent < ROUNDS && sent - received < 64 && link.offer(frame, 0, length, empty, 0, 0) > 0)
             {
                 sent++;
             }

@@ -132,12 +132,12 @@ class OldestAeronTest
             Stream.of(AeronMember.values()).filter(AeronMember::isMissing).collect(toSet()));
     }
 
-    /** Besides {@link AeronMember}, the transport looks up only the fields VERSION and {@code Agent.doWork}. */
+    /** Besides the two lists of members, the transport looks up only the fields VERSION and {@code Agent.doWork}. */
     @Test
     void shouldReflectOnAeronInOnePlace()
     {
         final Set<String> lookups = CLIENT.values().stream()
-            .filter((user) -> user.name().contains("/aeron/") && !user.name().endsWith("/AeronMember"))
+            .filter((user) -> user.name().contains("/aeron/") && !user.name().matches(".*/(Aeron|Jdk)Member"))
             .flatMap((user) -> user.references().stream()
             .filter((used) -> LOOKUP_BY_NAME.matcher(used.owner() + "." + used.member()).matches())
             .map((used) -> user.name().replaceAll(".*/", "") + " " + used.member().split(":")[0]))

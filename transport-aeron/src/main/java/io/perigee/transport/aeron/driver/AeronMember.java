@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 /**
  * The members of Aeron's media driver that are used by reflection, because they are private or differ between versions.
  * Each user must work without its member. Tests hold the members that each promised version lacks.
+ * {@link JdkMember} lists those of the JDK.
  */
 public enum AeronMember
 {

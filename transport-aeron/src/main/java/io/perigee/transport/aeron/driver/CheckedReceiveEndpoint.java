@@ -6,14 +6,18 @@ import io.aeron.driver.media.ImageConnection;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.status.SystemCounterDescriptor;
+import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.perigee.transport.aeron.path.GapWatch;
 import io.perigee.transport.aeron.path.PathEcho;
+import io.perigee.transport.aeron.path.PathMtu;
 import io.perigee.transport.aeron.path.PathTable;
 import io.perigee.transport.aeron.path.PieceAssembler;
+import io.perigee.transport.aeron.segmentation.JoinedDatagrams;
+import io.perigee.transport.aeron.segmentation.UdpOptions;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -22,25 +26,32 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
 /**
- * The socket of a subscription. It joins pieces and returns echoes, which Aeron does not see. Datagrams without whole
- * frames are dropped and counted as {@code Invalid packets}.
+ * The socket of a subscription. It divides each read into the packets of {@link JoinedDatagrams}, and passes those to
+ * Aeron itself. It also joins pieces and returns echoes, which Aeron does not see. From the first invalid byte on, a
+ * read is dropped and counted in {@code Invalid packets}.
  */
 public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
 {
     /** Datagrams in a row from which the socket has a backlog. */
     private static final int BACKLOG = 16;
-    /** More than the pieces of the longest frame. */
-    private static final int MAX_EXTENSIONS = 256;
     /** Of a datagram with a keep-alive. */
     private static final int SHORT_LENGTH = 128;
 
+    private final UnsafeBuffer bytes = new UnsafeBuffer();
     private final DataHeaderFlyweight data = new DataHeaderFlyweight();
     private final SetupFlyweight setup = new SetupFlyweight();
+    private final RttMeasurementFlyweight probe = new RttMeasurementFlyweight();
+    private final ByteBuffer answerDatagram = ByteBuffer.allocateDirect(RttMeasurementFlyweight.HEADER_LENGTH);
+    private final RttMeasurementFlyweight answer = new RttMeasurementFlyweight(answerDatagram);
+    private final HeaderFlyweight extension = new HeaderFlyweight();
     private final PieceAssembler pieces = new PieceAssembler();
     private final GapWatch gaps;
     private final NanoClock clock;
     private final AtomicCounter bytesReceived;
     private final AtomicCounter invalidPackets;
+    /** Null until an extension arrives. */
+    private ByteBuffer extensionDatagram;
+    private UdpOptions options = UdpOptions.OFF;
     private int streak;
     /** When the socket was last found empty. */
     private long emptyNs;
@@ -69,80 +80,147 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
     }
 
     @Override
+    public final void openDatagramChannel(final AtomicCounter statusIndicator)
+    {
+        super.openDatagramChannel(statusIndicator);
+        options.tryJoin(receiveDatagramChannel());
+    }
+
+    /** Aeron must not dispatch again what {@link #receive} has dispatched. It only counts the bytes. */
+    @Override
     public final boolean isValidFrame(final UnsafeBuffer buffer, final int length)
     {
-        return super.isValidFrame(buffer, length) && WholeFrames.check(buffer, length, invalidPackets);
+        return false;
     }
 
     /**
-     * A step of Aeron's receiver takes one datagram and visits all streams. With hundreds of streams, their heartbeats
-     * and setups would fill the socket, ahead of the frames of Raft. So those of a backlog get no step of their own.
+     * A step of Aeron's receiver takes one read and visits all streams. With hundreds of streams, their heartbeats and
+     * setups would fill the socket, ahead of the frames of Raft. So those of a backlog get no step of their own.
      */
     @Override
     public final InetSocketAddress receive(final ByteBuffer buffer)
     {
-        InetSocketAddress source = read(buffer);
-        for (int i = 0; BACKLOG == streak && i < DriverSockets.MAX_STEPS && tryDispatch(buffer, source); i++)
+        final InetSocketAddress source = read(buffer);
+        if (null != source)
         {
-            source = read(buffer);
+            final int length = buffer.position();
+            for (int i = 0; i < DriverSockets.MAX_STEPS && isShortInBacklog(buffer) && null != read(buffer); i++)
+            {
+                bytesReceived.getAndAddOrdered(buffer.position());
+            }
+            buffer.position(length);
         }
-        streak = null == source ? 0 : Math.min(BACKLOG, streak + 1);
-        emptyNs = null == source ? clock.nanoTime() : emptyNs;
         return source;
     }
 
-    /** Returns false unless the datagram is a setup, a heartbeat or short data. */
-    private boolean tryDispatch(final ByteBuffer buffer, final InetSocketAddress source)
+    private boolean isShortInBacklog(final ByteBuffer buffer)
     {
-        final int length = buffer.position();
-        if (null == source || length < DataHeaderFlyweight.HEADER_LENGTH || length > SHORT_LENGTH)
-        {
-            return false;
-        }
-
-        data.wrap(buffer);
-        setup.wrap(buffer);
-        final boolean isSetup = HeaderFlyweight.HDR_TYPE_SETUP == setup.headerType();
-        if (!isSetup && HeaderFlyweight.HDR_TYPE_DATA != data.headerType())
-        {
-            return false;
-        }
-        bytesReceived.getAndAddOrdered(length);
-        if (isSetup && isValidFrame(setup, length))
-        {
-            onSetupMessage(setup, setup, length, source, 0);
-        }
-        else if (!isSetup && isValidFrame(data, length))
-        {
-            onDataPacket(data, data, length, source, 0);
-        }
-        return true;
+        return BACKLOG == streak && buffer.position() <= SHORT_LENGTH;
     }
 
-    /** Reads until a datagram is for Aeron. One that is not is left over only after a flood, and Aeron drops it. */
+    /** Reads once and dispatches the packets. Returns null if the socket is empty. */
     private InetSocketAddress read(final ByteBuffer buffer)
     {
-        InetSocketAddress source = readSocket(buffer);
-        for (int i = 0; null != source && i < MAX_EXTENSIONS && tryTakeExtension(buffer, source); i++)
+        final InetSocketAddress source = readSocket(buffer);
+        if (null == source)
         {
-            source = readSocket(buffer);
+            streak = 0;
+            emptyNs = clock.nanoTime();
+            return null;
         }
+
+        final int limit = buffer.position();
+        streak = Math.min(BACKLOG, streak + Math.max(1, limit / PathMtu.ETHERNET_LENGTH));
+        bytes.wrap(buffer);
+        int offset = 0;
+        int count = 0;
+        do
+        {
+            final int length = JoinedDatagrams.packetLength(bytes, offset, limit);
+            if (0 == length || ++count > JoinedDatagrams.MAX_PACKETS)
+            {
+                invalidPackets.increment();
+                break;
+            }
+            dispatch(offset, length, source);
+            offset = JoinedDatagrams.skipPadding(bytes, offset + length, limit);
+        }
+        while (offset < limit);
         return source;
     }
 
-    private boolean tryTakeExtension(final ByteBuffer buffer, final InetSocketAddress source)
+    private void dispatch(final int offset, final int length, final InetSocketAddress source)
     {
-        data.wrap(buffer);
-        if (HeaderFlyweight.HDR_TYPE_EXT != data.headerType())
+        switch (FrameDescriptor.frameType(bytes, offset))
         {
-            return false;
+            case HeaderFlyweight.HDR_TYPE_SETUP ->
+            {
+                setup.wrap(bytes, offset, length);
+                onSetupMessage(setup, setup, length, source, 0);
+            }
+            case HeaderFlyweight.HDR_TYPE_RTTM ->
+            {
+                probe.wrap(bytes, offset, length);
+                onRttMeasurement(probe, probe, length, source, 0);
+            }
+            case HeaderFlyweight.HDR_TYPE_EXT -> dispatchExtension(offset, length, source);
+            default -> dispatchData(bytes, offset, length, source);
         }
-        if (PathEcho.tryAnswer(data, buffer.position()))
+    }
+
+    /** Aeron drops a whole packet if it has the first frame already, so such a packet goes frame by frame. */
+    private void dispatchData(
+        final UnsafeBuffer frames, final int start, final int length, final InetSocketAddress source)
+    {
+        data.wrap(frames, start, length);
+        if (length == JoinedDatagrams.sentLength(frames, start) || !gaps.mayStartWithKnownFrame(data, length))
         {
-            sendTo(buffer.flip(), source);
-            return true;
+            onDataPacket(data, data, length, source, 0);
+            return;
         }
-        return pieces.isPiece(buffer) && !pieces.tryComplete(buffer, source);
+
+        for (int offset = start, frameLength; offset < start + length; offset += frameLength)
+        {
+            frameLength = JoinedDatagrams.sentLength(frames, offset);
+            data.wrap(frames, offset, frameLength);
+            onDataPacket(data, data, frameLength, source, 0);
+        }
+    }
+
+    private void dispatchExtension(final int offset, final int length, final InetSocketAddress source)
+    {
+        if (null == extensionDatagram)
+        {
+            extensionDatagram = ByteBuffer.allocateDirect(Limits.MAX_MTU_LENGTH);
+            extension.wrap(extensionDatagram);
+        }
+        extension.putBytes(0, bytes, offset, length);
+        extensionDatagram.clear().position(length);
+
+        if (PathEcho.tryAnswer(extension, length))
+        {
+            // One datagram must not cause many answers.
+            if (0 == offset)
+            {
+                sendTo(extensionDatagram.flip(), source);
+            }
+        }
+        else if (!pieces.isPiece(extensionDatagram))
+        {
+            invalidPackets.increment();
+        }
+        else if (pieces.tryComplete(extensionDatagram, source))
+        {
+            final int total = extensionDatagram.position();
+            if (total == JoinedDatagrams.packetLength(extension, 0, total) && JoinedDatagrams.isData(extension, 0))
+            {
+                dispatchData(extension, 0, total, source);
+            }
+            else
+            {
+                invalidPackets.increment();
+            }
+        }
     }
 
     private InetSocketAddress readSocket(final ByteBuffer buffer)
@@ -187,7 +265,10 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         }
     }
 
-    /** An answer says how long its probe can have waited in a backlog, which is no queue of the network. */
+    /**
+     * An answer says how long its probe can have waited in a backlog, which is no queue of the network, and whether the
+     * sender may pad its datagrams.
+     */
     @Override
     public final void sendRttMeasurement(
         final int transportIndex,
@@ -198,8 +279,19 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         final long receptionDelta,
         final boolean isReplyRequested)
     {
-        super.sendRttMeasurement(transportIndex, sender, sessionId, streamId, echo,
-            BACKLOG == streak ? clock.nanoTime() - emptyNs : receptionDelta, isReplyRequested);
+        if (isReplyRequested)
+        {
+            super.sendRttMeasurement(transportIndex, sender, sessionId, streamId, echo, receptionDelta, true);
+            return;
+        }
+
+        answer.sessionId(sessionId).streamId(streamId).echoTimestampNs(echo)
+            .receptionDelta(BACKLOG == streak ? clock.nanoTime() - emptyNs : receptionDelta)
+            .version(HeaderFlyweight.CURRENT_VERSION)
+            .flags(options.isOn() ? JoinedDatagrams.PADDING_FLAG : 0)
+            .headerType(HeaderFlyweight.HDR_TYPE_RTTM)
+            .frameLength(RttMeasurementFlyweight.HEADER_LENGTH);
+        sendTo(answerDatagram.clear(), sender);
     }
 
     @Override
@@ -218,9 +310,11 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         }
     }
 
-    CheckedReceiveEndpoint reportTo(final PathTable table)
+    /** Call it before the socket is opened. */
+    CheckedReceiveEndpoint use(final PathTable table, final UdpOptions newOptions)
     {
         paths = table;
+        options = newOptions;
         return this;
     }
 

@@ -15,6 +15,11 @@ import io.aeron.protocol.StatusMessageFlyweight;
 import io.perigee.transport.aeron.path.PathTable;
 import io.perigee.transport.aeron.path.SendPaths;
 import io.perigee.transport.aeron.path.SendStream;
+import io.perigee.transport.aeron.segmentation.JoinedDatagrams;
+import io.perigee.transport.aeron.segmentation.SegmentSink;
+import io.perigee.transport.aeron.segmentation.SegmentSocket;
+import io.perigee.transport.aeron.segmentation.Segmenter;
+import io.perigee.transport.aeron.segmentation.UdpOptions;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -32,6 +37,7 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     private final StatusMessageFlyweight status = new StatusMessageFlyweight();
     private final SetupFlyweight setup = new SetupFlyweight();
     private final DataHeaderFlyweight data = new DataHeaderFlyweight();
+    private final SegmentSocket segments;
     private final SendPaths paths;
     private final AtomicCounter invalidPackets;
     /** Null if the socket is read in each step. */
@@ -46,10 +52,13 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
         final UdpChannel channel,
         final AtomicCounter statusIndicator,
         final MediaDriver.Context context,
-        final PathTable table)
+        final PathTable table,
+        final UdpOptions options)
     {
         super(channel, statusIndicator, context);
-        paths = new SendPaths(this::write, context.senderCachedNanoClock(), table);
+        segments = new SegmentSocket(options);
+        final Segmenter segmenter = options.isOn() ? new Segmenter(this::writeSegments) : null;
+        paths = new SendPaths(this::write, segmenter, context.senderCachedNanoClock(), table);
         invalidPackets = context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS);
     }
 
@@ -148,6 +157,7 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
         final SendStream stream = paths.stream(frame.sessionId(), frame.streamId());
         if (null != stream && 0 == (frame.flags() & RttMeasurementFlyweight.REPLY_FLAG))
         {
+            stream.mayPad(0 != (frame.flags() & JoinedDatagrams.PADDING_FLAG));
             stream.onAnswer(frame.echoTimestampNs(), frame.receptionDelta());
         }
         else
@@ -196,7 +206,14 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
 
     private int write(final ByteBuffer datagram, final InetSocketAddress address)
     {
+        segments.prepareSingle(sendDatagramChannel);
         return null == connectAddress ? super.send(datagram, address) : super.send(datagram);
+    }
+
+    private int writeSegments(final ByteBuffer datagrams, final int segmentLength, final InetSocketAddress address)
+    {
+        return SegmentSink.SINGLE == segmentLength ?
+            write(datagrams, address) : segments.send(sendDatagramChannel, datagrams, segmentLength, address);
     }
 
     /**

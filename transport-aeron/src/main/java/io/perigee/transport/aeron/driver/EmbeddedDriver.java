@@ -12,6 +12,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.HostNames;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.path.PathTable;
+import io.perigee.transport.aeron.segmentation.UdpOptions;
 import io.perigee.transport.host.Linux;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
@@ -36,6 +37,7 @@ import static io.perigee.transport.aeron.driver.MediaDriverContext.IDLE_STRATEGY
 import static io.perigee.transport.aeron.driver.MediaDriverContext.IMAGE_LIVENESS_TIMEOUT;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.IS_SPARSE;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.MIN_SHARED_MEMORY;
+import static io.perigee.transport.aeron.driver.MediaDriverContext.SEGMENTATION;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.SOCKET_BUFFER_LENGTH;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.THREADING;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.TIMER_INTERVAL;
@@ -105,7 +107,8 @@ public final class EmbeddedDriver implements AutoCloseable
                 threads.remember(driverContext(context, directory, sessionLimit, errorHandler));
             // Tests may set their own endpoints, which lose packets.
             final boolean isChecked = null == settings.receiveChannelEndpointSupplier();
-            final PathTable paths = isChecked ? addEndpoints(settings, receiveEndpoints, errorHandler) : null;
+            final PathTable paths = isChecked ?
+                addEndpoints(settings, receiveEndpoints, udpOptions(context.get(SEGMENTATION)), errorHandler) : null;
             final ReceiverWindows windows = addWindows(TailProbes.addTo(settings), paths);
             final SharedDriver.Kind kind = sharedKind(context, threads, isChecked);
             shared = null == kind ? null : new SharedDriver(
@@ -211,6 +214,14 @@ public final class EmbeddedDriver implements AutoCloseable
         LockSupport.parkNanos(LAST_FRAMES_NS);
     }
 
+    /** The options of segmentation that the sockets of this process can have with a setting. */
+    public static UdpOptions udpOptions(final UdpSegmentation setting)
+    {
+        return UdpSegmentation.OFF == setting ? UdpOptions.OFF : UdpOptions.find(
+            System.getProperty("os.name"), JdkMember.SOCKET_DESCRIPTOR.handle(), JdkMember.SET_SOCKET_OPTION.handle(),
+            JdkMember.GET_SOCKET_OPTION.handle());
+    }
+
     private static MediaDriver.Context driverContext(
         final MediaDriverContext context,
         final String directory,
@@ -261,15 +272,16 @@ public final class EmbeddedDriver implements AutoCloseable
     private static PathTable addEndpoints(
         final MediaDriver.Context driver,
         final ReceiveChannelEndpointSupplier receiveEndpoints,
+        final UdpOptions options,
         final ErrorHandler errorHandler)
     {
         final PathTable paths = new PathTable(errorHandler);
         driver.sendChannelEndpointSupplier(
-            (channel, status, context) -> new CheckedSendEndpoint(channel, status, context, paths));
+            (channel, status, context) -> new CheckedSendEndpoint(channel, status, context, paths, options));
         driver.receiveChannelEndpointSupplier((channel, dispatcher, status, context) ->
         {
             final ReceiveChannelEndpoint endpoint = receiveEndpoints.newInstance(channel, dispatcher, status, context);
-            return endpoint instanceof CheckedReceiveEndpoint checked ? checked.reportTo(paths) : endpoint;
+            return endpoint instanceof CheckedReceiveEndpoint checked ? checked.use(paths, options) : endpoint;
         });
         return paths;
     }

@@ -35,6 +35,9 @@ public non-sealed class MediaDriverContext extends Settings<MediaDriverContext> 
     public static final Setting<Integer> WINDOW_LENGTH = size(
         "perigee.driver.window.length", "0", "0", "64m",
         "Bytes that may be in flight to a UDP socket, from 64k to its granted buffer; 0 for half of that buffer.");
+    public static final Setting<UdpSegmentation> SEGMENTATION = choice(
+        "perigee.driver.segmentation", UdpSegmentation.AUTO,
+        "Whether one system call sends or receives many datagrams: auto (where the system allows it) or off.");
 
     /** Whether an embedded driver has no thread, and runs in the calls of a client's links. */
     public static final Setting<Boolean> IS_INVOKED = internal(false);

@@ -28,7 +28,8 @@ import java.util.concurrent.TimeUnit;
  * round trip of the NAK. Receivers of every version understand both.
  * <p>
  * Aeron's sender calls the flow control of a stream in each cycle in which that has nothing to send, so each probe is
- * part of one. That call also lets the {@link SendStream} resend lost data, and shows that a stream was abandoned.
+ * part of one. That call also lets the {@link SendStream} flush its bundle and resend lost data, and shows that a
+ * stream was abandoned.
  */
 final class TailProbes implements FlowControlSupplier
 {
@@ -136,7 +137,7 @@ final class TailProbes implements FlowControlSupplier
         {
             if (null != stream)
             {
-                stream.resend();
+                stream.onIdle();
             }
             else if (endpoint instanceof CheckedSendEndpoint checked)
             {

@@ -80,6 +80,8 @@ final class CongestionWindow
     private long intervalStartNs;
     /** Whether the window has held data back in this interval. Otherwise the floor needs no drain to be seen. */
     private boolean wasFull;
+    /** Whether the window has held data back in the last interval, or all its round trips have met a queue. */
+    private boolean isLinkFull;
     private int missCount;
     private boolean isDraining;
     /** A drain ends when the bytes up to here have passed. */
@@ -120,6 +122,7 @@ final class CongestionWindow
         {
             // Less than a datagram in two round trips builds no queue. Such a pause saves sparse traffic most probes.
             passedBytes = sentBytes;
+            isLinkFull = false;
             startInterval(nowNs);
         }
         sentBytes += bytes;
@@ -215,6 +218,18 @@ final class CongestionWindow
         }
     }
 
+    /** The most bytes that may leave in one call. They reach a router at once, so frequent losses allow none. */
+    int bundleLength()
+    {
+        return lossPpm() > FREQUENT_LOSS_PPM ? 0 : length / 2;
+    }
+
+    /** Whether bytes on the path are dearer than system calls, because it is full, loses data or is distant. */
+    boolean areBytesScarce()
+    {
+        return isLinkFull || recentLostBytes > 0 || roundTrips.floorNs() > BURST_NS;
+    }
+
     long sentBytes()
     {
         return sentBytes;
@@ -279,6 +294,7 @@ final class CongestionWindow
             ceilingLength = length;
         }
         missCount = isMissed ? missCount + 1 : 0;
+        isLinkFull = wasFull || intervalRttNs > (roundTrips.floorNs() + roundTrips.targetNs()) / 2;
         startInterval(nowNs);
     }
 

@@ -49,6 +49,14 @@ public final class GapWatch
         return expected.containsKey(Hashing.compoundKey(streamId, sessionId));
     }
 
+    /** Whether a packet starts before the newest data of its stream, and is not just a repeat of that data. */
+    public boolean mayStartWithKnownFrame(final DataHeaderFlyweight header, final int length)
+    {
+        final long known = expected.get(Hashing.compoundKey(header.streamId(), header.sessionId()));
+        final long knownLength = known - Hashing.compoundKey(header.termId(), header.termOffset());
+        return UNKNOWN != known && knownLength > 0 && knownLength != length;
+    }
+
     public void onDatagram(final DataHeaderFlyweight header, final int length, final InetSocketAddress source)
     {
         if (expected.size() >= MAX_STREAMS)

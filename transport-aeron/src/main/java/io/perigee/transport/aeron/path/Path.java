@@ -1,11 +1,14 @@
 package io.perigee.transport.aeron.path;
 
 import io.aeron.logbuffer.FrameDescriptor;
+import io.perigee.transport.aeron.segmentation.Bundle;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Sends the data of all streams to one receiving socket, with the probes that its window and its MTU need. A probe
@@ -13,6 +16,10 @@ import java.nio.ByteBuffer;
  */
 final class Path
 {
+    /** The most padding, as a share of the frames. With the first limit, a bundle takes one call. */
+    private static final int PADDING_PERCENT = 100;
+    private static final int SCARCE_PADDING_PERCENT = 5;
+
     private final InetSocketAddress receiver;
     private final SendPaths socket;
     private final CongestionWindow window;
@@ -20,7 +27,7 @@ final class Path
     private final Turns turns = new Turns();
     private final PathFigures figures;
     private final UnsafeBuffer frames = new UnsafeBuffer();
-    private int streamCount;
+    private final List<SendStream> streams = new ArrayList<>();
     private long probeCount;
     private boolean isReported;
 
@@ -48,20 +55,21 @@ final class Path
         return figures;
     }
 
-    void addStream(final int mtuLength)
+    void addStream(final SendStream stream)
     {
-        streamCount++;
-        mtu.onStream(mtuLength);
+        streams.add(stream);
+        mtu.onStream(stream.mtuLength());
     }
 
     /** Returns whether it was the last one. */
     boolean removeStream(final SendStream stream)
     {
         turns.onServed(stream);
-        return 0 == --streamCount;
+        streams.remove(stream);
+        return streams.isEmpty();
     }
 
-    /** As {@link #trySend}, for data that the stream will offer again until it has left. */
+    /** As {@link #trySend}, for new data, which the stream will offer again until it is accepted. */
     boolean trySendInTurn(final SendStream stream, final ByteBuffer datagram, final Urgency urgency, final long nowNs)
     {
         if (Urgency.SHORT != urgency && !turns.isTurnOf(stream))
@@ -70,9 +78,11 @@ final class Path
             return false;
         }
 
-        final boolean isSent = trySend(stream, datagram, urgency, nowNs);
+        final int length = datagram.remaining();
+        final boolean isSent = admits(stream, urgency, nowNs) && tryBundle(stream, datagram, urgency, nowNs);
         if (isSent)
         {
+            onSent(stream, length, nowNs);
             turns.onServed(stream);
         }
         else
@@ -85,29 +95,24 @@ final class Path
     /** Returns false if the datagram must wait, for the window or for the socket. */
     boolean trySend(final SendStream stream, final ByteBuffer datagram, final Urgency urgency, final long nowNs)
     {
-        if (!window.admits(urgency, nowNs))
-        {
-            onRefused(stream, nowNs);
-            return false;
-        }
-
         final int length = datagram.remaining();
-        final boolean isSent = length <= mtu.length() ? trySendWhole(datagram) : trySendDivided(datagram);
-        if (!isSent)
+        final boolean isSent = admits(stream, urgency, nowNs) && tryWrite(datagram);
+        if (isSent)
         {
-            return false;
+            onSent(stream, length, nowNs);
         }
+        return isSent;
+    }
 
-        window.onSent(length, nowNs);
-        if (window.isProbeDue(nowNs))
+    /** Returns false if datagrams stay in the bundle of the stream, because the socket has no room. */
+    boolean tryFlush(final SendStream stream, final long nowNs)
+    {
+        if (stream.bundle().isEmpty())
         {
-            probe(stream, nowNs);
+            return true;
         }
-        if (mtu.trySearch(window.rttNs(), nowNs))
-        {
-            search(stream);
-        }
-        return true;
+        final int paddingPercent = window.areBytesScarce() ? SCARCE_PADDING_PERCENT : PADDING_PERCENT;
+        return stream.bundle().tryFlush(receiver, stream.mayPad() ? paddingPercent : 0, nowNs);
     }
 
     /**
@@ -147,6 +152,56 @@ final class Path
         }
     }
 
+    private boolean admits(final SendStream stream, final Urgency urgency, final long nowNs)
+    {
+        final boolean isAdmitted = window.admits(urgency, nowNs);
+        if (!isAdmitted)
+        {
+            onRefused(stream, nowNs);
+        }
+        return isAdmitted;
+    }
+
+    /** Adds a datagram to the bundle of its stream, or sends it after that bundle. A short one starts no bundle. */
+    private boolean tryBundle(
+        final SendStream stream, final ByteBuffer datagram, final Urgency urgency, final long nowNs)
+    {
+        final Bundle bundle = stream.bundle();
+        final boolean fits = datagram.remaining() <= mtu.length();
+        if (!(fits && bundle.isContinuedBy(datagram)) && !tryFlush(stream, nowNs))
+        {
+            return false;
+        }
+
+        final boolean mayWait = fits && bundle.expectsMore(datagram, stream.mtuLength(), nowNs) &&
+            bundle.hasRoomForTwo(stream.mtuLength(), window.bundleLength());
+        if (bundle.isEmpty() && (!mayWait || Urgency.SHORT == urgency))
+        {
+            return tryWrite(datagram);
+        }
+
+        bundle.add(datagram);
+        if (mayWait || tryFlush(stream, nowNs))
+        {
+            return true;
+        }
+        bundle.removeLast();
+        return false;
+    }
+
+    private void onSent(final SendStream stream, final int length, final long nowNs)
+    {
+        window.onSent(length, nowNs);
+        if (window.isProbeDue(nowNs))
+        {
+            probe(stream, nowNs);
+        }
+        if (mtu.trySearch(window.rttNs(), nowNs))
+        {
+            search(stream);
+        }
+    }
+
     private void onRefused(final SendStream stream, final long nowNs)
     {
         if (window.isFull())
@@ -155,8 +210,14 @@ final class Path
         }
     }
 
+    /** A probe must follow all bytes that the window has counted. */
     private void probe(final SendStream stream, final long nowNs)
     {
+        for (int i = 0; i < streams.size(); i++)
+        {
+            tryFlush(streams.get(i), nowNs);
+        }
+
         probeCount++;
         stream.onProbe();
         window.onProbe(nowNs);
@@ -169,6 +230,11 @@ final class Path
         {
             socket.send(socket.probes().ofSearch(stream, length, figures), receiver);
         }
+    }
+
+    private boolean tryWrite(final ByteBuffer datagram)
+    {
+        return datagram.remaining() <= mtu.length() ? trySendWhole(datagram) : trySendDivided(datagram);
     }
 
     private boolean trySendWhole(final ByteBuffer datagram)

@@ -1,5 +1,7 @@
 package io.perigee.transport.aeron.path;
 
+import io.perigee.transport.aeron.segmentation.Bundle;
+import io.perigee.transport.aeron.segmentation.Segmenter;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
@@ -19,20 +21,23 @@ public final class SendPaths
     private final Probes probes = new Probes();
     private final Pieces pieces = new Pieces();
     private final DatagramSink sink;
+    private final Segmenter segmenter;
     private final NanoClock clock;
     private final PathTable table;
     private SendStream resending;
 
-    public SendPaths(final DatagramSink sink, final NanoClock clock, final PathTable table)
+    /** @param segmenter of the same socket; null if each datagram needs a call of its own. */
+    public SendPaths(final DatagramSink sink, final Segmenter segmenter, final NanoClock clock, final PathTable table)
     {
         this.sink = sink;
+        this.segmenter = segmenter;
         this.clock = clock;
         this.table = table;
     }
 
     public SendStream open(final int sessionId, final int streamId, final SendStream.Terms terms)
     {
-        final SendStream stream = new SendStream(sessionId, streamId, terms, this, clock);
+        final SendStream stream = new SendStream(sessionId, streamId, terms, new Bundle(segmenter), this, clock);
         streams.put(Hashing.compoundKey(sessionId, streamId), stream);
         return stream;
     }
@@ -69,10 +74,10 @@ public final class SendPaths
         resending = stream;
     }
 
-    Path join(final SendStream stream, final InetSocketAddress receiver, final int mtuLength)
+    Path join(final SendStream stream, final InetSocketAddress receiver)
     {
         final Path path = paths.computeIfAbsent(receiver, (address) -> new Path(address, this, clock.nanoTime()));
-        path.addStream(mtuLength);
+        path.addStream(stream);
         table.add(stream, path.figures());
         return path;
     }

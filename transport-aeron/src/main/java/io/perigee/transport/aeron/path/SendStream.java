@@ -2,6 +2,7 @@ package io.perigee.transport.aeron.path;
 
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.LogBufferDescriptor;
+import io.perigee.transport.aeron.segmentation.Bundle;
 import org.agrona.concurrent.NanoClock;
 
 import java.net.InetSocketAddress;
@@ -9,7 +10,8 @@ import java.nio.ByteBuffer;
 
 /**
  * Passes the data of one publication to its path, and resends what the receiver reports as lost. Lost data leaves
- * before new data. Aeron offers a datagram that was refused again in its next cycle. Belongs to Aeron's sender.
+ * before new data. Aeron offers a datagram that was refused again in its next cycle. New data that was accepted may
+ * wait in the stream's {@link Bundle} until the stream has nothing more that can leave. Belongs to Aeron's sender.
  */
 public final class SendStream
 {
@@ -30,6 +32,7 @@ public final class SendStream
     private final int sessionId;
     private final int streamId;
     private final Terms terms;
+    private final Bundle bundle;
     private final SendPaths socket;
     private final NanoClock clock;
     private final Gaps gaps = new Gaps();
@@ -41,6 +44,7 @@ public final class SendStream
     private Path path;
     private boolean isAbandoned;
     private boolean isHeld;
+    private boolean mayPad;
     private boolean isUnanswered;
     private long yieldedCount;
     /** Of the datagram that ended a resend; -1 for none. */
@@ -50,11 +54,17 @@ public final class SendStream
     private int lastEndOffset;
 
     SendStream(
-        final int sessionId, final int streamId, final Terms terms, final SendPaths socket, final NanoClock clock)
+        final int sessionId,
+        final int streamId,
+        final Terms terms,
+        final Bundle bundle,
+        final SendPaths socket,
+        final NanoClock clock)
     {
         this.sessionId = sessionId;
         this.streamId = streamId;
         this.terms = terms;
+        this.bundle = bundle;
         this.socket = socket;
         this.clock = clock;
     }
@@ -77,7 +87,7 @@ public final class SendStream
         if (null == path || receiver != path.receiver() && !receiver.equals(path.receiver()))
         {
             leavePath();
-            path = socket.join(this, receiver, mtuLength);
+            path = socket.join(this, receiver);
         }
 
         final int offset = datagram.position();
@@ -85,6 +95,7 @@ public final class SendStream
         isHeld = gaps.hasUnsent() || !path.trySendInTurn(this, datagram, urgencyOf(length), clock.nanoTime());
         if (isHeld)
         {
+            flush();
             return 0;
         }
         lastTerm = datagram;
@@ -139,20 +150,23 @@ public final class SendStream
         }
     }
 
-    /** Resend lost data, from the oldest on, as far as the path has room. */
-    public void resend()
+    /** Whether the receiver accepts padding. A path does not keep that, because its port can change its program. */
+    public void mayPad(final boolean isAccepted)
     {
-        boolean hasRoom = true;
-        while (hasRoom && gaps.hasUnsent())
-        {
-            hasRoom = tryResend(gaps.firstUnsent());
-        }
+        mayPad = isAccepted;
+    }
+
+    /** Aeron has sent no data of the stream in this step. */
+    public void onIdle()
+    {
+        resend();
+        flush();
     }
 
     /** Whether the stream has data that waits for its path. */
     public boolean isHeld()
     {
-        return isHeld;
+        return isHeld || !bundle.isEmpty();
     }
 
     /**
@@ -189,6 +203,21 @@ public final class SendStream
         return streamId;
     }
 
+    int mtuLength()
+    {
+        return mtuLength;
+    }
+
+    Bundle bundle()
+    {
+        return bundle;
+    }
+
+    boolean mayPad()
+    {
+        return mayPad;
+    }
+
     void onProbe()
     {
         isUnanswered = true;
@@ -209,6 +238,8 @@ public final class SendStream
             socket.leave(this, path);
             path = null;
             gaps.clear();
+            bundle.clear();
+            mayPad = false;
         }
     }
 
@@ -235,6 +266,24 @@ public final class SendStream
                 gap, refusedOffset < 0 ? gap.unsentLength() : refusedOffset - termOffset, path.window().sentBytes());
         }
         return refusedOffset < 0;
+    }
+
+    /** Resend lost data, from the oldest on, as far as the path has room. */
+    private void resend()
+    {
+        boolean hasRoom = true;
+        while (hasRoom && gaps.hasUnsent())
+        {
+            hasRoom = tryResend(gaps.firstUnsent());
+        }
+    }
+
+    private void flush()
+    {
+        if (!bundle.isEmpty())
+        {
+            path.tryFlush(this, clock.nanoTime());
+        }
     }
 
     private int termBits()

@@ -12,10 +12,14 @@ import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
 import io.perigee.testkit.process.Deadline;
 import io.perigee.transport.aeron.path.PathTable;
+import io.perigee.transport.aeron.segmentation.SegmentSocket;
+import io.perigee.transport.aeron.segmentation.UdpOptions;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -35,7 +39,7 @@ import static io.aeron.driver.status.SystemCounterDescriptor.STATUS_MESSAGES_REC
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Counts the steps in which a media driver empties a socket. */
+/** Sends datagrams to the socket of a media driver, and counts the steps in which the driver empties it. */
 class SocketBacklogTest
 {
     private static final String HOST = "127.0.0.1";
@@ -46,6 +50,7 @@ class SocketBacklogTest
     private static final int TERM_LENGTH = 64 * 1024;
     private static final int FRAME_LENGTH = 64;
 
+    private final UdpOptions options = EmbeddedDriver.udpOptions(UdpSegmentation.AUTO);
     private MediaDriver driver;
     private Aeron aeron;
     private DatagramChannel peer;
@@ -58,9 +63,10 @@ class SocketBacklogTest
             .aeronDirectoryName(directory.resolve("driver").toString())
             .threadingMode(ThreadingMode.INVOKER)
             .publicationTermBufferLength(TERM_LENGTH)
-            .receiveChannelEndpointSupplier(CheckedReceiveEndpoint::new)
-            .sendChannelEndpointSupplier((channel, status, context) ->
-                new CheckedSendEndpoint(channel, status, context, new PathTable(context.errorHandler()))));
+            .receiveChannelEndpointSupplier((channel, dispatcher, status, context) ->
+                new CheckedReceiveEndpoint(channel, dispatcher, status, context).use(null, options))
+            .sendChannelEndpointSupplier((channel, status, context) -> new CheckedSendEndpoint(
+                channel, status, context, new PathTable(context.errorHandler()), UdpOptions.OFF)));
         aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName())
             .useConductorAgentInvoker(true).driverAgentInvoker(driver.sharedAgentInvoker()));
         peer = DatagramChannel.open().bind(new InetSocketAddress(HOST, 0));
@@ -75,11 +81,7 @@ class SocketBacklogTest
     @Test
     void shouldReadShortFramesAndSetupsInFewStepsAndStillCheckThem() throws IOException
     {
-        final Subscription subscription = aeron.addSubscription("aeron:udp?endpoint=" + HOST + ":0", STREAM_ID);
-        stepUntil(() -> null != subscription.resolvedEndpoint());
-        aimAt(subscription.resolvedEndpoint());
-        send(setup(0));
-        stepUntil(subscription::isConnected);
+        final Subscription subscription = connect();
 
         for (int i = 0; i < DATAGRAMS; i++)
         {
@@ -95,9 +97,57 @@ class SocketBacklogTest
         assertTrue(steps <= FEW_STEPS, steps + " steps");
         assertEquals(1, count(INVALID_PACKETS));
         stepUntil(() -> 2 == subscription.imageCount());
-        final List<Integer> numbers = new ArrayList<>();
-        subscription.poll((buffer, offset, length, header) -> numbers.add(buffer.getInt(offset)), Integer.MAX_VALUE);
-        assertEquals(IntStream.range(0, DATAGRAMS).boxed().toList(), numbers);
+        assertEquals(IntStream.range(0, DATAGRAMS).boxed().toList(), numbersOf(subscription));
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldReadThePaddedDatagramsOfACallAtOnce() throws IOException
+    {
+        final Subscription subscription = connect();
+        final int segmentLength = 4 * FRAME_LENGTH;
+        final ByteBuffer datagrams = ByteBuffer.allocate(FEW_STEPS * segmentLength);
+        IntStream.range(0, FEW_STEPS).forEach((i) -> datagrams.position(i * segmentLength).put(data(i).byteBuffer()));
+        new SegmentSocket(options).send(peer, datagrams.clear(), segmentLength, null);
+
+        stepUntil(() -> count(BYTES_RECEIVED) > sentBytes);
+        assertEquals(IntStream.range(0, FEW_STEPS).boxed().toList(), numbersOf(subscription));
+        assertEquals(0, count(INVALID_PACKETS));
+    }
+
+    @Test
+    void shouldTakeTheNewFramesOfAReadThatStartsWithKnownOnes() throws IOException
+    {
+        final Subscription subscription = connect();
+        sendJoined(0, 1, 2);
+        sendJoined(1, 2, 3, 4);
+        sendJoined(7, 8, 9);
+        sendJoined(4, 5, 6);
+
+        stepUntil(() -> sentBytes == count(BYTES_RECEIVED));
+        assertEquals(IntStream.range(0, 10).boxed().toList(), numbersOf(subscription));
+    }
+
+    @Test
+    void shouldReturnOneEchoForARead() throws IOException
+    {
+        connect();
+        final ByteBuffer requests = ByteBuffer.allocate(10 * FRAME_LENGTH);
+        for (int offset = 0; offset < requests.capacity(); offset += FRAME_LENGTH)
+        {
+            new HeaderFlyweight(requests.slice(offset, FRAME_LENGTH))
+                .flags((short)2).headerType(HeaderFlyweight.HDR_TYPE_EXT).frameLength(FRAME_LENGTH);
+        }
+        sentBytes += peer.write(requests);
+        stepUntil(() -> sentBytes == count(BYTES_RECEIVED));
+
+        int echoCount = 0;
+        peer.configureBlocking(false);
+        while (peer.read(requests.clear()) > 0)
+        {
+            echoCount += HeaderFlyweight.HDR_TYPE_EXT == new HeaderFlyweight(requests).headerType() ? 1 : 0;
+        }
+        assertEquals(1, echoCount);
     }
 
     @Test
@@ -117,6 +167,23 @@ class SocketBacklogTest
         final int steps = stepUntil(() -> DATAGRAMS == count(STATUS_MESSAGES_RECEIVED));
         assertTrue(steps <= FEW_STEPS, steps + " steps");
         stepUntil(() -> streams.stream().allMatch(Publication::isConnected));
+    }
+
+    private Subscription connect() throws IOException
+    {
+        final Subscription subscription = aeron.addSubscription("aeron:udp?endpoint=" + HOST + ":0", STREAM_ID);
+        stepUntil(() -> null != subscription.resolvedEndpoint());
+        aimAt(subscription.resolvedEndpoint());
+        send(setup(0));
+        stepUntil(subscription::isConnected);
+        return subscription;
+    }
+
+    private static List<Integer> numbersOf(final Subscription subscription)
+    {
+        final List<Integer> numbers = new ArrayList<>();
+        subscription.poll((buffer, offset, length, header) -> numbers.add(buffer.getInt(offset)), Integer.MAX_VALUE);
+        return numbers;
     }
 
     private static HeaderFlyweight setup(final int sessionId)
@@ -151,6 +218,13 @@ class SocketBacklogTest
     private void send(final HeaderFlyweight frame) throws IOException
     {
         sentBytes += peer.write(frame.byteBuffer());
+    }
+
+    private void sendJoined(final int... numbers) throws IOException
+    {
+        final ByteBuffer joined = ByteBuffer.allocate(numbers.length * FRAME_LENGTH);
+        IntStream.of(numbers).forEach((number) -> joined.put(data(number).byteBuffer()));
+        sentBytes += peer.write(joined.flip());
     }
 
     private long count(final SystemCounterDescriptor counter)

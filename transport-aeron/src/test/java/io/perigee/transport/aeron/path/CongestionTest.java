@@ -60,6 +60,55 @@ class CongestionTest
         assertTrue(link.queueNs() >= leastMs * MS && link.queueNs() <= mostMs * MS, link.queueNs() + " ns");
     }
 
+    @ParameterizedTest(name = "{0} Mbit/s, loss {1}")
+    @CsvSource({"1000, 0, 32768, 65000", "20, 0, 0, 8192", "1000, 0.1, 0, 0"})
+    void shouldBundleAsMuchAsThePathBears(
+        final int megabits, final double lossShare, final int leastLength, final int mostLength)
+    {
+        final VirtualLink link = new VirtualLink(megabits, 0, 256, SEED);
+        final VirtualSender sender = new VirtualSender(link, 1, FRAME_LENGTH);
+        link.lossShare = lossShare;
+        link.run(1000);
+        sender.longestCallLength = 0;
+        link.run(200);
+
+        assertTrue(sender.longestCallLength >= leastLength && sender.longestCallLength <= mostLength,
+            sender.longestCallLength + " bytes in a call");
+    }
+
+    @ParameterizedTest(name = "{0} Mbit/s, {1} ms, {2} KiB")
+    @CsvSource({"10000, 0, 256, false", "200, 0, 256, true", "200, 0, 16, true", "10000, 20, 256, true"})
+    void shouldSpareBytesOnALinkThatIsFullOrDistant(
+        final int megabits, final int roundTripMs, final int queueKib, final boolean areScarce)
+    {
+        final VirtualLink link = new VirtualLink(megabits, roundTripMs, queueKib, SEED);
+        final VirtualSender sender = new VirtualSender(link, 1, FRAME_LENGTH);
+        sender.windowLength = 128 * 1024;
+        link.run(500);
+
+        for (int i = 0; i < 10; i++)
+        {
+            link.run(30);
+            assertEquals(areScarce, sender.areBytesScarce());
+        }
+    }
+
+    @Test
+    void shouldNeitherLoseNorDoubleBundledDataWhileTheSocketIsFull()
+    {
+        final VirtualLink link = new VirtualLink(1000, 0, 1024, SEED);
+        final VirtualSender sender = new VirtualSender(link, 3, FRAME_LENGTH);
+        sender.frameLimit = 2000;
+        sender.windowLength = 20 * FRAME_LENGTH;
+        link.addHost((nowNs) -> sender.hasRoom = nowNs / MS % 5 < 3);
+        link.run(2000);
+
+        assertEquals(3L * sender.frameLimit * FRAME_LENGTH, sender.receivedBytes());
+        assertEquals(0, sender.doubledCount);
+        assertEquals(0, sender.table.ofStream(0, 0).lossPpm());
+        assertTrue(sender.longestCallLength > FRAME_LENGTH);
+    }
+
     @Test
     void shouldSpreadABurstAfterAPause()
     {

@@ -5,6 +5,8 @@ import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.perigee.transport.HostNames;
+import io.perigee.transport.aeron.segmentation.SegmentSink;
+import io.perigee.transport.aeron.segmentation.Segmenter;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -17,13 +19,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
  * The streams of one socket, which send frames of one length over a {@link VirtualLink}, and their receiver. The path,
- * the gap watch and the pieces are real; this class plays Aeron's agents around them.
+ * the bundles, the gap watch and the pieces are real; this class plays Aeron's agents around them.
  */
 final class VirtualSender
 {
     static final int FRAME_LENGTH = 1408;
     static final InetSocketAddress PEER = new InetSocketAddress(HostNames.literal("192.0.2.1"), 1);
     private static final int TERM_LENGTH = 1 << 30;
+    /** Of the buffer for new frames, which stands for a term. */
+    private static final int RING_COUNT = 64;
 
     final List<Throwable> reports = new ArrayList<>();
     final PathTable table = new PathTable(reports::add);
@@ -36,6 +40,10 @@ final class VirtualSender
     /** The time that the receiver reports for the backlog of its socket. */
     long backlogNs;
     boolean joinsPieces = true;
+    /** Whether the socket takes datagrams. */
+    boolean hasRoom = true;
+    /** Of the most bytes in one call. */
+    int longestCallLength;
     long probeCount;
     long doubledCount;
     int longestLength;
@@ -59,7 +67,7 @@ final class VirtualSender
         this.link = link;
         this.mtuLength = mtuLength;
         term = ByteBuffer.allocate(mtuLength);
-        paths = new SendPaths(this::onDatagram, () -> link.nowNs, table);
+        paths = new SendPaths(this::onDatagram, new Segmenter(this::onSegments), () -> link.nowNs, table);
         for (int i = 0; i < streamCount; i++)
         {
             streams.add(new Stream(i));
@@ -76,6 +84,15 @@ final class VirtualSender
     long receivedBytes(final int streamNumber)
     {
         return (long)streams.get(streamNumber).arrived.nextClearBit(0) * FRAME_LENGTH;
+    }
+
+    boolean areBytesScarce()
+    {
+        final SendStream stream = paths.open(-1, 0, (termId, termOffset, length) -> {});
+        final Path path = paths.join(stream, PEER);
+        paths.leave(stream, path);
+        paths.close(-1, 0);
+        return path.window().areBytesScarce();
     }
 
     /** Offer a short datagram of a stream of its own; returns whether it has left. */
@@ -102,8 +119,29 @@ final class VirtualSender
         }
     }
 
+    private int onSegments(final ByteBuffer datagrams, final int segmentLength, final InetSocketAddress address)
+    {
+        final int length = datagrams.remaining();
+        if (!hasRoom || SegmentSink.SINGLE == segmentLength)
+        {
+            return onDatagram(datagrams, address);
+        }
+
+        longestCallLength = Math.max(longestCallLength, length);
+        for (int offset = 0; offset < length; offset += segmentLength)
+        {
+            onDatagram(datagrams.slice(datagrams.position() + offset, segmentLength), address);
+        }
+        return length;
+    }
+
     private int onDatagram(final ByteBuffer datagram, final InetSocketAddress address)
     {
+        if (!hasRoom)
+        {
+            return 0;
+        }
+
         final byte[] bytes = new byte[datagram.remaining()];
         datagram.get(bytes);
         link.send(bytes.length, () -> receive(bytes));
@@ -148,6 +186,7 @@ final class VirtualSender
         private final int number;
         private final SendStream sender;
         private final BitSet arrived = new BitSet();
+        private final ByteBuffer ring = ByteBuffer.allocate(RING_COUNT * FRAME_LENGTH);
         private int sentCount;
         private long sentNs;
         private int confirmedCount;
@@ -167,14 +206,14 @@ final class VirtualSender
             report();
             final int limit = Math.min(frameLimit, confirmedCount + windowLength / FRAME_LENGTH);
             final int count = Math.min(limit - sentCount, mtuLength / FRAME_LENGTH);
-            if (count > 0 && sender.send(frames(sentCount, count), PEER) > 0)
+            if (count > 0 && sender.send(newFrames(count), PEER) > 0)
             {
                 sentCount += count;
                 sentNs = link.nowNs;
                 return true;
             }
 
-            sender.resend();
+            sender.onIdle();
             if (link.nowNs - sentNs > 100 * MS)
             {
                 final int heartbeatCount = sentCount;
@@ -230,6 +269,24 @@ final class VirtualSender
             {
                 frame++;
             }
+        }
+
+        /** Datagrams of one frame follow each other in the ring, so they can form bundles. */
+        private ByteBuffer newFrames(final int count)
+        {
+            if (mtuLength != FRAME_LENGTH)
+            {
+                return frames(sentCount, count);
+            }
+
+            final int offset = sentCount % RING_COUNT * FRAME_LENGTH;
+            ring.clear().put(offset, frames(sentCount, 1), 0, FRAME_LENGTH);
+            if (offset + FRAME_LENGTH < ring.capacity())
+            {
+                new HeaderFlyweight(ring.slice(offset + FRAME_LENGTH, FRAME_LENGTH))
+                    .frameLength(sentCount + 1 < frameLimit ? FRAME_LENGTH : 0);
+            }
+            return ring.limit(offset + FRAME_LENGTH).position(offset);
         }
 
         private ByteBuffer frames(final int first, final int count)
