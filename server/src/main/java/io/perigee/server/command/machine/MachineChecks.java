@@ -12,6 +12,7 @@ import io.perigee.server.terminal.Sizes;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
+import io.perigee.transport.aeron.segmentation.UdpOptions;
 import io.perigee.transport.host.CpuTimes;
 import io.perigee.transport.thread.CoreLayout;
 import io.perigee.transport.thread.ThreadPlacement;
@@ -25,6 +26,7 @@ import java.util.Locale;
 import static io.perigee.server.PerigeeServerContext.CORES;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.DIRECTORY;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.MIN_SHARED_MEMORY;
+import static io.perigee.transport.aeron.driver.MediaDriverContext.SEGMENTATION;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.SOCKET_BUFFER_LENGTH;
 
 /**
@@ -32,6 +34,7 @@ import static io.perigee.transport.aeron.driver.MediaDriverContext.SOCKET_BUFFER
  */
 public final class MachineChecks
 {
+    static final String SEGMENTATION_CHECK = "segmentation";
     static final int MIN_CORES = 2;
     /** With fewer cores Linux should not divide them between sessions. */
     static final int FEW_CORES = 4;
@@ -71,6 +74,7 @@ public final class MachineChecks
             memoryLimit(Long.getLong("perigee.memory.limit", -1), Long.getLong("perigee.memory.heap", 0)),
             socketBuffer("rmem_max", EmbeddedDriver.grantedBufferLength(buffer, true), buffer),
             socketBuffer("wmem_max", EmbeddedDriver.grantedBufferLength(buffer, false), buffer),
+            segmentation(EmbeddedDriver.udpOptions(context.get(SEGMENTATION)).obstacle()),
             openFiles(FileBudget.ofProcess().limit()));
     }
 
@@ -214,6 +218,25 @@ public final class MachineChecks
             Finding.warning(check, "sockets get buffers of " + Sizes.text(granted) + " instead of " +
                 Sizes.text(wanted) + ", so bursts over UDP lose datagrams", "sysctl -w " + check + "=" + wanted) :
             Finding.ok(check, "sockets get buffers of " + Sizes.text(wanted));
+    }
+
+    /** @param obstacle null for none. */
+    static Finding segmentation(final UdpOptions.Obstacle obstacle)
+    {
+        if (null == obstacle)
+        {
+            return Finding.ok(SEGMENTATION_CHECK, "one system call sends or receives many datagrams");
+        }
+
+        final String text = "each datagram needs a system call, because ";
+        return switch (obstacle)
+        {
+            case SETTING -> Finding.ok(SEGMENTATION_CHECK, text + SEGMENTATION + " is off");
+            case JDK -> Finding.warning(SEGMENTATION_CHECK, text + "this JDK cannot set UDP_SEGMENT and UDP_GRO",
+                "for the highest rate over UDP, use OpenJDK 17 or 25");
+            case KERNEL -> Finding.warning(SEGMENTATION_CHECK, text + "this kernel lacks UDP_SEGMENT or UDP_GRO",
+                "for the highest rate over UDP, use Linux 5.0 or later");
+        };
     }
 
     Finding openFiles(final long limit)

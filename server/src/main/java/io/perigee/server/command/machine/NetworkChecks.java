@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import static io.perigee.client.ClientContext.NAMESERVER_TIMEOUT;
 
@@ -43,7 +44,7 @@ public final class NetworkChecks
     /** By name and address. */
     private final Map<String, BrokerInfo> replicas = new TreeMap<>();
     /** The same keys, for the replicas that are reached over UDP. */
-    private final Map<String, Finding> mtuFindings = new TreeMap<>();
+    private final Map<String, List<Finding>> pathFindings = new TreeMap<>();
     private final Set<String> echoingNames = new HashSet<>();
 
     /**
@@ -66,7 +67,7 @@ public final class NetworkChecks
         brokers.values().forEach((broker) -> findings.add(broker(broker)));
         List.copyOf(replicas.values()).stream().filter((replica) -> !replica.isMaster())
             .forEach((replica) -> findings.add(follower(replica)));
-        replicas.keySet().stream().map(mtuFindings::get).filter(Objects::nonNull).forEach(findings::add);
+        replicas.keySet().stream().map(pathFindings::get).filter(Objects::nonNull).forEach(findings::addAll);
         replicas.forEach((name, replica) -> findings.addAll(access(name, replica)));
         return findings;
     }
@@ -158,7 +159,8 @@ public final class NetworkChecks
         try
         {
             final DatagramCheck check = DatagramCheck.run(new AeronClientContext(), replica.address());
-            mtuFindings.put(name, finding(name, check));
+            pathFindings.put(name,
+                Stream.of(finding(name, check), segmentation(name, check)).filter(Objects::nonNull).toList());
             if (check.echoedLength() > 0)
             {
                 echoingNames.add(name);
@@ -166,8 +168,9 @@ public final class NetworkChecks
         }
         catch (final IOException ex)
         {
-            mtuFindings.put(name, Finding.warning("mtu", name + ": no datagrams could be sent: " + ex.getMessage(),
-                "check the name of its host, and the route there"));
+            pathFindings.put(name, List.of(Finding.warning("mtu",
+                name + ": no datagrams could be sent: " + ex.getMessage(),
+                "check the name of its host, and the route there")));
         }
     }
 
@@ -190,6 +193,22 @@ public final class NetworkChecks
             "raise the MTU of the path and of the interfaces to at least 1280" :
             "correct the MTU of the interface, or set " + AeronClientContext.UDP_MTU_LENGTH + "=" +
             check.echoedLength());
+    }
+
+    /** Null unless the path or the broker limits segmentation. {@link MachineChecks} reports this host's part. */
+    static Finding segmentation(final String name, final DatagramCheck check)
+    {
+        return switch (check.segments())
+        {
+            case CARRIED, NOT_TRIED -> null;
+            case OLD_PEER -> Finding.warning(MachineChecks.SEGMENTATION_CHECK,
+                name + " accepts no padding, so only datagrams of equal length share a system call",
+                "for the highest rate, run version 0.6 or later there, with its own media driver");
+            case REFUSED_BY_PATH -> Finding.warning(MachineChecks.SEGMENTATION_CHECK,
+                "the path to " + name + " needs a system call for each datagram",
+                "for the highest rate, set " + AeronClientContext.UDP_MTU_LENGTH + " to a length that needs no IP " +
+                "fragments; IPsec and an interface without checksum offload can also be the cause");
+        };
     }
 
     /** Clients need it after a failover. */

@@ -1,6 +1,8 @@
 package io.perigee.transport.aeron.path;
 
 import io.aeron.protocol.HeaderFlyweight;
+import io.perigee.transport.aeron.segmentation.SegmentSocket;
+import io.perigee.transport.aeron.segmentation.UdpOptions;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -9,12 +11,14 @@ import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 
 /**
  * Finds the longest datagram that reaches a broker's request port and comes back, without a session. A request is
- * Aeron's header with its type for extensions and the flags 2, and any bytes. The broker returns it with the flags 3,
- * so an answer is never longer than its request, and is never answered. Brokers before version 0.6 drop it.
+ * Aeron's header with its type for extensions, the flags 2 and its whole length, and any bytes. The broker returns it
+ * with the flags 3, so an answer is never longer than its request, and is never answered. Brokers before version 0.6
+ * drop it.
  */
 public final class PathEcho
 {
@@ -70,6 +74,39 @@ public final class PathEcho
             }
         }
         return longest;
+    }
+
+    /**
+     * Send two datagrams of a length in one call, and wait for an echo. Blocks.
+     *
+     * @param timeout for the echoes of one attempt; there are up to three.
+     * @return false if the kernel refuses the call, or the path drops its datagrams.
+     */
+    public static boolean carriesSegments(
+        final InetSocketAddress broker, final int length, final UdpOptions options, final Duration timeout)
+        throws IOException
+    {
+        final ByteBuffer datagrams = ByteBuffer.allocate(2 * length);
+        for (int offset = 0; offset < datagrams.capacity(); offset += length)
+        {
+            new HeaderFlyweight(datagrams.slice(offset, length))
+                .flags(REQUEST_FLAGS).headerType(HeaderFlyweight.HDR_TYPE_EXT).frameLength(length);
+        }
+
+        final SegmentSocket segments = new SegmentSocket(options);
+        try (DatagramChannel channel = DatagramChannel.open())
+        {
+            channel.connect(broker).socket().setSoTimeout((int)Math.max(1, timeout.toMillis()));
+            for (int attempt = 0; attempt < ATTEMPTS; attempt++)
+            {
+                if (segments.send(channel, datagrams.clear(), length, broker) > 0 &&
+                    length == awaitEchoes(channel.socket(), length, 0))
+                {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static int lengthBelow(final int length)
