@@ -14,6 +14,12 @@ public interface WindowMapper
      */
     UnsafeBuffer map(String path, int lengthBytes);
 
+    /** The copies for a reader of the last result of {@link #map}. By default it shares them with no other reader. */
+    default WindowCopies copies()
+    {
+        return new WindowCopies();
+    }
+
     /** Release a result of {@link #map}. */
     void unmap(UnsafeBuffer mapping);
 }

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.lowlatency.subscribe.delivery;
 
+import io.perigee.client.internal.shared.WindowCopies;
 import io.perigee.client.internal.shared.WindowMapper;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -17,12 +18,20 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Maps a file of the operating system, once for all subscribers of the process. A mapping stays until it is garbage: a
- * thread that closes a subscriber during another thread's poll must not crash the process.
+ * thread that closes a subscriber during another thread's poll must not crash the process. No page is touched here:
+ * the {@link WindowReader} does that while it waits.
  */
 final class FileWindowMapper implements WindowMapper
 {
     /** No other file gets the key of one that is still mapped. */
-    private static final Map<List<Object>, WeakReference<ByteBuffer>> MAPPINGS = new ConcurrentHashMap<>();
+    private static final Map<List<Object>, WeakReference<Mapping>> MAPPINGS = new ConcurrentHashMap<>();
+
+    private record Mapping(ByteBuffer bytes, WindowCopies copies)
+    {
+    }
+
+    /** Keeps the entry of the table while the subscriber reads. */
+    private Mapping mapped;
 
     @Override
     public UnsafeBuffer map(final String path, final int lengthBytes)
@@ -33,8 +42,9 @@ final class FileWindowMapper implements WindowMapper
         {
             final Path file = Path.of(path);
             final BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-            return attributes.isRegularFile() && attributes.size() >= lengthBytes ?
-                new UnsafeBuffer(share(file, attributes.fileKey(), lengthBytes)) : null;
+            mapped = attributes.isRegularFile() && attributes.size() >= lengthBytes ?
+                share(file, attributes.fileKey(), lengthBytes) : null;
+            return null == mapped ? null : new UnsafeBuffer(mapped.bytes);
         }
         catch (final IOException | InvalidPathException ignore)
         {
@@ -50,28 +60,33 @@ final class FileWindowMapper implements WindowMapper
     }
 
     @Override
-    public void unmap(final UnsafeBuffer mapping)
+    public WindowCopies copies()
     {
-        // The garbage collector does.
+        return mapped.copies;
     }
 
-    private static ByteBuffer share(final Path file, final Object fileKey, final int lengthBytes) throws IOException
+    @Override
+    public void unmap(final UnsafeBuffer mapping)
+    {
+        mapped = null;
+    }
+
+    private static Mapping share(final Path file, final Object fileKey, final int lengthBytes) throws IOException
     {
         // Opened in any case, because the permission may have been withdrawn.
         try (FileChannel channel = FileChannel.open(file))
         {
             MAPPINGS.values().removeIf((mapping) -> null == mapping.get());
             final List<Object> key = List.of(null == fileKey ? new Object() : fileKey, lengthBytes);
-            final WeakReference<ByteBuffer> known = MAPPINGS.get(key);
-            ByteBuffer bytes = null == known ? null : known.get();
-            if (null == bytes)
+            final WeakReference<Mapping> known = MAPPINGS.get(key);
+            Mapping mapping = null == known ? null : known.get();
+            if (null == mapping)
             {
-                // All pages are touched now, so that no message waits for a page fault.
-                bytes = channel.map(FileChannel.MapMode.READ_ONLY, 0, lengthBytes).load();
-                MAPPINGS.put(key, new WeakReference<>(bytes));
+                mapping = new Mapping(channel.map(FileChannel.MapMode.READ_ONLY, 0, lengthBytes), new WindowCopies());
+                MAPPINGS.put(key, new WeakReference<>(mapping));
             }
 
-            return bytes;
+            return mapping;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.lowlatency.subscribe.delivery;
 
+import io.perigee.client.internal.shared.WindowCopies;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
@@ -12,7 +13,8 @@ import java.nio.ByteBuffer;
 
 /**
  * Walks the visible records of a broker's mapped tail window. The broker may overwrite them at any moment, so the
- * reader copies a stretch, checks as {@link WindowLayout} describes, and shows only the copy.
+ * reader copies a stretch, checks as {@link WindowLayout} describes, and shows only the copy. It shares such
+ * {@link WindowCopies} with the other readers of its thread.
  */
 final class WindowReader
 {
@@ -21,28 +23,45 @@ final class WindowReader
     /** The next record is no longer in the window. */
     static final int LOST = -2;
 
-    /** Holds any batch record, and stays in the cache. */
-    private static final int STRETCH_LENGTH = 2 * BatchLayout.MAX_LENGTH;
+    private static final int PAGE_LENGTH = 4096;
+    /** A burst of up to this length meets no page fault. */
+    private static final int TOUCHED_LENGTH = 256 * 1024;
 
     private final UnsafeBuffer window;
     private final int length;
     private final long epoch;
-    /** Off the heap, like frames: an accessor that meets both kinds of buffer is compiled to slower code. */
-    private final UnsafeBuffer copy = new UnsafeBuffer(ByteBuffer.allocateDirect(STRETCH_LENGTH));
-    private long copyPosition;
+    private final WindowCopies copies;
+    /** For the results of {@link #whole}. Off the heap, like the copies. */
+    private final UnsafeBuffer own = new UnsafeBuffer(ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH));
+    /** Lies over the copy, or over the reader's own memory. */
+    private final UnsafeBuffer shown = new UnsafeBuffer(own);
+    private boolean showsCopy;
+    /** Null before the first record. */
+    private WindowCopies.Copy copy;
+    /** The length of the copy when this reader last checked it. Another thread may have extended it since. */
     private int copyLength;
     private long position;
+    private long touchedPosition;
     private boolean mayBeEntry;
+    private boolean isClosed;
+
+    WindowReader(final UnsafeBuffer window, final int length, final long epoch)
+    {
+        this(window, length, epoch, new WindowCopies());
+    }
 
     /**
      * @param window with its header.
      * @param length of the window without its header, a power of two.
+     * @param copies of all readers of this window.
      */
-    WindowReader(final UnsafeBuffer window, final int length, final long epoch)
+    WindowReader(final UnsafeBuffer window, final int length, final long epoch, final WindowCopies copies)
     {
         this.window = window;
         this.length = length;
         this.epoch = epoch;
+        this.copies = copies;
+        copies.addReader();
     }
 
     /** Whether the window is that of the broker which has named the epoch. */
@@ -65,26 +84,26 @@ final class WindowReader
         return position;
     }
 
-    /** Holds the current record; the caller may change it. */
+    /** Holds the current record. Other readers see the same bytes, except after {@link #whole}. */
     UnsafeBuffer buffer()
     {
-        return copy;
+        return shown;
     }
 
     /**
-     * Find the current record. Of one that is longer than a stretch, only the header is there before {@link #whole}.
+     * Find the current record. Of one that is longer than a batch record, only the header need be there.
      *
      * @return its offset in the {@link #buffer()}, {@link #END} or {@link #LOST}.
      */
     int record()
     {
-        final long offset = position - copyPosition;
-        if (0 != copyLength && offset <= copyLength - RecordLayout.HEADER_LENGTH)
+        if (0 != copyLength)
         {
-            final int recordLength = RecordView.check(copy, (int)offset, copyLength - (int)offset);
-            if (RecordView.INVALID != recordLength)
+            final long offset = position - copy.position();
+            if (offset <= copyLength - RecordLayout.HEADER_LENGTH &&
+                RecordView.INVALID != RecordView.check(copy.buffer(), (int)offset, copyLength - (int)offset))
             {
-                return (int)offset;
+                return show((int)offset);
             }
         }
 
@@ -92,23 +111,27 @@ final class WindowReader
     }
 
     /**
-     * Complete the current record.
+     * Copy the current record to memory that no other reader sees. The caller and its handler may change it there.
      *
      * @param offset result of {@link #record()}.
-     * @return its offset from now on, or {@link #LOST}.
+     * @return its offset in the {@link #buffer()} from now on, or {@link #LOST}.
      */
     int whole(final int offset, final int recordLength)
     {
+        if (recordLength > own.capacity())
+        {
+            own.wrap(ByteBuffer.allocateDirect(BitUtil.findNextPositivePowerOfTwo(recordLength)));
+        }
+        shown.wrap(own);
+        showsCopy = false;
         if (recordLength <= copyLength - offset)
         {
-            return offset;
-        }
-        if (recordLength > copy.capacity())
-        {
-            copy.wrap(ByteBuffer.allocateDirect(BitUtil.findNextPositivePowerOfTwo(recordLength)));
+            own.putBytes(0, copy.buffer(), offset, recordLength);
+            return 0;
         }
 
-        return copy(recordLength) ? 0 : LOST;
+        own.putBytes(0, window, offset(), recordLength);
+        return isIntact(copy.buffer().getLong(offset)) ? 0 : LOST;
     }
 
     /** Go to the record after the current one. */
@@ -117,11 +140,28 @@ final class WindowReader
         position = RecordLayout.nextPosition(position + recordLength, length);
     }
 
+    /** Give up the reader's share of the copies. All records are lost from now on. */
+    void close()
+    {
+        if (!isClosed)
+        {
+            isClosed = true;
+            copies.removeReader(copy);
+            copy = null;
+            copyLength = 0;
+        }
+    }
+
     private int nextStretch()
     {
+        if (isClosed)
+        {
+            return LOST;
+        }
         final long visiblePosition = window.getLongAcquire(length + WindowLayout.VISIBLE_OFFSET);
         if (position >= visiblePosition)
         {
+            touchAhead();
             return END;
         }
         if (mayBeEntry && BatchLayout.isEntry(window, offset()))
@@ -131,23 +171,66 @@ final class WindowReader
         }
         mayBeEntry = false;
 
+        final WindowCopies.Copy next = copies.exchange(copy, epoch, position);
+        if (next != copy)
+        {
+            copy = next;
+            showsCopy = false;
+        }
         final int available = (int)Math.min(visiblePosition - position, length - offset());
-        return copy(Math.min(available, STRETCH_LENGTH)) && RecordView.INVALID != RecordView.check(copy, 0, available) ?
-            0 : LOST;
+        final int record = (int)(position - copy.position());
+        return extendCopy(record, available) &&
+            RecordView.INVALID != RecordView.check(copy.buffer(), record, available) ? show(record) : LOST;
     }
 
-    private boolean copy(final int stretchLength)
+    /** Add the visible bytes that no reader of this thread has copied yet, as far as they fit. */
+    private boolean extendCopy(final int record, final int available)
     {
-        copy.putBytes(0, window, offset(), stretchLength);
+        final UnsafeBuffer buffer = copy.buffer();
+        final int start = copy.length();
+        final int end = Math.max(start, record + Math.min(available, buffer.capacity() - record));
+        if (end > start)
+        {
+            buffer.putBytes(start, window, offset() + start - record, end - start);
+        }
+        final boolean isValid = isIntact(buffer.getLong(record));
+        if (isValid)
+        {
+            copy.extendTo(end);
+        }
+        copyLength = isValid ? end : 0;
+
+        return isValid;
+    }
+
+    /** Whether all that was read from the position on is valid, given the first word of the record in the copy. */
+    private boolean isIntact(final long firstWord)
+    {
         VarHandle.acquireFence();
         final long reservedPosition = window.getLongAcquire(length + WindowLayout.RESERVED_OFFSET);
         // A broker of version 0.2 keeps the epoch. It erases the window in ascending order.
-        final boolean isErased = window.getLong(offset()) != copy.getLong(0);
-        final boolean isValid = reservedPosition - position <= length && hasEpoch() && !isErased;
-        copyPosition = position;
-        copyLength = isValid ? stretchLength : 0;
+        final boolean isErased = window.getLong(offset()) != firstWord;
+        return reservedPosition - position <= length && hasEpoch() && !isErased;
+    }
 
-        return isValid;
+    private int show(final int record)
+    {
+        if (!showsCopy)
+        {
+            shown.wrap(copy.buffer());
+            showsCopy = true;
+        }
+        return record;
+    }
+
+    /** The first read of a page is a fault. A reader that waits takes those of the next pages, one in each poll. */
+    private void touchAhead()
+    {
+        if (touchedPosition - position < TOUCHED_LENGTH)
+        {
+            touchedPosition = Math.max(touchedPosition, position) + PAGE_LENGTH;
+            window.getByteVolatile((int)touchedPosition & length - 1);
+        }
     }
 
     private int offset()

@@ -5,11 +5,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
 class FileWindowMapperTest
 {
@@ -32,5 +42,32 @@ class FileWindowMapperTest
 
         assertEquals(2, closed.map(file.toString(), 2).getByte(0));
         assertEquals(1, second.getByte(0));
+    }
+
+    @Test
+    void shouldShareCopiesOnlyBetweenReadersOfOneFile() throws IOException
+    {
+        final Path file = Files.write(directory.resolve("window"), new byte[2]);
+        final Path otherFile = Files.write(directory.resolve("other"), new byte[2]);
+        final List<FileWindowMapper> mappers = Stream.generate(FileWindowMapper::new).limit(3).toList();
+        mappers.get(0).map(file.toString(), 2);
+        mappers.get(1).map(file.toString(), 2);
+        mappers.get(2).map(otherFile.toString(), 2);
+
+        assertSame(mappers.get(0).copies(), mappers.get(1).copies());
+        assertNotSame(mappers.get(0).copies(), mappers.get(2).copies());
+    }
+
+    @Test
+    void shouldTouchNoPage() throws IOException
+    {
+        final int length = 8 << 20;
+        final Path file = directory.resolve("window");
+        try (FileChannel sparse = FileChannel.open(file, CREATE_NEW, WRITE))
+        {
+            sparse.write(ByteBuffer.allocate(1), length);
+        }
+
+        assertFalse(((MappedByteBuffer)new FileWindowMapper().map(file.toString(), length).byteBuffer()).isLoaded());
     }
 }
