@@ -73,79 +73,83 @@ final class EntryBuffer extends UnsafeBuffer
     @Override
     public byte getByte(final int index)
     {
-        return super.getByte(show(index, Byte.BYTES));
+        final long address = address(index, Byte.BYTES);
+        return Words.getByte(byteArray, address);
     }
 
     @Override
     public char getChar(final int index)
     {
-        return super.getChar(show(index, Character.BYTES));
+        return (char)getShort(index);
     }
 
     @Override
     public char getChar(final int index, final ByteOrder order)
     {
-        return super.getChar(show(index, Character.BYTES), order);
+        return (char)getShort(index, order);
     }
 
     @Override
     public short getShort(final int index)
     {
-        return super.getShort(show(index, Short.BYTES));
+        final long address = address(index, Short.BYTES);
+        return Words.getShort(byteArray, address);
     }
 
     @Override
     public short getShort(final int index, final ByteOrder order)
     {
-        return super.getShort(show(index, Short.BYTES), order);
+        return ByteOrder.nativeOrder() == order ? getShort(index) : Short.reverseBytes(getShort(index));
     }
 
     @Override
     public int getInt(final int index)
     {
-        return super.getInt(show(index, Integer.BYTES));
+        final long address = address(index, Integer.BYTES);
+        return Words.getInt(byteArray, address);
     }
 
     @Override
     public int getInt(final int index, final ByteOrder order)
     {
-        return super.getInt(show(index, Integer.BYTES), order);
+        return ByteOrder.nativeOrder() == order ? getInt(index) : Integer.reverseBytes(getInt(index));
     }
 
     @Override
     public long getLong(final int index)
     {
-        return super.getLong(show(index, Long.BYTES));
+        final long address = address(index, Long.BYTES);
+        return Words.getLong(byteArray, address);
     }
 
     @Override
     public long getLong(final int index, final ByteOrder order)
     {
-        return super.getLong(show(index, Long.BYTES), order);
+        return ByteOrder.nativeOrder() == order ? getLong(index) : Long.reverseBytes(getLong(index));
     }
 
     @Override
     public float getFloat(final int index)
     {
-        return super.getFloat(show(index, Float.BYTES));
+        return Float.intBitsToFloat(getInt(index));
     }
 
     @Override
     public float getFloat(final int index, final ByteOrder order)
     {
-        return super.getFloat(show(index, Float.BYTES), order);
+        return Float.intBitsToFloat(getInt(index, order));
     }
 
     @Override
     public double getDouble(final int index)
     {
-        return super.getDouble(show(index, Double.BYTES));
+        return Double.longBitsToDouble(getLong(index));
     }
 
     @Override
     public double getDouble(final int index, final ByteOrder order)
     {
-        return super.getDouble(show(index, Double.BYTES), order);
+        return Double.longBitsToDouble(getLong(index, order));
     }
 
     @Override
@@ -275,10 +279,26 @@ final class EntryBuffer extends UnsafeBuffer
         capacity = end;
     }
 
+    /** The address of a number. The superclass would check its bounds again, and is slower than {@link Words}. */
+    private long address(final int index, final int length)
+    {
+        if (!isShown(index, length))
+        {
+            copy.boundsCheck(index, length);
+            reader.show(index, length);
+        }
+        return addressOffset + index;
+    }
+
+    private boolean isShown(final int index, final int length)
+    {
+        return index >= firstIndex && index <= capacity - length;
+    }
+
     /** Make a range readable, and return its index. */
     private int show(final int index, final int length)
     {
-        if (index < firstIndex || length > capacity - index)
+        if (!isShown(index, length))
         {
             reader.show(index, length);
         }

@@ -25,6 +25,16 @@ public final class Words
         return buffer.addressOffset() + offset;
     }
 
+    static byte getByte(final byte[] base, final long address)
+    {
+        return null == base ? UnsafeApi.getByte(address) : UnsafeApi.getByte(base, address);
+    }
+
+    static short getShort(final byte[] base, final long address)
+    {
+        return null == base ? UnsafeApi.getShort(address) : UnsafeApi.getShort(base, address);
+    }
+
     public static int getInt(final byte[] base, final long address)
     {
         return null == base ? UnsafeApi.getInt(address) : UnsafeApi.getInt(base, address);
