@@ -609,18 +609,18 @@
   <sbe:message name="WindowReply" id="47" sinceVersion="12" description="The tail window of the broker">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
-    <field name="epoch" id="3" type="int64" description="As in the header of the file; 0 for a client of another host"/>
+    <field name="epoch" id="3" type="int64" description="As in the header of the file; 0 for a client of another host, or to withdraw an offer"/>
     <field name="lengthBytes" id="4" type="int32" description="Without the header"/>
     <field name="recordVersion" id="5" type="int32" description="Highest version of the records that the broker may write"/>
     <data name="path" id="6" type="text"/>
   </sbe:message>
 
-  <sbe:message name="DirectStart" id="48" sinceVersion="12" description="The client reads the next messages of a pull from the tail window">
+  <sbe:message name="DirectStart" id="48" sinceVersion="12" description="The next messages of a pull are in the tail window, or in the frames of a pass">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="pullId" id="3" type="int64"/>
     <field name="nextQueueOffset" id="4" type="int64"/>
-    <field name="position" id="5" type="int64" description="Of that message, or of a record before it"/>
+    <field name="position" id="5" type="int64" description="Of that message, or of a record before it; -1 for frames"/>
   </sbe:message>
 
   <sbe:message name="DirectReport" id="49" sinceVersion="12" description="Progress of a pull after DirectStart, or of a client that is behind">
@@ -630,6 +630,23 @@
     <field name="nextQueueOffset" id="4" type="int64"/>
     <field name="messageCount" id="5" type="int64" description="Handed out since the last report"/>
     <field name="creditLimitBytes" id="6" type="int64" description="-1: the client reads on; otherwise the broker sends records again, and counts credit from 0"/>
+  </sbe:message>
+
+  <sbe:message name="PassRequest" id="57" sinceVersion="16" description="The client reads a pass, and has not mapped the tail window">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="mapsWindow" id="3" type="int32" description="1 if the broker may offer the window with a WindowReply"/>
+  </sbe:message>
+
+  <sbe:message name="PassMark" id="58" sinceVersion="16" description="The ends of the queues in a pass, or a sampled message in the tail window">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="samplePosition" id="3" type="int64" description="As the position in Trace; -1 for none"/>
+    <field name="sentNs" id="4" type="int64" description="As in Trace"/>
+    <group name="ends" id="5" dimensionType="groupSizeEncoding">
+      <field name="pullId" id="6" type="int64"/>
+      <field name="maxQueueOffset" id="7" type="int64"/>
+    </group>
   </sbe:message>
 
   <sbe:message name="LastValuesRequest" id="114" sinceVersion="12" description="Reads or changes the limits of a topic's last values; answered by LastValuesReply">

@@ -6,7 +6,7 @@ package io.perigee.client;
  */
 public enum DirectReadState
 {
-    OFF("the subscription does not ask for direct read"),
+    OFF("the subscription has turned direct read off, or reads in log order"),
     CONNECTING("the subscriber is connecting"),
     ACTIVE("messages are read from the broker's window"),
     READY("the broker sends the next message, and those that follow it are read from its window"),
@@ -15,7 +15,9 @@ public enum DirectReadState
     OLD_BROKER("the broker is older than version 0.3: upgrade it"),
     NEWER_RECORDS("the broker may write records that this client cannot read: upgrade the client"),
     NO_ACCESS("the file 'window' in the broker's data directory cannot be mapped: run the subscriber as the broker's " +
-        "user, with that directory under the same path");
+        "user, with that directory under the same path"),
+    NOT_OFFERED("the broker offers its window only to a subscriber in shared memory that takes a large share of a " +
+        "busy log, unless the subscription asks for direct read");
 
     private final String description;
 

@@ -36,7 +36,8 @@ public final class Subscription implements Cloneable
     private boolean commitsDelivered;
     private boolean returnsCredit;
     private boolean tracksMinOffsets;
-    private boolean directRead;
+    /** Null leaves the choice to the broker. */
+    private Boolean directRead;
     /**
      * Whether compressed bodies are decompressed for the handler. Null selects the default: no for a plain subscriber,
      * and yes for processors, services and responders.
@@ -385,8 +386,10 @@ public final class Subscription implements Cloneable
     /**
      * Set whether the subscriber reads new messages directly from the broker's memory-mapped log. This works only if
      * the process runs on the broker's host, as the same operating system user. Otherwise, and while the subscriber is
-     * lagging, the broker sends the messages as usual: see {@link Subscriber#directReadState()}. The option is off by
-     * default.
+     * lagging, the broker sends the messages as usual: see {@link Subscriber#directReadState()}.
+     * <p>
+     * By default a subscriber in shared memory reads directly while it takes a large share of a busy log. With true it
+     * does so whatever its share is, also for topics with tags or a watch list. With false it never maps the log.
      *
      * @return this.
      */
@@ -397,12 +400,19 @@ public final class Subscription implements Cloneable
     }
 
     /**
-     * Whether the subscriber reads messages directly from the broker's memory-mapped log when that is possible, instead
-     * of having the broker send them.
+     * Whether the subscriber asks to read messages directly from the broker's memory-mapped log whenever that is
+     * possible. False by default, when the broker decides.
      */
     public boolean directRead()
     {
-        return directRead;
+        return Boolean.TRUE.equals(directRead);
+    }
+
+    /** Whether the subscriber may map the broker's log: true unless {@link #directRead(boolean)} has turned that off. */
+    @Internal
+    public boolean allowsDirectRead()
+    {
+        return !Boolean.FALSE.equals(directRead);
     }
 
     /**

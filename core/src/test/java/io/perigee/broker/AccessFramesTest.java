@@ -22,6 +22,7 @@ import io.perigee.protocol.LogAckEncoder;
 import io.perigee.protocol.LogFetchEncoder;
 import io.perigee.protocol.MemberRequestEncoder;
 import io.perigee.protocol.MessageQueryEncoder;
+import io.perigee.protocol.PassRequestEncoder;
 import io.perigee.protocol.PolicyReadEncoder;
 import io.perigee.protocol.PullLastValuesEncoder;
 import io.perigee.protocol.PullLogEncoder;
@@ -341,6 +342,7 @@ class AccessFramesTest extends AccessFixture
             new Case("Credit", "client", ONLY, (t, c) -> c.send(c.begin(new CreditEncoder()))),
             new Case("PullStop", "client", ONLY, (t, c) -> c.send(c.begin(new PullStopEncoder()))),
             new Case("WindowRequest", "client", ONLY, (t, c) -> c.send(c.begin(new WindowRequestEncoder()))),
+            new Case("PassRequest", "client", ONLY, (t, c) -> c.send(c.begin(new PassRequestEncoder()))),
             new Case("DirectReport", "client", ONLY, (t, c) -> c.send(c.begin(new DirectReportEncoder()))),
             new Case("SnapshotFetch", "peer", ONLY, (t, c) ->
                 c.send(c.begin(new SnapshotFetchEncoder()).formatVersion(99))),

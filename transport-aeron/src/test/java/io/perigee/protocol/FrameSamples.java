@@ -186,6 +186,10 @@ final class FrameSamples
         add(begin(new WindowReplyEncoder()).path("/data/window"), new WindowReplyDecoder());
         add(begin(new DirectStartEncoder()), new DirectStartDecoder());
         add(begin(new DirectReportEncoder()), new DirectReportDecoder());
+        add(begin(new PassRequestEncoder()), new PassRequestDecoder());
+        final PassMarkEncoder passMark = begin(new PassMarkEncoder());
+        passMark.endsCount(2).next().pullId(1).maxQueueOffset(7).next().pullId(2).maxQueueOffset(9);
+        add(passMark, new PassMarkDecoder());
         add(begin(new FilterPartEncoder()).putSlice(BODY, 0, BODY.length), new FilterPartDecoder());
         add(begin(new FilterReplyEncoder()).explanation("syntax error"), new FilterReplyDecoder());
         final WatchEncoder watch = begin(new WatchEncoder());

@@ -14,6 +14,8 @@ import io.perigee.broker.delivery.pull.PullScheduler;
 import io.perigee.broker.delivery.pull.PullSession;
 import io.perigee.broker.delivery.pull.RecordPublisher;
 import io.perigee.broker.delivery.queue.CatchUpReader;
+import io.perigee.broker.delivery.queue.PassReader;
+import io.perigee.broker.delivery.queue.Passes;
 import io.perigee.broker.delivery.queue.PullAdapter;
 import io.perigee.broker.delivery.queue.QueueCursor;
 import io.perigee.broker.delivery.queue.QueuePulls;
@@ -44,6 +46,7 @@ import io.perigee.protocol.DirectReportDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterPartDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.PassRequestDecoder;
 import io.perigee.protocol.PullDecoder;
 import io.perigee.protocol.PullLastValuesDecoder;
 import io.perigee.protocol.PullLogDecoder;
@@ -77,6 +80,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private final PullStopDecoder stopDecoder = new PullStopDecoder();
     private final TraceDecoder trace = new TraceDecoder();
     private final WindowRequestDecoder windowDecoder = new WindowRequestDecoder();
+    private final PassRequestDecoder passDecoder = new PassRequestDecoder();
     private final DirectReportDecoder reportDecoder = new DirectReportDecoder();
     private final LatencyTracer tracer;
     private final SessionPublisher publisher;
@@ -85,7 +89,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private final RecordPublisher records;
     private final QueuePulls queuePulls;
     private final LogPulls logPulls;
-    private final WindowPublisher direct;
+    private final Passes passes;
     private final Prefetcher prefetcher;
     private final FilterEvaluator evaluator;
     private final FilterAdapter filters;
@@ -115,10 +119,11 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         super(ctx, acceptor, Lane.DELIVERY);
         final HotTail hotTail = new HotTail(ctx, log);
         this.records = new RecordPublisher(ctx, log.newReader(), shipper);
-        this.direct = new WindowPublisher(ctx, log);
         this.prefetcher = new Prefetcher(ctx, log, hotTail, () -> prefetcherSignal.run());
         this.evaluator = new FilterEvaluator(ctx, log, hotTail, () -> evaluatorSignal.run());
         this.pulls = new PullScheduler(ctx, records, consumeQueues, prefetcher, evaluator.scans);
+        this.passes = new Passes(ctx, new WindowPublisher(ctx, log), new PassReader(ctx, log, hotTail, records, pulls),
+            pulls, dispatcher::messageCount);
         final FilterMemory filterMemory = new FilterMemory(ctx);
         final WatchLists lists = new WatchLists(ctx, filterMemory);
         final Router router = new Router(ctx, log, lists, dispatcher.wakeQueue()::announceWaiter);
@@ -128,7 +133,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         final VerifiedRecordReader verified =
             new VerifiedRecordReader(hotTail, log.newReader(), records.budget().cache(), damaged);
         this.queuePulls = new QueuePulls(ctx, pulls, new TailReader(hotTail, records),
-            new CatchUpReader(verified, records, prefetcher), direct, router, dispatcher.wakeQueue());
+            new CatchUpReader(verified, records, prefetcher), passes, router, dispatcher.wakeQueue());
         this.watches = new WatchAdapter(lists, queuePulls, new WatchReader(lastValues, records, router), this);
         this.publisher = new SessionPublisher(ctx, log.logId());
         this.pullAdapter = new PullAdapter(ctx, groups, log, queuePulls);
@@ -187,6 +192,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     {
         nextTickNs = nowNs + TICK_NS;
         pulls.onStart(nowNs);
+        passes.onStart(nowNs);
     }
 
     @Override
@@ -198,7 +204,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             endAll(ErrorCode.TERM_ENDED);
         }
         logPulls.beginCycle(nowNs);
-        final int workCount = direct.publish() + lastValues.drain() + poll(nowNs) + queuePulls.doWork() +
+        final int workCount = passes.doWork(nowNs) + lastValues.drain() + poll(nowNs) + queuePulls.doWork() +
             pulls.doWork(nowNs) + shipper.doWork(nowNs) + filters.doWork() + watches.doWork();
         if (nowNs - nextTickNs >= 0)
         {
@@ -206,6 +212,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             records.release();
             queuePulls.catchUp.release();
             logPulls.release();
+            passes.onTick(nowNs);
             publisher.closeLingering(nowNs);
             checkSessions();
             for (int i = 0; i < sessions().size(); i++)
@@ -213,7 +220,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
                 final DeliverySession session = sessions().get(i);
                 if (session.isReplying)
                 {
-                    direct.sendWindowReply(session);
+                    passes.sendDueReply(session);
                     publisher.keepAlive(session, nowNs);
                 }
             }
@@ -294,7 +301,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
 
             case WindowRequestDecoder.TEMPLATE_ID:
                 windowDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-                direct.onWindowRequest(session, windowDecoder.epoch(), windowDecoder.actingVersion());
+                passes.onWindowRequest(session, windowDecoder.epoch(), windowDecoder.actingVersion(), nowNs());
                 break;
 
             case DirectReportDecoder.TEMPLATE_ID:
@@ -325,6 +332,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             pulls.drop(pull);
         }
         session.pulls.clear();
+        passes.remove(session);
         filters.remove(session);
         values.remove(session);
         watches.remove(session);
@@ -339,6 +347,12 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         if (WatchDecoder.TEMPLATE_ID == templateId)
         {
             return watches.onPart(session, buffer, offset);
+        }
+        if (PassRequestDecoder.TEMPLATE_ID == templateId)
+        {
+            passDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+            passes.onPassRequest(session, 1 == passDecoder.mapsWindow(), nowNs());
+            return FrameAction.CONTINUE;
         }
 
         final ErrorCode status = FilterPartDecoder.TEMPLATE_ID == templateId ?

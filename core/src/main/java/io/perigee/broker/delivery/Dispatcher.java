@@ -22,6 +22,7 @@ import io.perigee.pipeline.Position;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 
 import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
 
@@ -55,6 +56,7 @@ public final class Dispatcher implements Duty
     private final RecordVersions versions;
     private final LatencyTracer tracer;
     private final ArrayList<TopicQueue> passedQueues = new ArrayList<>();
+    private final AtomicLong messageCount = new AtomicLong();
     /**
      * The number of the current wake-up round for waiting pulls. A queue that gets a message is marked with this
      * number, so that it is woken only once in a round, however many messages it gets.
@@ -124,6 +126,7 @@ public final class Dispatcher implements Duty
         dispatch.set(isRecordPending ? reader.position() : reader.cursor());
         if (workCount > 0)
         {
+            messageCount.setRelease(messageCount.getPlain() + workCount);
             tracer.onDispatched(dispatch.get());
             wakePassedQueues();
         }
@@ -141,6 +144,12 @@ public final class Dispatcher implements Duty
     public boolean isRepairing()
     {
         return records.isRepairing();
+    }
+
+    /** The messages that were dispatched since the start. A record without messages counts as one. Any agent. */
+    long messageCount()
+    {
+        return messageCount.getAcquire();
     }
 
     WakeQueue wakeQueue()

@@ -1,6 +1,7 @@
 package io.perigee.broker.group;
 
 import io.perigee.broker.topic.Lease;
+import io.perigee.journal.record.LeaseRows;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -23,7 +24,7 @@ public final class GroupRecords
     /** Length of a row of consumer offsets. */
     public static final int OFFSETS_ROW_LENGTH = 24;
     /** Length of a row of leases. */
-    public static final int LEASES_ROW_LENGTH = 32;
+    public static final int LEASES_ROW_LENGTH = LeaseRows.LENGTH;
 
     private GroupRecords()
     {
@@ -96,16 +97,6 @@ public final class GroupRecords
         buffer.putInt(offset + 12, lease.timeoutMs(), LITTLE_ENDIAN);
         buffer.putLong(offset + 16, lease.generation(), LITTLE_ENDIAN);
         buffer.putLong(offset + 24, lease.memberId(), LITTLE_ENDIAN);
-    }
-
-    static int leasesTopicId(final DirectBuffer buffer, final int row)
-    {
-        return buffer.getInt(row + 4, LITTLE_ENDIAN);
-    }
-
-    static int leasesQueueId(final DirectBuffer buffer, final int row)
-    {
-        return buffer.getInt(row + 8, LITTLE_ENDIAN);
     }
 
     static Lease lease(final DirectBuffer buffer, final int row)

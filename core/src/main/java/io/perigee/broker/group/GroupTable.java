@@ -11,6 +11,7 @@ import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicRecords;
 import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.record.LeaseRows;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import org.agrona.DirectBuffer;
@@ -269,12 +270,12 @@ public final class GroupTable implements ReplicatedTable
     {
         for (int row = begin; row < end; row += GroupRecords.LEASES_ROW_LENGTH)
         {
-            final Topic topic = topics.byId(GroupRecords.leasesTopicId(buffer, row));
+            final Topic topic = topics.byId(LeaseRows.topicId(buffer, row));
             final Lease lease = GroupRecords.lease(buffer, row);
             if (null != topic && null != byId(lease.groupId()))
             {
-                lease(topic.queue(GroupRecords.leasesQueueId(buffer, row)), lease);
-                orphanedLeases.onLease(lease.groupId(), topic.name(), GroupRecords.leasesQueueId(buffer, row));
+                lease(topic.queue(LeaseRows.queueId(buffer, row)), lease);
+                orphanedLeases.onLease(lease.groupId(), topic.name(), LeaseRows.queueId(buffer, row));
             }
         }
     }

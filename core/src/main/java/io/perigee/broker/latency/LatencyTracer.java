@@ -17,6 +17,8 @@ public final class LatencyTracer
 {
     /** Result of {@link #find} without a sample. */
     public static final long NONE = -1;
+    /** Lets {@link #find} accept the samples of all queues. */
+    public static final int ANY_TOPIC = -1;
 
     static final int CAPACITY = 4096;
 
@@ -152,7 +154,7 @@ public final class LatencyTracer
         }
         for (; low < end && sample(low).position < endPosition; low++)
         {
-            if (topicId == sample(low).topicId && queueId == sample(low).queueId)
+            if (ANY_TOPIC == topicId || topicId == sample(low).topicId && queueId == sample(low).queueId)
             {
                 return low;
             }
@@ -165,6 +167,16 @@ public final class LatencyTracer
     public long position(final long number)
     {
         return sample(number).position;
+    }
+
+    public int topicId(final long number)
+    {
+        return sample(number).topicId;
+    }
+
+    public int queueId(final long number)
+    {
+        return sample(number).queueId;
     }
 
     /**

@@ -29,6 +29,7 @@ import io.perigee.protocol.MessageQueryDecoder;
 import io.perigee.protocol.OffsetCommitDecoder;
 import io.perigee.protocol.OffsetQueryDecoder;
 import io.perigee.protocol.OffsetResetDecoder;
+import io.perigee.protocol.PassRequestDecoder;
 import io.perigee.protocol.PeerHelloDecoder;
 import io.perigee.protocol.PeerMessageDecoder;
 import io.perigee.protocol.PolicyApplyDecoder;
@@ -73,7 +74,7 @@ public enum FrameRight
         SendDelayedDecoder.TEMPLATE_ID, SendStepDecoder.TEMPLATE_ID),
     /** Delivery checks the topic and group of the pull, when it opens and at each turn. */
     READ(PullDecoder.TEMPLATE_ID, PullLastValuesDecoder.TEMPLATE_ID, CreditDecoder.TEMPLATE_ID,
-        PullStopDecoder.TEMPLATE_ID, PullLogDecoder.TEMPLATE_ID),
+        PullStopDecoder.TEMPLATE_ID, PullLogDecoder.TEMPLATE_ID, PassRequestDecoder.TEMPLATE_ID),
     /** Needs the right to read some topic. Delivery also checks the topic of a watch list. */
     READ_ANY(FilterPartDecoder.TEMPLATE_ID, WatchDecoder.TEMPLATE_ID, PullWatchDecoder.TEMPLATE_ID),
     /** The tail window has all topics. A session with an identity gets the answer that there is none. */

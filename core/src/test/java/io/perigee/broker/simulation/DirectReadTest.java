@@ -259,7 +259,8 @@ class DirectReadTest extends SubscriberCluster
     void shouldNameWhyItDoesNotReadDirectly()
     {
         final Node other = new Node("b2");
-        assertPulled(new Subscription(), DirectReadState.OFF);
+        assertPulled(new Subscription(), DirectReadState.NOT_OFFERED);
+        assertPulled(new Subscription().directRead(false), DirectReadState.OFF);
         assertPulled(direct(new SimulatedStorageIo()), DirectReadState.NO_ACCESS);
         assertPulled(direct(other.storage), DirectReadState.NO_ACCESS);
         change(ConnectReplyDecoder.TEMPLATE_ID, (frame) -> frame.putShort(VERSION_OFFSET, (short)11));

@@ -34,6 +34,7 @@ final class ScratchLoad implements AutoCloseable
     private static final int LENGTH = 100;
     private static final UnsafeBuffer KEY = new UnsafeBuffer(new byte[] {'k', 'e', 'y'});
     private static final long MAX_PARK_NS = TimeUnit.MICROSECONDS.toNanos(200);
+    private static final MessageHandler NO_HANDLER = (record) -> {};
 
     private final UnsafeBuffer body = new UnsafeBuffer(new byte[2 * LENGTH]);
     private final OutgoingMessage message = new OutgoingMessage();
@@ -42,7 +43,10 @@ final class ScratchLoad implements AutoCloseable
     private final PerigeeClient client;
     private final Publisher plain;
     private final Publisher idempotent;
+    /** Gets a pass through the log. */
     private final Subscriber subscriber;
+    /** Keeps its pull. */
+    private final Subscriber puller;
     private long received;
     private final MessageHandler handler = (record) -> received++;
 
@@ -59,12 +63,14 @@ final class ScratchLoad implements AutoCloseable
         plain = client.addPublisher(ScratchServers.TOPIC, 0);
         idempotent = client.addIdempotentPublisher(ScratchServers.TOPIC, "", 0);
         subscriber = client.addSubscriber(new Subscription().topic(ScratchServers.TOPIC).allQueues().fromLatest());
+        puller =
+            client.addSubscriber(new Subscription().directRead(false).topic(ScratchServers.TOPIC).queue(0).fromLatest());
     }
 
     /** Returns how many messages have arrived. */
     long run(final IntPredicate hasRound)
     {
-        await(() -> plain.isConnected() && idempotent.isConnected() && subscriber.isConnected());
+        await(() -> plain.isConnected() && idempotent.isConnected() && subscriber.isConnected() && puller.isConnected());
         for (int round = 0; hasRound.test(round) && !isOver.getAsBoolean(); round++)
         {
             for (int i = 0; i < SPARSE_MESSAGES; i++)
@@ -84,7 +90,7 @@ final class ScratchLoad implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(plain, idempotent, subscriber, client);
+        CloseHelper.quietCloseAll(plain, idempotent, subscriber, puller, client);
     }
 
     private void send(final Publisher publisher, final int count)
@@ -114,6 +120,6 @@ final class ScratchLoad implements AutoCloseable
 
     private int poll()
     {
-        return plain.poll() + idempotent.poll() + subscriber.poll(handler, BURST);
+        return plain.poll() + idempotent.poll() + subscriber.poll(handler, BURST) + puller.poll(NO_HANDLER, BURST);
     }
 }

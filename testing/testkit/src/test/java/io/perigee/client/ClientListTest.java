@@ -144,6 +144,8 @@ class ClientListTest
         assertEquals(20, find("slow").traffic().readPerSecond(), 10);
         assertEquals(100, find("slow").traffic().read(), 50);
 
+        // The client samples its lag less often than it is polled here.
+        cluster.advance(Duration.ofMillis(100));
         operator.admin().disconnectClient(find("slow"));
         for (int i = 0; i < 100; i++)
         {

@@ -53,10 +53,16 @@ public final class SessionTracer
     /** The broker names a sampled message of its next frame. */
     public void onTrace(final DirectBuffer buffer, final int offset)
     {
-        receivedNs = clock.nanoTime();
         decoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-        position = decoder.position();
-        sentNs = decoder.sentNs();
+        onSample(decoder.position(), decoder.sentNs());
+    }
+
+    /** A sampled message is about to be handed out. */
+    public void onSample(final long messagePosition, final long brokerSentNs)
+    {
+        receivedNs = clock.nanoTime();
+        position = messagePosition;
+        sentNs = brokerSentNs;
     }
 
     /** The handler of a consumer has returned. */

@@ -31,12 +31,8 @@ public final class DeliverySession extends Session
     long retryNs;
     /** Of the frames of all its pulls. */
     long claimedBytes;
-    /** Whether the client has asked for the tail window, and there was no room for the reply yet. */
-    public boolean isWindowReplyDue;
-    /** Whether the client has mapped the tail window. */
-    public boolean hasWindow;
-    /** Whether it can read packed batch records there. */
-    public boolean readsPacked;
+    /** Serves many pulls in one pass through the log; null unless the client has asked for that. */
+    public PullSource pass;
     /** Bytes of a SQL filter without room that are still to arrive. */
     public int refusedFilterBytes;
 

@@ -19,6 +19,8 @@ public final class PullSession
         NO_CREDIT,
         /** Its client, which reads the tail window itself. */
         DIRECT,
+        /** Nothing of its own: the frames of its session's pass have its messages. */
+        IN_PASS,
         /** The prefetcher, which brings its next messages into memory, or the evaluator of its filter. */
         PREFETCH,
         /** Housekeeping, which opens or repairs a part of its queue. */

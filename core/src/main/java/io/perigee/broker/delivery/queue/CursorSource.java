@@ -1,5 +1,6 @@
 package io.perigee.broker.delivery.queue;
 
+import io.perigee.broker.delivery.pull.PullSession;
 import io.perigee.broker.delivery.pull.PullSource;
 import io.perigee.broker.delivery.pull.Stretch;
 import io.perigee.broker.lastvalue.LastValue;
@@ -108,12 +109,17 @@ public abstract class CursorSource implements PullSource
         {
             pulls.checkRouted(cursor, nowNs);
         }
+        else if (PullSession.State.IN_PASS == cursor.pull.state())
+        {
+            pulls.passes.checkSilence(cursor, nowNs);
+        }
     }
 
     @Override
     public final void close()
     {
         pulls.router.close(cursor.selection);
+        cursor.leavePass();
     }
 
     public abstract AddedValues addedValues();

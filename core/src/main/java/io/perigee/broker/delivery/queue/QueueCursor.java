@@ -15,6 +15,7 @@ import io.perigee.protocol.ErrorCode;
 public final class QueueCursor
 {
     public static final long END_REPORTED = Long.MAX_VALUE;
+    static final long NEVER = Long.MIN_VALUE;
 
     private static final byte[] EMPTY = {};
 
@@ -45,6 +46,16 @@ public final class QueueCursor
     /** Neighbours among the {@link LongPolls} of the queue. */
     QueueCursor olderPoll;
     QueueCursor newerPoll;
+    /** Its place in the {@link Pass} of its session; null while it sends by itself. */
+    PassCursors passCursors;
+    int passIndex;
+    /** When it has last joined that pass, or {@link #NEVER}. */
+    long joinedNs = NEVER;
+    /** The last turn of the {@link PassReader} in which the client had the right to read. */
+    long permittedTurn;
+    /** The end of the queue as the {@link LogShare} has last counted it, and as a PassMark has last named it. */
+    long countedOffset;
+    long markedOffset;
 
     private final int groupId;
     private final long generation;
@@ -56,6 +67,7 @@ public final class QueueCursor
         this.queue = queue;
         this.groupId = groupId;
         this.generation = generation;
+        this.countedOffset = null == queue ? 0 : entries().maxOffset();
     }
 
     public CursorSource source()
@@ -141,6 +153,14 @@ public final class QueueCursor
         }
         onReported(maxOffset);
         return true;
+    }
+
+    void leavePass()
+    {
+        if (null != passCursors)
+        {
+            passCursors.remove(this);
+        }
     }
 
     ErrorCode readStatus()

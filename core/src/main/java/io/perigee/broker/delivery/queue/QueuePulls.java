@@ -33,7 +33,7 @@ public final class QueuePulls
     public final PullScheduler scheduler;
     public final CatchUpReader catchUp;
     final TailReader tail;
-    final WindowPublisher direct;
+    final Passes passes;
     final Router router;
 
     private final WakeQueue wakeQueue;
@@ -46,14 +46,14 @@ public final class QueuePulls
         final PullScheduler scheduler,
         final TailReader tail,
         final CatchUpReader catchUp,
-        final WindowPublisher direct,
+        final Passes passes,
         final Router router,
         final WakeQueue wakeQueue)
     {
         this.scheduler = scheduler;
         this.tail = tail;
         this.catchUp = catchUp;
-        this.direct = direct;
+        this.passes = passes;
         this.router = router;
         this.wakeQueue = wakeQueue;
         this.longPolls = new LongPolls(router);
@@ -162,6 +162,7 @@ public final class QueuePulls
             return;
         }
 
+        cursor.leavePass();
         cursor.nextOffset = nextOffset;
         cursor.position = PullSource.UNKNOWN;
         cursor.isCatchingUp = true;

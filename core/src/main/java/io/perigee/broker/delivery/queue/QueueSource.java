@@ -3,8 +3,8 @@ package io.perigee.broker.delivery.queue;
 import io.perigee.broker.watch.Selection;
 
 /**
- * The messages of a queue. The pull starts with the catch-up reader, continues with the tail reader, and is handed to a
- * client that reads the tail window itself. It returns to the catch-up reader when it falls behind.
+ * The messages of a queue. The pull starts with the catch-up reader, continues with the tail reader, and may be handed
+ * over to the {@link Pass} of its session. It returns to the catch-up reader when it falls behind.
  */
 public final class QueueSource extends CursorSource
 {
@@ -29,6 +29,7 @@ public final class QueueSource extends CursorSource
     protected boolean sendMessages(final long nowNs)
     {
         skipUnwanted();
+        pulls.passes.count(cursor);
         if (cursor.isCatchingUp)
         {
             final boolean isSent = pulls.catchUp.send(cursor, nowNs);
@@ -38,7 +39,7 @@ public final class QueueSource extends CursorSource
             }
         }
 
-        if (!cursor.changes.isChanging() && pulls.direct.tryHandOver(cursor, nowNs))
+        if (!cursor.changes.isChanging() && pulls.passes.tryHandOver(cursor, nowNs))
         {
             pulls.router.detach(cursor.selection);
             return false;

@@ -3,7 +3,6 @@ package io.perigee.broker.delivery.queue;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.delivery.pull.DeliverySession;
 import io.perigee.broker.delivery.pull.Prefetch;
-import io.perigee.broker.delivery.pull.PullSession;
 import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
@@ -22,12 +21,13 @@ import io.perigee.transport.Link;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Hands pulls over to clients that read the tail window themselves, and publishes how far they may read. The broker
- * never waits for such a client. Part of delivery.
+ * Offers the tail window to clients that read it themselves, and publishes how far they may read. The broker never
+ * waits for such a client. Part of delivery.
  */
 public final class WindowPublisher
 {
-    private static final long NO_POSITION = -1;
+    static final long NO_POSITION = -1;
+
     /** An older client would return its pulls at each packed batch record. */
     private static final int PACKED_SCHEMA_VERSION = 13;
     private static final byte[] NO_PATH = {};
@@ -41,7 +41,7 @@ public final class WindowPublisher
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final WindowReplyEncoder replyEncoder = new WindowReplyEncoder();
     private final DirectStartEncoder startEncoder = new DirectStartEncoder();
-    /** 0 until a client asks for the window. Nothing is published before, because a store can cause a page fault. */
+    /** 0 until a client gets the window. Nothing is published before, because a store can cause a page fault. */
     private long epoch;
     private long visiblePosition;
 
@@ -57,9 +57,9 @@ public final class WindowPublisher
     }
 
     /** Let direct readers read all that was dispatched. */
-    public int publish()
+    int publish(final long dispatchPosition)
     {
-        final long position = 0 == epoch ? visiblePosition : dispatch.get();
+        final long position = 0 == epoch ? visiblePosition : dispatchPosition;
         if (position == visiblePosition)
         {
             return 0;
@@ -70,58 +70,81 @@ public final class WindowPublisher
     }
 
     /** A client asks for the window, or names the epoch of the one that it has mapped. */
-    public void onWindowRequest(final DeliverySession session, final long mappedEpoch, final int schemaVersion)
+    void onRequest(final Pass pass, final long mappedEpoch, final int schemaVersion)
     {
-        session.readsPacked = schemaVersion >= PACKED_SCHEMA_VERSION;
-        session.isWindowReplyDue = 0 == mappedEpoch;
-        session.hasWindow = 0 != mappedEpoch && epoch == mappedEpoch && null == session.identity;
-        sendWindowReply(session);
+        pass.readsPacked = schemaVersion >= PACKED_SCHEMA_VERSION;
+        if (0 == mappedEpoch)
+        {
+            pass.insistsOnWindow = true;
+            pass.window = pass.session.isLocal() ? Pass.Window.OFFERED : Pass.Window.NONE;
+            pass.isWindowReplyDue = true;
+            sendReply(pass);
+        }
+        else if (epoch == mappedEpoch && Pass.Window.OFFERED == pass.window)
+        {
+            pass.window = Pass.Window.MAPPED;
+        }
+    }
+
+    /** Offer the window to a client that welcomes it, or withdraw it. */
+    void offer(final Pass pass, final boolean isOffered)
+    {
+        pass.window = isOffered ? Pass.Window.OFFERED : Pass.Window.WELCOME;
+        pass.isWindowReplyDue = true;
+        sendReply(pass);
     }
 
     /** Send the reply if it is due, and there is room. */
-    public void sendWindowReply(final DeliverySession session)
+    void sendReply(final Pass pass)
     {
-        if (!session.isWindowReplyDue)
+        if (!pass.isWindowReplyDue)
         {
             return;
         }
+        final DeliverySession session = pass.session;
         final Link link = session.link();
-        final boolean isLocal = session.isLocal();
-        epoch = isLocal && 0 == epoch ? log.shareWindow() : epoch;
-        final byte[] shownPath = isLocal ? path : NO_PATH;
+        final boolean isOffered = Pass.Window.OFFERED == pass.window || Pass.Window.MAPPED == pass.window;
+        epoch = isOffered && 0 == epoch ? log.shareWindow() : epoch;
+        final byte[] shownPath = isOffered ? path : NO_PATH;
         if (session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + WindowReplyEncoder.BLOCK_LENGTH +
             WindowReplyEncoder.pathHeaderLength() + shownPath.length))
         {
             replyEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
                 .sessionId(session.id)
                 .sequence(session.nextSendSequence++)
-                .epoch(isLocal ? epoch : 0)
+                .epoch(isOffered ? epoch : 0)
                 .lengthBytes(windowLength)
                 .recordVersion(versions.hasPackedRecords() ? WindowLayout.READER_VERSION :
                 Math.min(versions.required(), WindowLayout.UNPACKED_READER_VERSION))
                 .putPath(shownPath, 0, shownPath.length);
             link.commit();
-            session.isWindowReplyDue = false;
+            pass.isWindowReplyDue = false;
         }
     }
 
+    /** Whether a client has mapped the window, and can read its records. */
+    boolean isReadable(final Pass pass)
+    {
+        return Pass.Window.MAPPED == pass.window && (pass.readsPacked || !versions.hasPackedRecords());
+    }
+
     /**
-     * Hand a pull over if its next message is in the newer half of the window. A pull first sends a record itself, so
-     * that a client which returns it at once makes progress.
+     * Position of the record with the next message of a pull, or of a record before it.
      *
-     * @return whether the client reads on.
+     * @return {@link #NO_POSITION} unless that is in the newer half of the window.
      */
-    boolean tryHandOver(final QueueCursor cursor, final long nowNs)
+    long nextRecordPosition(final QueueCursor cursor, final long nowNs)
+    {
+        final long position = findNext(cursor, nowNs);
+        return position < Math.max(log.windowPosition(), log.appendPosition() - windowLength / 2) ?
+            NO_POSITION : position;
+    }
+
+    /** Tell the client that a pull is handed over; false if there is no room. */
+    boolean trySendStart(final QueueCursor cursor, final long position)
     {
         final DeliverySession session = cursor.pull.session();
-        if (!session.hasWindow || 0 == cursor.pull.sentBytes || 0 != cursor.pull.partOffset ||
-            !session.readsPacked && versions.hasPackedRecords())
-        {
-            return false;
-        }
-        final long position = nextPosition(cursor, nowNs);
-        if (position < Math.max(log.windowPosition(), log.appendPosition() - windowLength / 2) ||
-            !session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + DirectStartEncoder.BLOCK_LENGTH))
+        if (!session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + DirectStartEncoder.BLOCK_LENGTH))
         {
             return false;
         }
@@ -134,12 +157,10 @@ public final class WindowPublisher
             .nextQueueOffset(cursor.nextOffset)
             .position(position);
         link.commit();
-        cursor.pull.transition(PullSession.State.DIRECT, "the next messages are in the window");
         return true;
     }
 
-    /** Position of the next message of a pull, or of a record before it. */
-    private long nextPosition(final QueueCursor cursor, final long nowNs)
+    private long findNext(final QueueCursor cursor, final long nowNs)
     {
         // Read first: the messages before this position are in their queues.
         final long dispatchPosition = dispatch.get();
@@ -152,6 +173,6 @@ public final class WindowPublisher
         final boolean isInMemory =
             nowNs - cursor.pull.lastActivityNs < Prefetch.RESIDENT_NS || queue.isEntryInMemory(cursor.nextOffset);
         return isInMemory && ConsumeQueue.FOUND == queue.read(cursor.nextOffset, entry) && !entry.isLost() ?
-            entry.position() : NO_POSITION;
+            entry.recordPosition() : NO_POSITION;
     }
 }

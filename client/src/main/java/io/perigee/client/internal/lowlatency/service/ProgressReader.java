@@ -29,7 +29,8 @@ final class ProgressReader implements SubscriptionListener, AutoCloseable
         this.setup = setup;
         topic = setup.names().progress();
         start = new Subscriber.Position(snapshot.manifest().progressEnd(), next.logId(), next.term());
-        subscriber = setup.subscribe(new Subscription().broker(broker).topic(topic)
+        // The end of the progress queue must come with its messages, and a reader of the window learns it later.
+        subscriber = setup.subscribe(new Subscription().broker(broker).directRead(false).topic(topic)
             .queue(ServiceNames.PROGRESS_QUEUE).queue(ServiceNames.MANIFEST_QUEUE)
             .fromOffset(next.queueOffset()).listener(this));
     }

@@ -130,7 +130,7 @@ public final class DirectPulls
             {
                 sendReturn(queue);
             }
-            if (DirectPull.State.OFF == direct.state())
+            if (!direct.isInWindow())
             {
                 direct.isListed = false;
                 ArrayListUtil.fastUnorderedRemove(queues, i);
@@ -141,7 +141,7 @@ public final class DirectPulls
     /** Report the messages that were handed out since the last report, if there are any and there is room. */
     void report(final QueueSubscription queue)
     {
-        if (0 != queue.pull().direct().messageCount && DirectPull.State.OFF != queue.pull().direct().state())
+        if (0 != queue.pull().direct().messageCount && queue.pull().direct().isInWindow())
         {
             send(queue, READS_ON);
         }

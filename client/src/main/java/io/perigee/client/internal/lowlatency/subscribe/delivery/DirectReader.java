@@ -2,72 +2,61 @@ package io.perigee.client.internal.lowlatency.subscribe.delivery;
 
 import io.perigee.client.DirectReadState;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.lowlatency.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
-import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
-import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
-import io.perigee.journal.record.BatchLayout;
-import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordLayout;
-import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.DirectStartDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.PassFrames;
+import io.perigee.protocol.PassMarkDecoder;
 import io.perigee.protocol.WindowReplyDecoder;
+import io.perigee.transport.FrameAction;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
-
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * Hands out the messages of {@link DirectPulls} from the broker's tail window, in one pass over the log for all queues.
+ * Reads the pulls that the broker has handed over to a <i>pass</i>, which walks the log once for all of them.
  * <ol>
- * <li>The {@link DirectWindow} maps the window, and reports that to the broker.</li>
- * <li>The broker hands a pull over with a DirectStart, which names a position in the log.</li>
- * <li>Each poll reads the committed records, and gives the messages of those pulls to the {@link HandlerInvoker}.</li>
- * <li>In every unusual case the pull returns to the broker.</li>
+ * <li>The {@link DirectWindow} tells the broker what this subscriber can read, and maps the tail window if it gets it.
+ * <li>The broker hands a pull over with a DirectStart: to the {@link WindowPass} with a position in the log, or else to
+ * the {@link FramePass}.
+ * <li>Both give their records to the same code, {@link PassRecords}.
+ * <li>PassMark frames bring the ends of the queues and the samples of latency, and wake a thread that sleeps.
  * </ol>
- * Queue offsets decide which message is next, so a record may be passed twice.
  */
 public final class DirectReader
 {
-    /** Bounds a poll while the log has records of other queues only. */
-    private static final int MAX_POLL_LENGTH = 256 * 1024;
-    /** After so many of these polls in a row, a pull is the faster way to the next message. */
-    private static final int MAX_EMPTY_POLLS = 16;
-
     private final QueueStream delivery;
-    private final HandlerInvoker invoker;
     private final BrokerSession session;
     private final SubscriberTopics topics;
     private final DirectWindow window;
     private final DirectPulls pulls;
+    private final WindowPass windowPass;
+    private final FramePass framePass;
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final WindowReplyDecoder replyDecoder = new WindowReplyDecoder();
     private final DirectStartDecoder startDecoder = new DirectStartDecoder();
-    /** Topic of the last message; null if the subscriber does not read it. */
-    private TopicSubscription topic;
-    private int topicId;
-    /** Distance of the next entry from the start of the current record, if that is a batch record. */
-    private int distance;
-    /** False while all pulls are returned: the next one restarts the scan. */
-    private boolean hasPosition;
+    private final PassMarkDecoder markDecoder = new PassMarkDecoder();
     /** Whether frames have used up the last poll. */
     private boolean isStarved;
-    private int emptyPolls;
+    private boolean hasReadMark;
     private long nowNs;
-    private long messageCount;
 
-    DirectReader(final QueueStream delivery, final Subscription subscription, final SubscriberTopics topics)
+    DirectReader(
+        final QueueStream delivery,
+        final Subscription subscription,
+        final SubscriberTopics topics,
+        final GroupMembership membership)
     {
         this.delivery = delivery;
-        this.invoker = delivery.invoker();
         this.session = delivery.session();
         this.topics = topics;
         this.pulls = delivery.pulls().direct();
-        this.window = new DirectWindow(session, new SubscriberProxy(session),
-            null == subscription.windowMapper() ? new FileWindowMapper() : subscription.windowMapper());
+        this.window = new DirectWindow(session, subscription);
+        this.windowPass = new WindowPass(delivery, topics, membership, window);
+        this.framePass = new FramePass(delivery, topics);
     }
 
     public DirectReadState state()
@@ -91,7 +80,7 @@ public final class DirectReader
     /** Messages that were handed out from the window. */
     public long messageCount()
     {
-        return messageCount;
+        return windowPass.messageCount();
     }
 
     /** A session starts. */
@@ -100,36 +89,34 @@ public final class DirectReader
         window.begin(isSameHost);
     }
 
-    /** Handle a WindowReply or a DirectStart. */
+    static boolean takes(final int templateId)
+    {
+        return PassMarkDecoder.TEMPLATE_ID == templateId || DirectStartDecoder.TEMPLATE_ID == templateId ||
+            WindowReplyDecoder.TEMPLATE_ID == templateId;
+    }
+
+    /** Handle a frame that it {@link #takes}. */
     void onFrame(final int templateId, final DirectBuffer buffer, final int offset)
     {
-        if (WindowReplyDecoder.TEMPLATE_ID == templateId)
+        if (PassMarkDecoder.TEMPLATE_ID == templateId)
         {
+            onMark(markDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+        }
+        else if (DirectStartDecoder.TEMPLATE_ID == templateId)
+        {
+            onStart(startDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+        }
+        else
+        {
+            windowPass.stop();
             window.onReply(replyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-            return;
         }
+    }
 
-        startDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-        final QueueSubscription queue = delivery.pulls().find(startDecoder.pullId());
-        final WindowReader reader = window.reader();
-        final long position = startDecoder.position();
-        if (null == reader || position < 0 || 0 != position % RecordLayout.ALIGNMENT)
-        {
-            session.end(ErrorCode.FRAME_INVALID, "the broker sent a DirectStart that is not valid");
-        }
-        else if (null != queue)
-        {
-            if (!hasPosition || pulls.isEmpty() || position < reader.position() + distance)
-            {
-                reader.seek(position);
-                distance = 0;
-                hasPosition = true;
-            }
-            topicId = 0;
-            topic = null;
-            queue.position().skipTo(startDecoder.nextQueueOffset());
-            pulls.add(queue, nowNs);
-        }
+    /** Hand out the messages in a frame of the pass. */
+    FrameAction onRecords(final DirectBuffer buffer, final int begin, final int length)
+    {
+        return framePass.onRecords(buffer, begin, length);
     }
 
     /** Poll the session, hand out messages from the window as far as the poll allows, and send what is due. */
@@ -138,12 +125,15 @@ public final class DirectReader
         nowNs = newNowNs;
         if (isStarved)
         {
-            read();
+            windowPass.read();
         }
-        session.poll(nowNs, frameLimit);
+        // Marks pile up between rare polls, and must not hold up the frames behind them.
+        final int limit = hasReadMark ? QueueStream.MAX_FRAME_LIMIT : frameLimit;
+        hasReadMark = false;
+        session.poll(nowNs, limit);
         // A queue that catches up by frames and the window take turns.
-        isStarved = !isStarved && invoker.delivered() > 0 && !delivery.takesMessages();
-        read();
+        isStarved = !isStarved && delivery.invoker().delivered() > 0 && !delivery.takesMessages();
+        windowPass.read();
         if (session.isOpen())
         {
             window.poll();
@@ -155,158 +145,49 @@ public final class DirectReader
     void close()
     {
         pulls.close();
+        windowPass.stop();
+        framePass.close();
         window.close();
     }
 
-    private void read()
+    private void onStart(final DirectStartDecoder start)
     {
-        if (!hasPosition || pulls.isEmpty() || !session.isOpen() || !delivery.takesMessages())
+        final QueueSubscription queue = delivery.pulls().find(start.pullId());
+        final long position = start.position();
+        final boolean isInFrames = PassFrames.NO_POSITION == position;
+        if (!isInFrames && (position < 0 || 0 != position % RecordLayout.ALIGNMENT))
         {
-            return;
+            session.end(ErrorCode.FRAME_INVALID, "the broker sent a DirectStart that is not valid");
         }
-        final long countBefore = messageCount;
-        final boolean isBounded = read(window.reader());
-        emptyPolls = isBounded && countBefore == messageCount ? emptyPolls + 1 : 0;
-        if (MAX_EMPTY_POLLS == emptyPolls)
+        else if (null != queue)
         {
-            emptyPolls = 0;
-            stop();
-        }
-    }
-
-    /** Returns whether it has passed as much of the log as a poll may. */
-    private boolean read(final WindowReader reader)
-    {
-        final long endPosition = reader.position() + MAX_POLL_LENGTH;
-        while (reader.position() < endPosition)
-        {
-            final int record = reader.record();
-            if (record < 0)
+            queue.position().skipTo(start.nextQueueOffset());
+            if (isInFrames)
             {
-                return WindowReader.LOST == record && stop();
+                framePass.add(queue);
             }
-            final int length = RecordLayout.length(reader.buffer(), record);
-            if (!onRecord(reader, record, length))
+            else
             {
-                return false;
+                windowPass.add(queue, position, nowNs);
             }
-            reader.pass(length);
-            distance = 0;
         }
-
-        return true;
     }
 
-    /** Returns whether the record is done. */
-    private boolean onRecord(final WindowReader reader, final int record, final int length)
+    private void onMark(final PassMarkDecoder mark)
     {
-        return switch (RecordLayout.type(reader.buffer(), record))
+        hasReadMark = true;
+        if (PassFrames.NO_POSITION != mark.samplePosition())
         {
-            case RecordType.MESSAGE -> onMessage(reader, record, length);
-            case RecordType.BATCH, RecordType.PACKED_BATCH -> onBatch(reader, record, length);
-            case RecordType.PADDING, RecordType.OFFSETS, RecordType.DELAYED, RecordType.TOPIC, RecordType.GROUP -> true;
-            case RecordType.TIMER, RecordType.TIMER_COPY, RecordType.TIMER_MARK -> true;
-            case RecordType.HALF, RecordType.TRANSACTION_END -> true;
-            // A term, lease or permission may have changed: the broker decides who reads on.
-            default -> stop();
-        };
-    }
-
-    private boolean onMessage(final WindowReader reader, final int header, final int length)
-    {
-        final UnsafeBuffer buffer = reader.buffer();
-        final QueueSubscription queue = nextReader(RecordLayout.topicId(buffer, header),
-            RecordLayout.queueId(buffer, header), RecordLayout.queueOffset(buffer, header));
-        if (null == queue)
-        {
-            return true;
+            windowPass.onSample(mark.samplePosition(), mark.sentNs());
         }
-        // As in a pull, the limit applies to records that need a buffer of their own.
-        if (length > BatchLayout.MAX_LENGTH && length > delivery.maxRecordLength())
+        final PassMarkDecoder.EndsDecoder ends = mark.ends();
+        while (ends.hasNext())
         {
-            pulls.giveBack(queue);
-            return true;
-        }
-
-        final int record = reader.whole(header, length);
-        if (WindowReader.LOST == record)
-        {
-            return stop();
-        }
-        buffer.putLong(record + RecordLayout.DELIVERED_POSITION_OFFSET, reader.position(), LITTLE_ENDIAN);
-        final int before = invoker.delivered();
-        return count(queue, invoker.onRecord(queue, buffer, record), before);
-    }
-
-    private boolean onBatch(final WindowReader reader, final int record, final int length)
-    {
-        final EntryReader entry = delivery.entries();
-        if (!entry.wrap(reader.buffer(), record, length, reader.position()))
-        {
-            return stop();
-        }
-        distance = Math.max(distance, BatchLayout.FIRST_ENTRY_OFFSET);
-        while (distance < length)
-        {
-            if (!entry.moveTo(distance))
+            final QueueSubscription queue = delivery.pulls().find(ends.next().pullId());
+            if (null != queue)
             {
-                return stop();
+                queue.maxOffset(Math.max(queue.maxOffset(), ends.maxQueueOffset()));
             }
-            final QueueSubscription queue = nextReader(entry.topicId(), entry.queueId(), entry.queueOffset());
-            final int before = invoker.delivered();
-            if (null != queue && !count(queue, invoker.onEntries(queue, entry), before))
-            {
-                distance = entry.offset();
-                return false;
-            }
-            distance = entry.endOffset();
         }
-
-        return true;
-    }
-
-    /** The queue whose next message this is, if it is read directly and has credit; otherwise null. */
-    private QueueSubscription nextReader(final int messageTopicId, final int queueId, final long queueOffset)
-    {
-        if (messageTopicId != topicId)
-        {
-            topicId = messageTopicId;
-            topic = topics.topic(messageTopicId);
-        }
-        final QueueSubscription queue = null == topic ? null : topic.queue(queueId);
-
-        return null != queue && isNext(queue, queueOffset) ? queue : null;
-    }
-
-    private boolean isNext(final QueueSubscription queue, final long queueOffset)
-    {
-        if (!queue.pull().direct().isReading() || queueOffset < queue.position().nextOffset())
-        {
-            return false;
-        }
-        if (queueOffset > queue.position().nextOffset() || !pulls.hasCredit(queue))
-        {
-            pulls.giveBack(queue);
-            return false;
-        }
-
-        return true;
-    }
-
-    /** Count the messages that were just handed out, and return whether the last one is done. */
-    private boolean count(final QueueSubscription queue, final boolean isDone, final int deliveredBefore)
-    {
-        final int count = invoker.delivered() - deliveredBefore;
-        messageCount += count;
-        queue.pull().direct().messageCount += count;
-        return isDone;
-    }
-
-    /** Return all pulls. The result is false: the current record is not done. */
-    private boolean stop()
-    {
-        pulls.giveBackAll();
-        hasPosition = false;
-        return false;
     }
 }

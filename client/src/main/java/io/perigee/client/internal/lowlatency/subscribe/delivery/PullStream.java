@@ -17,6 +17,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.FilterReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PullEndDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.RecordParts;
@@ -199,9 +200,19 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
         return refuseFrame(templateId);
     }
 
+    /** A frame with the messages of many pulls. */
+    FrameAction onPassRecords(final DirectBuffer buffer, final int begin, final int length)
+    {
+        return refuseFrame(RecordsDecoder.TEMPLATE_ID);
+    }
+
     private FrameAction onRecords(final DirectBuffer buffer, final int begin)
     {
         final long pullId = recordsDecoder.pullId();
+        if (PassFrames.PULL_ID == pullId)
+        {
+            return onPassRecords(buffer, begin, recordsDecoder.recordsLength());
+        }
         final C queue = find(pullId);
         if (null == queue)
         {

@@ -1,7 +1,6 @@
 package io.perigee.client.internal.lowlatency.subscribe.delivery;
 
 import io.perigee.client.Subscriber;
-import io.perigee.client.internal.lowlatency.subscribe.queue.DirectPull;
 import io.perigee.client.internal.lowlatency.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.lowlatency.subscribe.queue.Pull;
 import io.perigee.client.internal.lowlatency.subscribe.queue.PullCursor;
@@ -243,7 +242,7 @@ public final class Pulls
         {
             final Pull pull = queue.pull();
             if (0 != pull.id() && (isBehind || pull.keptBytes() > 0) && !queue.readsLastValues() &&
-                DirectPull.State.OFF == pull.direct().state())
+                !pull.direct().isInWindow())
             {
                 requests(queue).reportProgress(pull.id(), queue.position().nextOffset() - pull.keptMessages());
             }

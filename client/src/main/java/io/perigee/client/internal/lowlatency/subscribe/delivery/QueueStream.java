@@ -10,11 +10,9 @@ import io.perigee.client.internal.lowlatency.subscribe.queue.QueueRefusals;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 import io.perigee.journal.record.RecordLayout;
-import io.perigee.protocol.DirectStartDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.SnapshotMarkDecoder;
 import io.perigee.protocol.WatchMarkDecoder;
-import io.perigee.protocol.WindowReplyDecoder;
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
 
@@ -27,12 +25,13 @@ import static io.perigee.client.ClientContext.LONG_POLL;
 import static io.perigee.client.ClientContext.MAX_MESSAGE_LENGTH;
 
 /**
- * The delivery lane of a subscriber: adds commits, snapshots, direct read and the slave to its {@link PullStream}.
+ * The delivery lane of a subscriber: adds commits, snapshots, the pass and the slave to its {@link PullStream}.
  */
 public final class QueueStream extends PullStream<QueueSubscription>
 {
+    static final int MAX_FRAME_LIMIT = 1024;
+
     private static final int MIN_FRAME_LIMIT = 16;
-    private static final int MAX_FRAME_LIMIT = 1024;
     /** The most keys and properties that a record can hold: the broker may have had a higher limit than today. */
     private static final int MAX_ATTRIBUTES_LENGTH = 2 * RecordLayout.U16_MAX;
 
@@ -44,7 +43,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
     private final WatchMarkDecoder watchMarkDecoder = new WatchMarkDecoder();
     /** Null in the session with the slave itself. */
     private final SlaveDelivery slave;
-    /** Null unless the subscription asks for direct read, and in the session with the slave. */
+    /** Null in the session with the slave. */
     private final DirectReader direct;
 
     public QueueStream(
@@ -68,7 +67,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
             0 == subscription.creditBytes() ? context.get(CREDIT) : subscription.creditBytes(),
             (int)TimeUnit.NANOSECONDS.toMillis(context.get(LONG_POLL)));
         this.slave = new SlaveDelivery(context, pulls, session.handshake(), () -> new QueueStream(this));
-        this.direct = subscription.directRead() ? new DirectReader(this, subscription, topics) : null;
+        this.direct = new DirectReader(this, subscription, topics, membership);
         Stream.of(topics.topics()).filter((topic) -> null != topic.keys())
             .forEach((topic) -> topic.keys().additionHandler(pulls::onKeysAdded));
     }
@@ -197,8 +196,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
         {
             return onSnapshotMark(new SnapshotMarkDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
         }
-        if (null == direct ||
-            WindowReplyDecoder.TEMPLATE_ID != templateId && DirectStartDecoder.TEMPLATE_ID != templateId)
+        if (null == direct || !DirectReader.takes(templateId))
         {
             return refuseFrame(templateId);
         }
@@ -207,6 +205,16 @@ public final class QueueStream extends PullStream<QueueSubscription>
             direct.onFrame(templateId, buffer, offset);
         }
         return FrameAction.CONTINUE;
+    }
+
+    @Override
+    FrameAction onPassRecords(final DirectBuffer buffer, final int begin, final int length)
+    {
+        if (null == direct)
+        {
+            return super.onPassRecords(buffer, begin, length);
+        }
+        return isDropping ? FrameAction.CONTINUE : direct.onRecords(buffer, begin, length);
     }
 
     private FrameAction onWatchMark(final WatchMarkDecoder mark)

@@ -3,15 +3,17 @@ package io.perigee.client.internal.lowlatency.subscribe.queue;
 import io.perigee.transport.Transitions;
 
 /**
- * The part of a {@link Pull} during which the broker sends nothing, and the subscriber reads the tail window.
+ * The part of a {@link Pull} during which its messages come in a pass through the log.
  */
 public final class DirectPull
 {
     /** The source of the next message. */
     public enum State
     {
-        /** The broker sends the messages, or there is no pull. */
+        /** The broker sends the messages in frames of the pull, or there is no pull. */
         OFF,
+        /** It sends them in the frames of the pass, or of the pull. */
+        IN_FRAMES,
         /** Messages are read from the window. */
         READING,
         /** The broker is to send the next message, and has not been told yet. */
@@ -20,7 +22,7 @@ public final class DirectPull
 
     private static final Transitions<State> TRANSITIONS = new Transitions<State>()
         .from(State.READING, State.RETURNING)
-        .fromAny(State.OFF, State.READING);
+        .fromAny(State.OFF, State.IN_FRAMES, State.READING);
 
     private State state = State.OFF;
 
@@ -44,5 +46,11 @@ public final class DirectPull
     public boolean isReading()
     {
         return State.READING == state;
+    }
+
+    /** Whether the broker sends nothing, because it assumes that the subscriber reads the window. */
+    public boolean isInWindow()
+    {
+        return State.READING == state || State.RETURNING == state;
     }
 }

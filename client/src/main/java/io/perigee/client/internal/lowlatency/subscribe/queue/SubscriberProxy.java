@@ -10,6 +10,7 @@ import io.perigee.protocol.GroupPollEncoder;
 import io.perigee.protocol.GroupStartAction;
 import io.perigee.protocol.GroupStartEncoder;
 import io.perigee.protocol.LeaseRequestEncoder;
+import io.perigee.protocol.PassRequestEncoder;
 import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.PullLastValuesEncoder;
 import io.perigee.protocol.PullLogEncoder;
@@ -215,11 +216,18 @@ public final class SubscriberProxy extends RequestProxy
         return write(windowRequestEncoder.encodedLength());
     }
 
+    public long passRequest(final boolean mapsWindow)
+    {
+        return write(new PassRequestEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .mapsWindow(mapsWindow ? 1 : 0).encodedLength());
+    }
+
+    /** While the subscriber reads on, the offset is only for the lag, so it leaves out the messages that are kept. */
     public long directReport(final QueueSubscription queue, final long creditLimitBytes)
     {
         directReportEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
             .pullId(queue.pull().id())
-            .nextQueueOffset(queue.position().nextOffset())
+            .nextQueueOffset(queue.position().nextOffset() - (creditLimitBytes < 0 ? queue.pull().keptMessages() : 0))
             .messageCount(queue.pull().direct().messageCount)
             .creditLimitBytes(creditLimitBytes);
         return write(directReportEncoder.encodedLength());

@@ -1,0 +1,51 @@
+package io.perigee.broker.delivery.queue;
+
+/**
+ * Whether a session takes a large share of a busy log. Only the queues that it reads without a filter count. Owned by
+ * the delivery agent.
+ */
+final class LogShare
+{
+    /** A share is large from this part of the log's messages on. */
+    private static final int LARGE_DIVISOR = 3;
+    /** The result changes after so many reviews in a row that contradict it. */
+    private static final int CONTRARY_REVIEWS = 3;
+
+    private long messageCount;
+    private int contraryCount;
+    private boolean isLarge;
+
+    boolean isLarge()
+    {
+        return isLarge;
+    }
+
+    /** Count the messages that the queue of a pull has got since the last call. */
+    void count(final QueueCursor cursor)
+    {
+        final long maxOffset = cursor.entries().maxOffset();
+        messageCount += maxOffset - cursor.countedOffset;
+        cursor.countedOffset = maxOffset;
+    }
+
+    /**
+     * Compare the messages since the last review with those of the log.
+     *
+     * @param minCount the least messages for which a pass saves work.
+     * @return whether the result has changed.
+     */
+    boolean review(final long logMessageCount, final int minCount)
+    {
+        final boolean seemsLarge = messageCount >= minCount && LARGE_DIVISOR * messageCount >= logMessageCount;
+        messageCount = 0;
+        contraryCount = seemsLarge == isLarge ? 0 : contraryCount + 1;
+        if (contraryCount < CONTRARY_REVIEWS)
+        {
+            return false;
+        }
+
+        contraryCount = 0;
+        isLarge = seemsLarge;
+        return true;
+    }
+}

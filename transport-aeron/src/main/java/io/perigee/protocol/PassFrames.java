@@ -1,0 +1,16 @@
+package io.perigee.protocol;
+
+/** Values in the frames of a pass, which brings the messages of many pulls of a session in the order of the log. */
+public final class PassFrames
+{
+    /** The first schema version with PassRequest and PassMark. */
+    public static final int SCHEMA_VERSION = 16;
+    /** The pull id in the Records frames of a pass. */
+    public static final long PULL_ID = -1;
+    /** In DirectStart: the messages come in those frames. In PassMark: there is no sample. */
+    public static final long NO_POSITION = -1;
+
+    private PassFrames()
+    {
+    }
+}
