@@ -64,6 +64,15 @@ against:
   - {target: rocketmq, warmup: auto/2m, linger: 10ms}
   - {target: nats, warmup: auto/2m, window: 2048}
 ---
+name: durable-2k-udp
+description: UDP, sync, 16 queues, keys, 2 KiB
+transport: udp
+network: ethernet
+partitionsPerTopic: 16
+keys: 10k
+messageSize: 2048
+against: {target: kafka, warmup: auto/2m}
+---
 name: durable-classic
 description: classic API, UDP, sync, 16 queues, keys
 target: classic
