@@ -159,6 +159,20 @@
     </group>
   </sbe:message>
 
+  <sbe:message name="RunAck" id="14" sinceVersion="16" description="Consecutive sends are stored one after the other, in several queues or with several lengths">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="requestSequence" id="3" type="int64" description="Sequence of the first send"/>
+    <field name="position" id="4" type="int64" description="Log position of the first message"/>
+    <field name="level" id="5" type="int32" description="As in SendAck"/>
+    <field name="maxIdempotentInFlight" id="6" type="int32" description="As in SendAck"/>
+    <group name="places" id="7" dimensionType="groupSizeEncoding">
+      <field name="queueAndOffset" id="8" type="int64" description="Queue id &lt;&lt; 48 | queue offset of the first message of the place"/>
+      <field name="recordLengthBytes" id="9" type="uint16" description="Of each message in the log"/>
+      <field name="runLength" id="10" type="uint16" description="Messages of the place, at least 1"/>
+    </group>
+  </sbe:message>
+
   <!-- Request lane: topics, groups, offsets. -->
   <sbe:message name="TopicCreate" id="20" description="Creates a topic; answered by TopicReply">
     <field name="sessionId" id="1" type="int64"/>

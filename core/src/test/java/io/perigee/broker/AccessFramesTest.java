@@ -69,7 +69,7 @@ class AccessFramesTest extends AccessFixture
     private static final byte[] FILTER = {'a', '=', '1'};
     private static final String ALL = "read:* write:* groups:* manage:* monitor";
     /** Answers, and the datagrams of NameServers. */
-    private static final Pattern NOT_FOR_BROKERS = Pattern.compile(".*Reply|SendAck|GroupMembers|GroupInfo|" +
+    private static final Pattern NOT_FOR_BROKERS = Pattern.compile(".*Reply|SendAck|RunAck|GroupMembers|GroupInfo|" +
         "TransactionInfo|Records|RecordPart|PullEnd|DirectStart|.*Mark|LogBytes|LogRefusal|SnapshotPart|" +
         ".*Notice|PolicyPart|RouteQuery|BrokerRegister|BrokerUnregister|IdentityQuery");
 

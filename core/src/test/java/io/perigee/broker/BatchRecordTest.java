@@ -1,12 +1,12 @@
 package io.perigee.broker;
 
+import io.perigee.broker.simulation.AckRow;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.PullEndDecoder;
-import io.perigee.protocol.SendAckDecoder;
 import io.perigee.transport.Lane;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -112,8 +112,7 @@ class BatchRecordTest extends RetryFixture
         }
         while (positions.size() < end)
         {
-            for (final SendAckDecoder.ResultsDecoder row : new SendAckDecoder()
-                .wrapAndApplyHeader(member.frame(SendAckDecoder.TEMPLATE_ID), 0, member.replyHeader()).results())
+            for (final AckRow row : AckRow.of(member.reply(), 0))
             {
                 for (int i = 0; i < row.runLength(); i++)
                 {

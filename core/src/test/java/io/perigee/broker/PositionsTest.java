@@ -2,8 +2,8 @@ package io.perigee.broker;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.simulation.AckRow;
 import io.perigee.journal.JournalContext;
-import io.perigee.protocol.SendAckDecoder;
 import io.perigee.transport.Lane;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.LongHashSet;
@@ -80,11 +80,9 @@ class PositionsTest
 
     private void readAcks(final TestClient producer)
     {
-        final SendAckDecoder acks = new SendAckDecoder();
         for (MutableDirectBuffer frame = producer.reply(); null != frame; frame = producer.reply())
         {
-            for (final SendAckDecoder.ResultsDecoder result :
-                acks.wrapAndApplyHeader(frame, 0, producer.replyHeader()).results())
+            for (final AckRow result : AckRow.of(frame, 0))
             {
                 for (int i = 0; i <= result.runLength(); i++)
                 {

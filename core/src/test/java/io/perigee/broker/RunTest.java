@@ -2,13 +2,15 @@ package io.perigee.broker;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.simulation.AckRow;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.RecordsDecoder;
-import io.perigee.protocol.SendAckDecoder;
+import io.perigee.protocol.RunAckDecoder;
+import io.perigee.protocol.RunPlace;
 import io.perigee.protocol.SendEncoder;
 import io.perigee.transport.Lane;
 import org.agrona.DirectBuffer;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -59,6 +62,60 @@ class RunTest
 
             assertTrue(runs.length() < alone.length(), "batch records are shorter");
             assertEquals(alone.length(), gated.length());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void shouldGiveOldClientsTheRowsThatPlacesStandFor(final long seed)
+    {
+        final List<Send> sends = sends(new Random(seed), seed % 2 * 77);
+        try (Side current = new Side(0); Side old = new Side(0))
+        {
+            old.schemaVersion = RunPlace.SCHEMA_VERSION - 1;
+            for (final Side side : List.of(current, old))
+            {
+                final Random bursts = new Random(seed);
+                side.connect();
+                side.send(sends, () -> 1 + bursts.nextInt(40));
+            }
+
+            assertEquals(old.rows, current.rows, "seed " + seed);
+            assertTrue(current.runAckCount > 0);
+            assertEquals(0, old.runAckCount);
+        }
+    }
+
+    @Test
+    void shouldAnswerRunOfSeveralQueuesWithOneFrame()
+    {
+        try (Side side = new Side(0))
+        {
+            side.send(alternating(30), () -> 30);
+            side.runAckCount = 0;
+            side.send(alternating(30), () -> 30);
+
+            assertEquals(1, side.runAckCount);
+        }
+    }
+
+    @Test
+    void shouldKeepPlacesWhileLinkIsFullAndDivideThemAmongFrames()
+    {
+        try (Side side = new Side(0))
+        {
+            side.window = 1000;
+            side.connect();
+            final List<Send> sends = alternating(900);
+            side.producer.link().room(0);
+            sends.forEach((send) -> side.write(send, (encoder) -> {}));
+            side.fixture.runUntilIdle();
+            assertNull(side.producer.reply());
+
+            side.producer.link().room(Integer.MAX_VALUE);
+            final List<Ack> acks = side.acks(sends.size());
+            assertEquals(sends.size(), side.read(0, acks).size() + side.read(1, acks).size());
+            assertTrue(side.runAckCount > 6 && side.runAckCount < 20, side.runAckCount + " frames");
         }
     }
 
@@ -162,6 +219,7 @@ class RunTest
             final int status = ErrorCode.SLAVE_NOT_AVAILABLE.status();
             assertEquals(List.of(status + " 0 2", status + " 0 3"), outcomes(acks));
             assertEquals(16, acks.get(1).position - acks.get(0).position);
+            assertEquals(List.of(status + " 0 4", status + " 1 0"), outcomes(side.send(alternating(2), () -> 2)));
         }
     }
 
@@ -198,6 +256,13 @@ class RunTest
         return sends;
     }
 
+    /** Short messages of several lengths, for both queues in turn. */
+    private static List<Send> alternating(final int count)
+    {
+        return IntStream.range(0, count)
+            .mapToObj((i) -> new Send(1, i % 2, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[i % 20])).toList();
+    }
+
     private static int pick(final Random random, final int odds)
     {
         return 0 == random.nextInt(odds) ? random.nextInt() : 0;
@@ -225,7 +290,11 @@ class RunTest
     {
         final BrokerFixture fixture;
         final ArrayDeque<Long> unanswered = new ArrayDeque<>();
+        final List<AckRow> rows = new ArrayList<>();
         TestClient producer;
+        int schemaVersion = RunPlace.SCHEMA_VERSION;
+        int window = 32;
+        int runAckCount;
         int partLength = Integer.MAX_VALUE;
 
         Side(final int maxVersion)
@@ -238,7 +307,8 @@ class RunTest
         void connect()
         {
             producer = new TestClient(fixture, Lane.REQUEST);
-            producer.connect(ProtocolVersion.CURRENT, Lane.REQUEST, 32);
+            producer.schemaVersion = schemaVersion;
+            producer.connect(ProtocolVersion.CURRENT, Lane.REQUEST, window);
             producer.sessionId =
                 new ConnectReplyDecoder().wrapAndApplyHeader(producer.reply(), 0, producer.replyHeader()).sessionId();
         }
@@ -287,9 +357,11 @@ class RunTest
             final List<Ack> acks = new ArrayList<>();
             while (acks.size() < count)
             {
-                for (final SendAckDecoder.ResultsDecoder row :
-                    new SendAckDecoder().wrapAndApplyHeader(producer.reply(), 0, producer.replyHeader()).results())
+                final DirectBuffer frame = producer.reply();
+                runAckCount += RunAckDecoder.TEMPLATE_ID == producer.templateId(frame) ? 1 : 0;
+                for (final AckRow row : AckRow.of(frame, 0))
                 {
+                    rows.add(row);
                     assertTrue(OK == row.status() || 1 == row.runLength());
                     for (int i = 0; i < row.runLength(); i++)
                     {

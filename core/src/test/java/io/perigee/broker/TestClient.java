@@ -57,6 +57,8 @@ class TestClient
     long previousSessionId;
     long processId;
     int sessionTimeoutMs = 5_000;
+    /** That the next Connect states. */
+    int schemaVersion = MessageHeaderEncoder.SCHEMA_VERSION;
     long nextSequence = 1;
     int maxCount;
     long logId;
@@ -143,6 +145,7 @@ class TestClient
         connect.incarnation(42).protocolVersion(version).lane(lane.code()).maxInFlight(maxInFlight)
             .sessionTimeoutMs(sessionTimeoutMs).previousSessionId(previousSessionId).processId(processId)
             .clientId("test").clientVersion("1").hostName("");
+        header.version(schemaVersion);
         deliver(connect.encodedLength());
     }
 

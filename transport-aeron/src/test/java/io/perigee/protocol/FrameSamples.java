@@ -121,6 +121,9 @@ final class FrameSamples
         final SendAckEncoder ack = begin(new SendAckEncoder());
         ack.resultsCount(2).next().position(1).next().position(2);
         add(ack, new SendAckDecoder());
+        final RunAckEncoder run = begin(new RunAckEncoder());
+        run.placesCount(2).next().runLength(1).next().runLength(2);
+        add(run, new RunAckDecoder());
         add(begin(new TopicCreateEncoder()).topicName("topic"), new TopicCreateDecoder());
         add(begin(new AuthorizeEncoder()).token("secret"), new AuthorizeDecoder());
         add(begin(new TopicAlterEncoder()).topicName("topic"), new TopicAlterDecoder());

@@ -7,6 +7,8 @@ import io.perigee.broker.request.ReplyQueue;
 import io.perigee.broker.request.Request;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.RunAckEncoder;
+import io.perigee.protocol.RunPlace;
 import io.perigee.protocol.SendAckEncoder;
 import io.perigee.transport.Link;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -19,7 +21,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * Encodes the broker's answers to requests, and its unsolicited notices to clients, into the transport's buffer. Part
  * of the ack stage.
  * <ol>
- * <li>Consecutive results of sends share a SendAck frame, and any other answer has a frame of its own.
+ * <li>Consecutive results of sends share a SendAck frame. A reply with places is a RunAck frame, and any other answer
+ *     has a frame of its own too.
  * <li>The session's notice follows when no answer is left.
  * </ol>
  * Invariants:
@@ -43,6 +46,7 @@ final class ResponsePublisher
 
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final SendAckEncoder sendAckEncoder = new SendAckEncoder();
+    private final RunAckEncoder runAckEncoder = new RunAckEncoder();
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[Clients.MAX_FRAME_LENGTH]);
     private final AckLevel level;
     private final IntSupplier maxIdempotentInFlight;
@@ -65,8 +69,7 @@ final class ResponsePublisher
         int answered = 0;
         while (!replies.isEmpty())
         {
-            final Request first = replies.first().request;
-            final int rowCount = null == first ? sendAck(session) : sendAnswer(session, first);
+            final int rowCount = send(session, replies.first());
             if (0 == rowCount)
             {
                 break;
@@ -82,6 +85,38 @@ final class ResponsePublisher
         return answered + sendNotice(session);
     }
 
+    /** Send the next frame. Returns the number of rows in it, or 0 if the transport has no room. */
+    private int send(final ClientSession session, final Reply first)
+    {
+        if (null != first.request)
+        {
+            return sendAnswer(session, first.request);
+        }
+        return first.placesLength > 0 ? sendRunAck(session, first) : sendAck(session);
+    }
+
+    private int sendRunAck(final ClientSession session, final Reply run)
+    {
+        if (!session.tryClaim(RunPlace.FRAME_OVERHEAD + run.placesLength))
+        {
+            return 0;
+        }
+
+        final Link link = session.link();
+        runAckEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
+            .sessionId(session.id)
+            .sequence(session.nextSendSequence)
+            .requestSequence(run.requestSequence)
+            .position(run.position)
+            .level(level.ordinal())
+            .maxIdempotentInFlight(maxIdempotentInFlight.getAsInt())
+            .placesCount(run.placesLength / RunPlace.LENGTH);
+        run.copyPlaces(link.claimedBuffer(), runAckEncoder.limit());
+        link.commit();
+
+        return 1;
+    }
+
     private int sendAck(final ClientSession session)
     {
         final ReplyQueue replies = session.replies;
@@ -89,7 +124,7 @@ final class ResponsePublisher
         final int rowLimit = (link.maxFrameLengthBytes() - ACK_HEADER_LENGTH) / ACK_ROW_LENGTH;
         int rowCount = 0;
         Reply row = replies.first();
-        while (rowCount < rowLimit && null != row && null == row.request)
+        while (rowCount < rowLimit && null != row && null == row.request && 0 == row.placesLength)
         {
             row = replies.after(row);
             rowCount++;

@@ -204,7 +204,7 @@ final class RunAdapter
             event.stride = stride;
             event.doneCount = 0;
             event.doneLength = 0;
-            event.resultCount = 0;
+            event.resultsLength = 0;
         }
         event.ownProducerId();
         event = null;

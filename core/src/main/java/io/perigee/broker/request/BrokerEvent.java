@@ -58,9 +58,9 @@ public final class BrokerEvent
     /** Of a run that is appended message by message: how many are done, and the length of their entries. */
     public int doneCount;
     public int doneLength;
-    /** Of a run: where the outcomes of its messages are, and in how many rows. */
+    /** Of a run: where its results are, and their length in bytes. */
     RunResults results;
-    public int resultCount;
+    public int resultsLength;
 
     /** Of the kinds REQUEST and CLOSE, else null. */
     public Request request;

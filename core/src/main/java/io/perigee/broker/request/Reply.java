@@ -1,8 +1,10 @@
 package io.perigee.broker.request;
 
+import org.agrona.MutableDirectBuffer;
+
 /**
- * The answer to a run of sends, or the place of a {@link Request} among those.
- * Reused through the {@link ReplyPool}.
+ * The answer to consecutive sends, or the turn of a {@link Request} among those. The sends have one queue and one
+ * length, or else {@linkplain io.perigee.protocol.RunPlace places}. Reused through the {@link ReplyPool}.
  */
 public final class Reply
 {
@@ -20,14 +22,20 @@ public final class Reply
     public int runLength;
     /** Whether the answers to further sends may join it. */
     boolean isOpen;
-    /** The following row of its block. After the last one, the first row of its queue's next block. */
-    Reply next;
-    boolean endsBlock;
-    final Reply firstOfBlock;
+    /** The bytes of its places in its block; 0 without places. */
+    public short placesLength;
+    short placesOffset;
+    final ReplyBlock block;
+    final byte index;
 
-    /** @param firstOfBlock null if this is that row. */
-    Reply(final Reply firstOfBlock)
+    Reply(final ReplyBlock block, final int index)
     {
-        this.firstOfBlock = null == firstOfBlock ? this : firstOfBlock;
+        this.block = block;
+        this.index = (byte)index;
+    }
+
+    public void copyPlaces(final MutableDirectBuffer target, final int offset)
+    {
+        target.putBytes(offset, block.places, placesOffset, placesLength);
     }
 }

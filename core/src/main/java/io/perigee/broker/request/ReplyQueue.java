@@ -1,5 +1,9 @@
 package io.perigee.broker.request;
 
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.RunPlace;
+import org.agrona.DirectBuffer;
+
 /**
  * Answers of one session that were not sent yet, in the order of the requests: a list of rows from the
  * {@link ReplyPool}. Owned by the ack stage.
@@ -7,12 +11,19 @@ package io.perigee.broker.request;
 public final class ReplyQueue
 {
     private final ReplyPool pool;
+    private final int maxPlaceCount;
     private Reply first;
     private Reply last;
 
-    public ReplyQueue(final ReplyPool pool)
+    /**
+     * @param schemaVersion  of the client.
+     * @param maxFrameLength of its link.
+     */
+    public ReplyQueue(final ReplyPool pool, final int schemaVersion, final int maxFrameLength)
     {
         this.pool = pool;
+        this.maxPlaceCount = schemaVersion < RunPlace.SCHEMA_VERSION ?
+            0 : Math.min(ReplyBlock.MAX_PLACES, (maxFrameLength - RunPlace.FRAME_OVERHEAD) / RunPlace.LENGTH);
     }
 
     public boolean isEmpty()
@@ -20,7 +31,7 @@ public final class ReplyQueue
         return null == first;
     }
 
-    /** The oldest row; null if there is none. A run of sends is one row. */
+    /** The oldest row; null if there is none. */
     public Reply first()
     {
         return first;
@@ -29,7 +40,11 @@ public final class ReplyQueue
     /** The row that follows one of this queue; null after the last. */
     public Reply after(final Reply row)
     {
-        return last == row ? null : row.next;
+        if (last == row)
+        {
+            return null;
+        }
+        return isLastOfBlock(row) ? row.block.next.rows[0] : row.block.rows[row.index + 1];
     }
 
     /** Add the answer to a send that is done. */
@@ -40,17 +55,15 @@ public final class ReplyQueue
             case SEND_RUN -> RunResults.answer(event, this);
             case SEND -> addSends(event.requestSequence, 1, event.status,
                 event.queueId, event.queueOffset, event.position, event.recordLength);
-            default -> addRow(event.requestSequence, 1, event.status,
-                event.queueId, event.queueOffset, event.position, event.recordLength).isOpen = false;
+            default -> addSendRow(event.requestSequence, 1, event.status,
+                event.queueId, event.queueOffset, event.position, event.recordLength);
         }
     }
 
     /** Add the answer to another request. */
     public void add(final Request request)
     {
-        final Reply row = addRow(request.sequence, 1, request.status, 0, 0, 0, 0);
-        row.request = request;
-        row.isOpen = false;
+        addRow(request.sequence, 1, request.status, 0).request = request;
     }
 
     /** Add the answer to consecutive sends, each one queue offset and record length after the last. */
@@ -73,7 +86,27 @@ public final class ReplyQueue
             return;
         }
 
-        addRow(requestSequence, count, status, queueId, queueOffset, position, recordLength).isOpen = true;
+        addSendRow(requestSequence, count, status, queueId, queueOffset, position, recordLength).isOpen = true;
+    }
+
+    /** The most places of a row, which is one frame; 0 if the client is too old for places. */
+    int maxPlaceCount()
+    {
+        return maxPlaceCount;
+    }
+
+    /** Add the answer to consecutive sends that are stored from a position on, and copy their places. */
+    void addPlaces(
+        final long requestSequence,
+        final int count,
+        final long position,
+        final DirectBuffer places,
+        final int offset,
+        final int length)
+    {
+        final Reply row = addRow(requestSequence, count, ErrorCode.OK.status(), length);
+        row.position = position;
+        row.block.places.putBytes(row.placesOffset, places, offset, length);
     }
 
     /**
@@ -95,9 +128,9 @@ public final class ReplyQueue
                 row.request.release();
                 row.request = null;
             }
-            if (row.endsBlock || null == first)
+            if (isLastOfBlock(row))
             {
-                pool.release(row);
+                pool.release(row.block);
             }
         }
         last = null == first ? null : last;
@@ -114,7 +147,7 @@ public final class ReplyQueue
         }
     }
 
-    private Reply addRow(
+    private Reply addSendRow(
         final long requestSequence,
         final int count,
         final int status,
@@ -123,25 +156,49 @@ public final class ReplyQueue
         final long position,
         final int recordLength)
     {
-        if (null == last)
-        {
-            first = pool.take();
-        }
-        else if (last.endsBlock)
-        {
-            last.next = pool.take();
-        }
-
-        final Reply row = null == last ? first : last.next;
-        last = row;
-        row.requestSequence = requestSequence;
-        row.runLength = count;
-        row.status = status;
+        final Reply row = addRow(requestSequence, count, status, 0);
         row.queueId = queueId;
         row.queueOffset = queueOffset;
         row.position = position;
         row.recordLength = recordLength;
 
         return row;
+    }
+
+    private Reply addRow(final long requestSequence, final int count, final int status, final int placesLength)
+    {
+        final ReplyBlock block = blockWithRoom(placesLength);
+        final Reply row = block.rows[block.rowCount++];
+        last = row;
+        row.requestSequence = requestSequence;
+        row.runLength = count;
+        row.status = status;
+        row.isOpen = false;
+        row.placesOffset = (short)block.placesLength;
+        row.placesLength = (short)placesLength;
+        block.placesLength += placesLength;
+
+        return row;
+    }
+
+    private ReplyBlock blockWithRoom(final int placesLength)
+    {
+        if (null == last)
+        {
+            first = pool.take().rows[0];
+            return first.block;
+        }
+        if (last.block.hasRoom(placesLength))
+        {
+            return last.block;
+        }
+
+        last.block.next = pool.take();
+        return last.block.next;
+    }
+
+    private static boolean isLastOfBlock(final Reply row)
+    {
+        return row.index + 1 == row.block.rowCount;
     }
 }

@@ -194,7 +194,7 @@ final class RunAppender
             {
                 remember(run, i, run.position + (long)i * run.stride, first.nextAppendOffset + i, run.stride);
             }
-            results.add(run, run.messageCount, OK, run.queueId, first.nextAppendOffset, run.position, run.stride);
+            results.addPlace(run, run.messageCount, run.queueId, first.nextAppendOffset, run.stride);
             first.nextAppendOffset += run.messageCount;
         }
         else
@@ -227,7 +227,7 @@ final class RunAppender
             {
                 remember(run, i, position, queueOffset, length);
             }
-            results.add(run, 1, OK, queue.queueId(), queueOffset, position, length);
+            results.addPlace(run, 1, queue.queueId(), queueOffset, length);
             entry += length;
         }
         Invariant.checkEqual(run.position + entry - start, run.endPosition, "each entry of a run gets a queue offset");
@@ -257,8 +257,7 @@ final class RunAppender
                 return NOT_READY;
             }
 
-            results.add(
-                run, 1, single.status, single.queueId, single.queueOffset, single.position, single.recordLength);
+            results.addOutcome(run, single);
             run.position = 0 == run.doneCount ? single.position : run.position;
             run.isSampled &= run.doneCount > 0 || OK == single.status;
             run.endPosition = Math.max(run.endPosition, single.endPosition);

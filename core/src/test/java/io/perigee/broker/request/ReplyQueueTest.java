@@ -1,10 +1,13 @@
 package io.perigee.broker.request;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.RunPlace;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,9 +16,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ReplyQueueTest
 {
     private static final int MAX_IN_FLIGHT = 200;
+    private static final int FRAME_LENGTH = 1376;
 
     private final ReplyPool pool = new ReplyPool();
-    private final ReplyQueue replies = new ReplyQueue(pool);
+    private final ReplyQueue replies = new ReplyQueue(pool, RunPlace.SCHEMA_VERSION, FRAME_LENGTH);
 
     @Test
     void shouldGatherEvenStridesInOneRow()
@@ -79,8 +83,8 @@ class ReplyQueueTest
     @Test
     void shouldLimitAllWindowsWhileClientsLeaveTooManyAnswersUnread()
     {
-        final ReplyQueue unread = new ReplyQueue(pool);
-        for (int sequence = 1; sequence <= ReplyPool.SHARED_ROWS - ReplyPool.BLOCK_ROWS; sequence++)
+        final ReplyQueue unread = new ReplyQueue(pool, RunPlace.SCHEMA_VERSION, FRAME_LENGTH);
+        for (int sequence = 1; sequence <= ReplyPool.SHARED_ROWS - ReplyBlock.MAX_ROWS; sequence++)
         {
             unread.add(send(sequence, 0, 0, 240));
         }
@@ -94,6 +98,42 @@ class ReplyQueueTest
         replies.add(send(3, 3000, 7, 240));
         assertEquals(Integer.MAX_VALUE, pool.windowLimit());
         assertEquals(List.of(5L, 9L, 7L), rows().map((row) -> row.queueOffset).toList());
+    }
+
+    @Test
+    void shouldKeepThePlacesOfRunsWhoseResultsWereReusedMeanwhile()
+    {
+        final Random random = new Random(1);
+        final RunResults results = new RunResults();
+        long added = 0;
+        long removed = 0;
+        // Each send has its number as the queue offset, and 8 bytes in the log.
+        while (removed < 300_000)
+        {
+            final BrokerEvent run = send(added, 8 * added, 0, 0);
+            run.kind = EventKind.SEND_RUN;
+            run.messageCount = 2 + random.nextInt(random.nextBoolean() ? 5 : 2000);
+            assertTrue(results.hasRoom(run));
+            for (int i = 0; i < run.messageCount; i++, added++)
+            {
+                results.addPlace(run, 1, i % 2, added, 8);
+            }
+            replies.add(run);
+            RunResults.release(run);
+
+            for (int i = random.nextInt(12); i > 0 && !replies.isEmpty(); i--)
+            {
+                final Reply row = replies.first();
+                final UnsafeBuffer places = new UnsafeBuffer(new byte[FRAME_LENGTH - RunPlace.FRAME_OVERHEAD]);
+                row.copyPlaces(places, 0);
+                assertEquals(List.of(removed, 8 * removed), List.of(row.requestSequence, row.position));
+                for (int place = 0; place < row.placesLength; place += RunPlace.LENGTH)
+                {
+                    assertEquals(removed++, RunPlace.queueOffset(places.getLong(place)));
+                }
+                assertEquals(row.placesLength / RunPlace.LENGTH, replies.remove(1));
+            }
+        }
     }
 
     private Stream<Reply> rows()

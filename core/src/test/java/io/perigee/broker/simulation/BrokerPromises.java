@@ -6,7 +6,6 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.OffsetCommitDecoder;
 import io.perigee.protocol.OffsetReplyDecoder;
-import io.perigee.protocol.SendAckDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
 
 import java.util.HashMap;
@@ -46,7 +45,7 @@ final class BrokerPromises
         }
     }
 
-    void onSendAck(final SendAckDecoder.ResultsDecoder row)
+    void onSendAck(final AckRow row)
     {
         final long end = row.position() + (long)row.runLength() * row.recordLengthBytes();
         if (isSync)

@@ -14,6 +14,7 @@ import io.perigee.protocol.ProducerSequence;
 import io.perigee.protocol.PullEndDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.RecordsDecoder;
+import io.perigee.protocol.RunAckDecoder;
 import io.perigee.protocol.SendAckDecoder;
 import io.perigee.protocol.SendBatchDecoder;
 import io.perigee.protocol.SendDecoder;
@@ -40,7 +41,6 @@ final class BrokerRules implements FrameTap
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final RecordsDecoder recordsDecoder = new RecordsDecoder();
     private final RecordPartDecoder partDecoder = new RecordPartDecoder();
-    private final SendAckDecoder ackDecoder = new SendAckDecoder();
     private final PullEndDecoder pullEndDecoder = new PullEndDecoder();
     private final CloseSessionDecoder closeDecoder = new CloseSessionDecoder();
     private final SendDecoder sendDecoder = new SendDecoder();
@@ -101,6 +101,7 @@ final class BrokerRules implements FrameTap
                 break;
 
             case SendAckDecoder.TEMPLATE_ID:
+            case RunAckDecoder.TEMPLATE_ID:
                 onSendAck(actorId, buffer, offset);
                 break;
 
@@ -232,23 +233,23 @@ final class BrokerRules implements FrameTap
 
     private void onSendAck(final int actorId, final DirectBuffer buffer, final int offset)
     {
-        ackDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-        for (final SendAckDecoder.ResultsDecoder row : ackDecoder.results())
+        for (final AckRow row : AckRow.of(buffer, offset))
         {
             if (ErrorCode.OK.status() == row.status())
             {
                 checkCommitted("acknowledges", row.position() + (long)row.runLength() * row.recordLengthBytes());
                 promises.onSendAck(row);
-                onStored(actorId, ackDecoder.sessionId(), row);
+                onStored(actorId, row);
             }
         }
     }
 
-    private void onStored(final int actorId, final long sessionId, final SendAckDecoder.ResultsDecoder row)
+    private void onStored(final int actorId, final AckRow row)
     {
         for (int i = 0; i < row.runLength() && !repeatedSends.isEmpty(); i++)
         {
-            final Long end = repeatedSends.remove(new BrokerPromises.Request(sessionId, row.requestSequence() + i));
+            final Long end =
+                repeatedSends.remove(new BrokerPromises.Request(row.sessionId(), row.requestSequence() + i));
             final long position = row.position() + (long)i * row.recordLengthBytes();
             if (null != end && position < end)
             {

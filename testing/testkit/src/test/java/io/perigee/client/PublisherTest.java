@@ -5,6 +5,7 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ConnectReplyEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.KeepAliveDecoder;
+import io.perigee.protocol.RunAckEncoder;
 import io.perigee.protocol.SendAckEncoder;
 import io.perigee.protocol.SendDecoder;
 import io.perigee.protocol.SendPartDecoder;
@@ -107,6 +108,33 @@ class PublisherTest extends ClientFixture
         poll();
 
         assertEquals(List.of(first + "x3 OK 1@0"), acks);
+    }
+
+    @Test
+    void shouldReportNeighboursOfRunTogether()
+    {
+        final long first = publisher.offer(1, hello, 0, 5);
+        publisher.offer(1, hello, 0, 5);
+        publisher.offer(2, hello, 0, 5);
+        publisher.offer(2, hello, 0, 5);
+        publisher.offer(3, hello, 0, 5);
+        edit(RunAckEncoder.TEMPLATE_ID, 1, (frame) -> {});
+        poll();
+
+        assertEquals(List.of(first + "x2 OK 1@0", first + 2 + "x2 OK 2@0", first + 4 + "x1 OK 3@0"), acks);
+        assertEquals(List.of(), edits);
+    }
+
+    @Test
+    void shouldEndSessionOnRunAckOfUnknownSend()
+    {
+        final long first = publisher.offer(1, hello, 0, 5);
+        publisher.offer(2, hello, 0, 5);
+        edit(RunAckEncoder.TEMPLATE_ID, 1, (frame) -> new RunAckEncoder().wrap(frame, 0).requestSequence(99));
+        poll();
+
+        assertEquals(ErrorCode.FRAME_INVALID, publisher.fault());
+        assertEquals(List.of(first + "x2 OUTCOME_UNKNOWN -1@-1"), acks);
     }
 
     @Test

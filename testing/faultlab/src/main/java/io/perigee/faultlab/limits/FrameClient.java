@@ -19,6 +19,8 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.OffsetCommitEncoder;
 import io.perigee.protocol.OffsetReplyDecoder;
+import io.perigee.protocol.RunAckDecoder;
+import io.perigee.protocol.RunPlace;
 import io.perigee.protocol.SendAckDecoder;
 import io.perigee.protocol.SendBackEncoder;
 import io.perigee.protocol.SendEncoder;
@@ -160,6 +162,7 @@ final class FrameClient implements SessionFrameHandler, AutoCloseable
         {
             case SendAckDecoder.TEMPLATE_ID ->
                 new SendAckDecoder().wrapAndApplyHeader(buffer, offset, decoder).results().forEach(this::onSent);
+            case RunAckDecoder.TEMPLATE_ID -> onSent(new RunAckDecoder().wrapAndApplyHeader(buffer, offset, decoder));
             case TopicReplyDecoder.TEMPLATE_ID ->
                 onAnswer(new TopicReplyDecoder().wrapAndApplyHeader(buffer, offset, decoder).status(), Limit.NONE);
             case GroupStartReplyDecoder.TEMPLATE_ID ->
@@ -203,6 +206,20 @@ final class FrameClient implements SessionFrameHandler, AutoCloseable
         {
             positions.addLong(result.position() + (long)i * result.recordLengthBytes());
             onAnswer(result.status(), Limit.NONE);
+        }
+    }
+
+    private void onSent(final RunAckDecoder ack)
+    {
+        long position = ack.position();
+        for (final RunAckDecoder.PlacesDecoder place : ack.places())
+        {
+            queueOffset = RunPlace.queueOffset(place.queueAndOffset()) + place.runLength() - 1;
+            for (int i = 0; i < place.runLength(); i++, position += place.recordLengthBytes())
+            {
+                positions.addLong(position);
+                onAnswer(ErrorCode.OK.status(), Limit.NONE);
+            }
         }
     }
 

@@ -3,6 +3,8 @@ package io.perigee.client.internal.lowlatency.publish;
 import io.perigee.client.AckHandler;
 import io.perigee.client.internal.shared.CounterTable;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.RunAckDecoder;
+import io.perigee.protocol.RunPlace;
 import io.perigee.protocol.SendAckDecoder;
 import org.agrona.BitUtil;
 import org.agrona.LangUtil;
@@ -201,6 +203,27 @@ final class InFlightSends
             areValid = isToBeRepeated(acks.requestSequence(), acks.status()) || onAnswer(
                 acks.requestSequence(), acks.runLength(), acks.status(), acks.queueId(), acks.queueOffset(),
                 acks.position(), acks.recordLengthBytes());
+        }
+
+        return areValid;
+    }
+
+    /** Returns false if the places do not match the sends. */
+    boolean onRunAck(final RunAckDecoder ack)
+    {
+        long sequence = ack.requestSequence();
+        long position = ack.position();
+        final RunAckDecoder.PlacesDecoder places = ack.places();
+        boolean areValid = true;
+        while (areValid && places.hasNext())
+        {
+            final long queue = places.next().queueAndOffset();
+            final int count = places.runLength();
+            final int length = places.recordLengthBytes();
+            areValid = onAnswer(sequence, count, ErrorCode.OK.status(),
+                RunPlace.queueId(queue), RunPlace.queueOffset(queue), position, length);
+            sequence += count;
+            position += (long)count * length;
         }
 
         return areValid;

@@ -8,6 +8,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.ProducerSequence;
+import io.perigee.protocol.RunAckDecoder;
 import io.perigee.protocol.SendAckDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.session.BrokerSession;
@@ -32,6 +33,7 @@ final class PublisherSessions implements ConnectionHandler
     private final BrokerSession session;
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final SendAckDecoder sendAckDecoder = new SendAckDecoder();
+    private final RunAckDecoder runAckDecoder = new RunAckDecoder();
     private final ErrorReplyDecoder errorReplyDecoder = new ErrorReplyDecoder();
     private final boolean isIdempotent;
     private long logId;
@@ -131,14 +133,17 @@ final class PublisherSessions implements ConnectionHandler
             {
                 ackLevel = AckLevel.of(sendAckDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder).level());
                 onGrant(sendAckDecoder.maxIdempotentInFlight());
-                if (!inFlight.onAcks(sendAckDecoder.results()))
-                {
-                    session.end(ErrorCode.FRAME_INVALID, "the broker answered a send that was not sent");
-                }
+                checkAnswers(inFlight.onAcks(sendAckDecoder.results()));
                 if (inFlight.takeTopicRefusal())
                 {
                     topics.refresh();
                 }
+            }
+            case RunAckDecoder.TEMPLATE_ID ->
+            {
+                ackLevel = AckLevel.of(runAckDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder).level());
+                onGrant(runAckDecoder.maxIdempotentInFlight());
+                checkAnswers(inFlight.onRunAck(runAckDecoder));
             }
             case ErrorReplyDecoder.TEMPLATE_ID ->
             {
@@ -152,6 +157,14 @@ final class PublisherSessions implements ConnectionHandler
         }
 
         return FrameAction.CONTINUE;
+    }
+
+    private void checkAnswers(final boolean areValid)
+    {
+        if (!areValid)
+        {
+            session.end(ErrorCode.FRAME_INVALID, "the broker answered a send that was not sent");
+        }
     }
 
     private void onGrant(final int maxIdempotentInFlight)
