@@ -105,6 +105,17 @@
     <data name="payload" id="14" type="bytes"/>
   </sbe:message>
 
+  <sbe:message name="ShortSend" id="15" sinceVersion="16" description="One whole message with the user flag and the producer of the session's last Send">
+    <field name="sequence" id="1" type="int32" description="The low 32 bits"/>
+    <field name="tagHash" id="2" type="int32"/>
+    <field name="topicId" id="3" type="uint16"/>
+    <field name="queueId" id="4" type="uint16"/>
+    <field name="bornOffsetMs" id="5" type="int16" description="Added to the born time of that Send"/>
+    <field name="keysLengthBytes" id="6" type="uint8"/>
+    <field name="propertiesLengthBytes" id="7" type="uint8"/>
+    <data name="payload" id="8" type="bytes"/>
+  </sbe:message>
+
   <sbe:message name="SendBatch" id="11" description="Messages for one queue, stored one after the other">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>

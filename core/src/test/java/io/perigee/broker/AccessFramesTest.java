@@ -31,6 +31,7 @@ import io.perigee.protocol.PullWatchEncoder;
 import io.perigee.protocol.ReplicaRequestEncoder;
 import io.perigee.protocol.SendBackEncoder;
 import io.perigee.protocol.SettingsQueryEncoder;
+import io.perigee.protocol.ShortSendEncoder;
 import io.perigee.protocol.SnapshotFetchEncoder;
 import io.perigee.protocol.TransactionEndEncoder;
 import io.perigee.protocol.TransactionQueryEncoder;
@@ -225,6 +226,12 @@ class AccessFramesTest extends AccessFixture
     {
         return Stream.of(
             new Case("Send", "write:orders", ONLY, (t, c) -> c.send(1, 0, "m")),
+            new Case("ShortSend", "write:orders", ONLY, (t, c) ->
+            {
+                c.send(1, 0, "m");
+                c.send(c.begin(new ShortSendEncoder()).sequence((int)c.nextSequence - 1).tagHash(0)
+                    .topicId(1).queueId(0).putPayload(FILTER, 0, 1));
+            }),
             new Case("SendBatch", "write:orders", ONLY, (t, c) -> c.sendBatch(1, 0, 0, 8)),
             new Case("SendStep", "write:orders write:secret", ANY, (t, c) ->
                 new StepClient(c).messages(1, 1, 0, 8).messages(1, 2, 0, 8).send()),

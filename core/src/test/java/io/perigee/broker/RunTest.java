@@ -5,15 +5,19 @@ import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.simulation.AckRow;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.CloseSessionDecoder;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.protocol.RunAckDecoder;
 import io.perigee.protocol.RunPlace;
 import io.perigee.protocol.SendEncoder;
+import io.perigee.protocol.ShortSendEncoder;
 import io.perigee.transport.Lane;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,9 +25,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
@@ -140,6 +146,62 @@ class RunTest
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void shouldTreatShortSendsLikeFullOnes(final long seed)
+    {
+        final List<Send> sends = sends(new Random(seed), seed % 2 * 77);
+        for (final int burstLength : new int[]{1, 30})
+        {
+            try (Side full = new Side(0); Side shortened = new Side(0))
+            {
+                shortened.isShortening = true;
+                final List<Ack> acks = full.send(sends, () -> burstLength);
+
+                assertEquals(acks, shortened.send(sends, () -> burstLength), "seed " + seed);
+                assertEquals(full.read(0, acks), shortened.read(0, acks), "seed " + seed);
+                assertEquals(full.read(1, acks), shortened.read(1, acks), "seed " + seed);
+                assertTrue(shortened.shortCount > sends.size() / 2);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void shouldReadDamagedShortSendInRunAsAlone(final long seed)
+    {
+        final Set<List<String>> distinct = new HashSet<>();
+        try (Side alone = new Side(0); Side runs = new Side(0))
+        {
+            for (int round = 0; round < 150; round++)
+            {
+                final List<String> answers = alone.sendDamaged(new Random(1000 * seed + round), true);
+                assertEquals(answers, runs.sendDamaged(new Random(1000 * seed + round), false), "round " + round);
+                distinct.add(answers.stream().map((answer) -> answer.split(" ")[0]).toList());
+            }
+            assertEquals(alone.read(0, alone.allAcks()), runs.read(0, runs.allAcks()));
+        }
+        assertTrue(distinct.size() >= 4, distinct.toString());
+    }
+
+    @Test
+    void shouldEndSessionAtShortSendWithoutModelOrAfterGap()
+    {
+        try (Side side = new Side(0))
+        {
+            final Send send = new Send(1, 0, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[10]);
+            side.producer.deliver(side.encodeShort(send, send));
+            assertEquals(ErrorCode.REQUEST_INVALID.status(), side.producer.closeStatus());
+
+            side.connect();
+            side.write(send, (encoder) -> {});
+            side.producer.nextSequence++;
+            side.producer.deliver(side.encodeShort(send, send));
+            side.acks(1);
+            assertEquals(ErrorCode.SEQUENCE_GAP.status(), side.producer.closeStatus());
+        }
+    }
+
     @Test
     void shouldStoreMessagesOfTwoFramesInOneRecord()
     {
@@ -223,6 +285,13 @@ class RunTest
         }
     }
 
+    private static List<Ack> expand(final List<AckRow> rows)
+    {
+        return rows.stream().flatMap((row) -> IntStream.range(0, row.runLength()).mapToObj((i) -> new Ack(
+            row.status(), row.queueId(), row.queueOffset() + i, row.position() + (long)i * row.recordLengthBytes())))
+            .toList();
+    }
+
     private static List<String> outcomes(final List<Ack> acks)
     {
         return acks.stream().map((ack) -> ack.status + " " + ack.queueId + " " + ack.queueOffset).toList();
@@ -295,6 +364,10 @@ class RunTest
         int schemaVersion = RunPlace.SCHEMA_VERSION;
         int window = 32;
         int runAckCount;
+        boolean isShortening;
+        int shortCount;
+        Send model;
+        long modelSequence;
         int partLength = Integer.MAX_VALUE;
 
         Side(final int maxVersion)
@@ -335,6 +408,15 @@ class RunTest
         {
             final int length = send.payload.length;
             unanswered.add(producer.nextSequence);
+            if (isShortening && null != model && followsModel(send))
+            {
+                shortCount++;
+                producer.deliver(encodeShort(model, send));
+                return;
+            }
+
+            model = send;
+            modelSequence = producer.nextSequence;
             final SendEncoder encoder = new SendEncoder().wrapAndApplyHeader(producer.buffer, 0, producer.header)
                 .sessionId(producer.sessionId).sequence(producer.nextSequence++)
                 .topicId(send.topicId).queueId(send.queueId).tagHash(send.tagHash).userFlag(send.userFlag)
@@ -352,12 +434,67 @@ class RunTest
             }
         }
 
+        boolean followsModel(final Send send)
+        {
+            final long distance = 0 == send.producerId ? 0 : producer.nextSequence - modelSequence;
+            return send.userFlag == model.userFlag && send.producerSequence == model.producerSequence + distance &&
+                Math.abs(send.bornMs - model.bornMs) <= Short.MAX_VALUE && send.queueId == (char)send.queueId;
+        }
+
+        /** Returns the length after the message header. */
+        int encodeShort(final Send before, final Send send)
+        {
+            return new ShortSendEncoder().wrapAndApplyHeader(producer.buffer, 0, producer.header)
+                .sequence((int)producer.nextSequence++).tagHash(send.tagHash)
+                .topicId(send.topicId).queueId(send.queueId).bornOffsetMs((short)(send.bornMs - before.bornMs))
+                .keysLengthBytes((short)send.keysLength).propertiesLengthBytes((short)send.propertiesLength)
+                .putPayload(send.payload, 0, send.payload.length).encodedLength();
+        }
+
+        /** In a new session, follow a send with a damaged short one. Returns the outcomes and the session's end. */
+        List<String> sendDamaged(final Random random, final boolean isAlone)
+        {
+            final Send send = new Send(1, 0, 0, 0, BORN_MS, 0, 0, 3, 4, new byte[20]);
+            connect();
+            write(send, (encoder) -> {});
+            if (isAlone)
+            {
+                fixture.runUntilIdle();
+            }
+            final int length = encodeShort(send, send);
+            final int headerLength = MessageHeaderEncoder.ENCODED_LENGTH + length - send.payload.length;
+            for (int i = random.nextInt(2); i >= 0; i--)
+            {
+                producer.buffer.putByte(random.nextInt(headerLength), (byte)(random.nextInt() >> random.nextInt(32)));
+            }
+            producer.deliver(0 == random.nextInt(8) ? random.nextInt(length) : length);
+
+            final List<String> answers = new ArrayList<>();
+            for (MutableDirectBuffer frame = producer.reply(); null != frame; frame = producer.reply())
+            {
+                if (CloseSessionDecoder.TEMPLATE_ID == producer.templateId(frame))
+                {
+                    answers.add("end" +
+                        new CloseSessionDecoder().wrapAndApplyHeader(frame, 0, producer.replyHeader()).status());
+                }
+                rows.addAll(AckRow.of(frame, 0));
+                answers.addAll(outcomes(expand(AckRow.of(frame, 0))));
+            }
+            producer.link().close();
+            return answers;
+        }
+
+        List<Ack> allAcks()
+        {
+            return expand(rows);
+        }
+
         List<Ack> acks(final int count)
         {
             final List<Ack> acks = new ArrayList<>();
             while (acks.size() < count)
             {
-                final DirectBuffer frame = producer.reply();
+                final MutableDirectBuffer frame = producer.reply();
                 runAckCount += RunAckDecoder.TEMPLATE_ID == producer.templateId(frame) ? 1 : 0;
                 for (final AckRow row : AckRow.of(frame, 0))
                 {
@@ -366,9 +503,8 @@ class RunTest
                     for (int i = 0; i < row.runLength(); i++)
                     {
                         assertEquals(unanswered.remove(), row.requestSequence() + i);
-                        acks.add(new Ack(row.status(), row.queueId(), row.queueOffset() + i,
-                            row.position() + (long)i * row.recordLengthBytes()));
                     }
+                    acks.addAll(expand(List.of(row)));
                 }
             }
             assertEquals(count, acks.size());

@@ -114,6 +114,7 @@ final class FrameSamples
     private void addRequestFrames()
     {
         add(begin(new SendEncoder()).putPayload(BODY, 0, BODY.length), new SendDecoder());
+        add(begin(new ShortSendEncoder()).putPayload(BODY, 0, BODY.length), new ShortSendDecoder());
         add(begin(new SendBatchEncoder()).putPayload(BODY, 0, BODY.length), new SendBatchDecoder());
         add(begin(new SendStepEncoder()).putPayload(BODY, 0, BODY.length), new SendStepDecoder());
         add(begin(new SendDelayedEncoder()).putPayload(BODY, 0, BODY.length), new SendDelayedDecoder());

@@ -220,7 +220,8 @@ class ProtocolPageTest
             .filter((field) -> "field".equals(field.getTagName()))
             .mapToInt((field) -> switch (field.getAttribute("type"))
             {
-                case "uint16" -> Short.BYTES;
+                case "uint8" -> Byte.BYTES;
+                case "int16", "uint16" -> Short.BYTES;
                 case "int32" -> Integer.BYTES;
                 case "int64" -> Long.BYTES;
                 case "clusterName" -> BrokerRegisterDecoder.clusterLength();

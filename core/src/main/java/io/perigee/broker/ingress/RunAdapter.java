@@ -4,12 +4,14 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.ClientSession;
 import io.perigee.broker.request.EventKind;
+import io.perigee.broker.request.SendModel;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.Words;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.SendDecoder;
+import io.perigee.protocol.ShortSendDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -37,6 +39,10 @@ final class RunAdapter
     private static final int NO_ROOM = -1;
     private static final int BLOCK = MessageHeaderDecoder.ENCODED_LENGTH;
     private static final int PAYLOAD_OFFSET = BLOCK + SendDecoder.BLOCK_LENGTH + Integer.BYTES;
+    private static final int SHORT_PAYLOAD_OFFSET = BLOCK + ShortSendDecoder.BLOCK_LENGTH + Integer.BYTES;
+    /** The first half of a message header. A frame with a longer block, of a newer client, joins no run. */
+    private static final int SEND = SendDecoder.BLOCK_LENGTH | SendDecoder.TEMPLATE_ID << Short.SIZE;
+    private static final int SHORT_SEND = ShortSendDecoder.BLOCK_LENGTH | ShortSendDecoder.TEMPLATE_ID << Short.SIZE;
 
     private final PayloadSlab slab;
     private final UnsafeBuffer entries;
@@ -46,8 +52,8 @@ final class RunAdapter
 
     /** The event of the open run, with the fields of its first message; null if no run is open. */
     private BrokerEvent event;
-    /** Message header of a Send frame that has passed the frame guard. */
-    private long frameHeader;
+    /** The second half of a message header that has passed the frame guard. */
+    private int schemaAndVersion;
     /** Sequence of the frame after the last message; 0 if no message can follow. */
     private long nextSequence;
     private long startPosition;
@@ -66,10 +72,10 @@ final class RunAdapter
         maxAttributesLength = ctx.get(MAX_ATTRIBUTES_LENGTH);
     }
 
-    /** Frames that have the message header of this Send frame need no frame guard to join a run. */
+    /** Sends that have the schema and version of this frame need no frame guard to join a run. */
     void onCheckedFrame(final DirectBuffer buffer, final int offset)
     {
-        frameHeader = buffer.getLong(offset, LITTLE_ENDIAN);
+        schemaAndVersion = buffer.getInt(offset + MessageHeaderDecoder.schemaIdEncodingOffset(), LITTLE_ENDIAN);
     }
 
     /** Whether a valid and complete send can be a message of a run. */
@@ -130,39 +136,14 @@ final class RunAdapter
      */
     boolean join(final DirectBuffer buffer, final int offset, final int frameLength)
     {
-        if (frameLength < PAYLOAD_OFFSET)
+        if (frameLength < SHORT_PAYLOAD_OFFSET || nextSequence != event.session.nextReceiveSequence)
         {
             return false;
         }
 
-        final byte[] base = buffer.byteArray();
-        final long block = Words.address(buffer, offset, PAYLOAD_OFFSET) + BLOCK;
-        final int payloadLength = getInt(base, block + SendDecoder.payloadLengthBytesEncodingOffset());
-        final int keysLength = getInt(base, block + SendDecoder.keysLengthBytesEncodingOffset());
-        final int propertiesLength = getInt(base, block + SendDecoder.propertiesLengthBytesEncodingOffset());
-        final int queueId = getInt(base, block + SendDecoder.queueIdEncodingOffset());
-        final long bornOffsetMs =
-            getLong(base, block + SendDecoder.bornTimestampMsEncodingOffset()) - event.bornTimestampMs;
-        if (!isNextSend(base, block) || payloadLength != getInt(base, block + SendDecoder.BLOCK_LENGTH) ||
-            payloadLength > frameLength - PAYLOAD_OFFSET || bornOffsetMs != (short)bornOffsetMs ||
-            !areValid(queueId, payloadLength, keysLength, propertiesLength))
-        {
-            return false;
-        }
-
-        final int topicId = getInt(base, block + SendDecoder.topicIdEncodingOffset());
-        final int tagHash = (int)getLong(base, block + SendDecoder.tagHashEncodingOffset());
-        final int userFlag = getInt(base, block + SendDecoder.userFlagEncodingOffset());
-        final int payload = addEntry(
-            topicId, queueId, tagHash, userFlag, keysLength, propertiesLength, payloadLength, (int)bornOffsetMs);
-        if (NO_ROOM == payload)
-        {
-            return false;
-        }
-
-        entries.putBytes(payload, buffer, offset + PAYLOAD_OFFSET, payloadLength);
-        nextSequence++;
-        return true;
+        final long header = buffer.getLong(offset, LITTLE_ENDIAN);
+        return schemaAndVersion == (int)(header >>> Integer.SIZE) && (SHORT_SEND == (int)header ?
+            joinShort(buffer, offset, frameLength) : SEND == (int)header && joinSend(buffer, offset, frameLength));
     }
 
     /**
@@ -178,10 +159,8 @@ final class RunAdapter
             return false;
         }
 
-        final long bornOffsetMs = send.bornTimestampMs - event.bornTimestampMs;
-        final int payload = bornOffsetMs != (short)bornOffsetMs ? NO_ROOM : addEntry(
-            send.topicId, send.queueId, (int)send.tagHash, send.userFlag,
-            send.keysLength, send.propertiesLength, send.payloadLength, (int)bornOffsetMs);
+        final int payload = addEntry(send.topicId, send.queueId, (int)send.tagHash, send.userFlag,
+            send.keysLength, send.propertiesLength, send.payloadLength, send.bornTimestampMs);
         if (NO_ROOM == payload)
         {
             return false;
@@ -210,6 +189,80 @@ final class RunAdapter
         event = null;
     }
 
+    private boolean joinSend(final DirectBuffer buffer, final int offset, final int frameLength)
+    {
+        if (frameLength < PAYLOAD_OFFSET)
+        {
+            return false;
+        }
+
+        final byte[] base = buffer.byteArray();
+        final long block = Words.address(buffer, offset, PAYLOAD_OFFSET) + BLOCK;
+        final int payloadLength = getInt(base, block + SendDecoder.payloadLengthBytesEncodingOffset());
+        final int keysLength = getInt(base, block + SendDecoder.keysLengthBytesEncodingOffset());
+        final int propertiesLength = getInt(base, block + SendDecoder.propertiesLengthBytesEncodingOffset());
+        final int queueId = getInt(base, block + SendDecoder.queueIdEncodingOffset());
+        final long producerSequence = getLong(base, block + SendDecoder.producerSequenceEncodingOffset());
+        final long bornMs = getLong(base, block + SendDecoder.bornTimestampMsEncodingOffset());
+        if (!isNextSend(base, block, producerSequence) ||
+            payloadLength != getInt(base, block + SendDecoder.BLOCK_LENGTH) ||
+            payloadLength > frameLength - PAYLOAD_OFFSET ||
+            !areValid(queueId, payloadLength, keysLength, propertiesLength))
+        {
+            return false;
+        }
+
+        final int topicId = getInt(base, block + SendDecoder.topicIdEncodingOffset());
+        final int tagHash = (int)getLong(base, block + SendDecoder.tagHashEncodingOffset());
+        final int userFlag = getInt(base, block + SendDecoder.userFlagEncodingOffset());
+        event.session.sendModel.set(nextSequence, event, producerSequence, bornMs, userFlag);
+
+        return addPayload(
+            addEntry(topicId, queueId, tagHash, userFlag, keysLength, propertiesLength, payloadLength, bornMs),
+            buffer, offset + PAYLOAD_OFFSET, payloadLength);
+    }
+
+    /** The session has a model, because its run has begun with a Send or a ShortSend. */
+    private boolean joinShort(final DirectBuffer buffer, final int offset, final int frameLength)
+    {
+        // Neighbouring fields are read as words, in the order of the schema.
+        final SendModel model = event.session.sendModel;
+        final byte[] base = buffer.byteArray();
+        final long block = Words.address(buffer, offset, SHORT_PAYLOAD_OFFSET) + BLOCK;
+        final int topicAndQueue = getInt(base, block + ShortSendDecoder.topicIdEncodingOffset());
+        final int bornAndLengths = getInt(base, block + ShortSendDecoder.bornOffsetMsEncodingOffset());
+        final int payloadLength = getInt(base, block + ShortSendDecoder.BLOCK_LENGTH);
+        final int queueId = topicAndQueue >>> Short.SIZE;
+        final int keysLength = (char)(bornAndLengths >>> Byte.SIZE) >>> Byte.SIZE;
+        final int propertiesLength = bornAndLengths >>> Short.SIZE + Byte.SIZE;
+        if ((int)nextSequence != getInt(base, block + ShortSendDecoder.sequenceEncodingOffset()) ||
+            !isNextOfProducer(model.producerId, model.producerEpoch, model.producerSequence(nextSequence)) ||
+            payloadLength > frameLength - SHORT_PAYLOAD_OFFSET ||
+            !areValid(queueId, payloadLength, keysLength, propertiesLength))
+        {
+            return false;
+        }
+
+        final int tagHash = getInt(base, block + ShortSendDecoder.tagHashEncodingOffset());
+        final int payload = addEntry((char)topicAndQueue, queueId, tagHash, model.userFlag,
+            keysLength, propertiesLength, payloadLength, model.bornTimestampMs + (short)bornAndLengths);
+
+        return addPayload(payload, buffer, offset + SHORT_PAYLOAD_OFFSET, payloadLength);
+    }
+
+    /** Complete the entry of a frame, unless {@link #addEntry} has found no room. */
+    private boolean addPayload(final int payload, final DirectBuffer buffer, final int offset, final int payloadLength)
+    {
+        if (NO_ROOM == payload)
+        {
+            return false;
+        }
+
+        entries.putBytes(payload, buffer, offset, payloadLength);
+        nextSequence++;
+        return true;
+    }
+
     /** Note the frames of a send, up to the session's current one. */
     private void passFrames(final BrokerEvent send)
     {
@@ -226,7 +279,7 @@ final class RunAdapter
         }
     }
 
-    /** Write the header of the next entry. Returns the offset of its payload, or NO_ROOM. */
+    /** Write the header of the next entry. Returns the offset of its payload, or NO_ROOM if it does not fit. */
     private int addEntry(
         final int topicId,
         final int queueId,
@@ -235,20 +288,21 @@ final class RunAdapter
         final int keysLength,
         final int propertiesLength,
         final int payloadLength,
-        final int bornOffsetMs)
+        final long bornMs)
     {
+        final long bornOffsetMs = bornMs - event.bornTimestampMs;
         final boolean isSameQueue = isOneQueue && topicId == event.topicId && queueId == event.queueId;
         final boolean isFull = !isSameQueue ||
             0 != (keysLength | propertiesLength | tagHash ^ (int)event.tagHash | userFlag ^ event.userFlag);
         final int entryLength = BatchLayout.entryLength(isFull, payloadLength);
-        if (entryLength > maxLength - length || !slab.extend(entryLength))
+        if (bornOffsetMs != (short)bornOffsetMs || entryLength > maxLength - length || !slab.extend(entryLength))
         {
             return NO_ROOM;
         }
 
         final int entry = slab.offset(startPosition) + length;
         final int payload = BatchLayout.putEntry(
-            entries, entry, BatchLayout.FIRST_ENTRY_OFFSET + length, count, isFull, payloadLength, bornOffsetMs);
+            entries, entry, BatchLayout.FIRST_ENTRY_OFFSET + length, count, isFull, payloadLength, (int)bornOffsetMs);
         if (isFull)
         {
             BatchLayout.putQueue(entries, entry, queueId, 0);
@@ -262,17 +316,14 @@ final class RunAdapter
         return payload;
     }
 
-    private boolean isNextSend(final byte[] base, final long block)
+    private boolean isNextSend(final byte[] base, final long block, final long producerSequence)
     {
-        // A frame with a longer block, of a newer client, has its payload elsewhere.
-        return frameHeader == getLong(base, block - BLOCK) && SendDecoder.BLOCK_LENGTH == (char)frameHeader &&
-            event.session.id == getLong(base, block + SendDecoder.sessionIdEncodingOffset()) &&
-            nextSequence == event.session.nextReceiveSequence &&
+        return event.session.id == getLong(base, block + SendDecoder.sessionIdEncodingOffset()) &&
             nextSequence == getLong(base, block + SendDecoder.sequenceEncodingOffset()) &&
             isNextOfProducer(
                 getLong(base, block + SendDecoder.producerIdEncodingOffset()),
                 getInt(base, block + SendDecoder.producerEpochEncodingOffset()),
-                getLong(base, block + SendDecoder.producerSequenceEncodingOffset()));
+                producerSequence);
     }
 
     private boolean isNextOfProducer(final long producerId, final int producerEpoch, final long producerSequence)

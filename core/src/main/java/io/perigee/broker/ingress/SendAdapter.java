@@ -8,6 +8,7 @@ import io.perigee.broker.request.EventKind;
 import io.perigee.broker.request.LargePayload;
 import io.perigee.broker.request.LargePayloadPool;
 import io.perigee.broker.request.SendKind;
+import io.perigee.broker.request.SendModel;
 import io.perigee.broker.transaction.TransactionTable;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.Delay;
@@ -20,6 +21,7 @@ import io.perigee.protocol.SendDecoder;
 import io.perigee.protocol.SendDelayedDecoder;
 import io.perigee.protocol.SendPartDecoder;
 import io.perigee.protocol.SendStepDecoder;
+import io.perigee.protocol.ShortSendDecoder;
 import io.perigee.protocol.StepLayout;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -50,6 +52,7 @@ public final class SendAdapter
 
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final SendDecoder sendDecoder = new SendDecoder();
+    private final ShortSendDecoder shortDecoder = new ShortSendDecoder();
     private final SendPartDecoder partDecoder = new SendPartDecoder();
     private final SendDelayedDecoder delayedDecoder = new SendDelayedDecoder();
     private final SendBatchDecoder batchDecoder = new SendBatchDecoder();
@@ -96,7 +99,7 @@ public final class SendAdapter
     {
         return SendDecoder.TEMPLATE_ID == templateId || SendBatchDecoder.TEMPLATE_ID == templateId ||
             SendPartDecoder.TEMPLATE_ID == templateId || SendDelayedDecoder.TEMPLATE_ID == templateId ||
-            SendStepDecoder.TEMPLATE_ID == templateId;
+            SendStepDecoder.TEMPLATE_ID == templateId || ShortSendDecoder.TEMPLATE_ID == templateId;
     }
 
     /**
@@ -124,10 +127,17 @@ public final class SendAdapter
             return parts.add(event, partDecoder.payloadOffset(),
                 buffer, partDecoder.limit() + DATA_LENGTH_FIELD, partDecoder.payloadLength(), nowNs);
         }
+        if (ShortSendDecoder.TEMPLATE_ID == templateId)
+        {
+            runs.onCheckedFrame(buffer, offset);
+            return readShort(event, buffer, offset, nowNs);
+        }
         if (SendDecoder.TEMPLATE_ID == templateId)
         {
             runs.onCheckedFrame(buffer, offset);
             readFields(event, sendDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+            session.sendModel.set(
+                event.requestSequence, event, event.producerSequence, event.bornTimestampMs, event.userFlag);
             if (HalfSend.isMarked(event.queueId))
             {
                 event.queueId = HalfSend.queueId(event.queueId);
@@ -199,6 +209,27 @@ public final class SendAdapter
             event.largePayload = parts.handOver(event.session);
         }
         return fault;
+    }
+
+    private ErrorCode readShort(final BrokerEvent event, final DirectBuffer buffer, final int offset, final long nowNs)
+    {
+        final SendModel model = event.session.sendModel;
+        final ShortSendDecoder send = shortDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+        event.kind = EventKind.SEND;
+        event.payloadLength = send.payloadLength();
+        event.keysLength = send.keysLengthBytes();
+        event.propertiesLength = send.propertiesLengthBytes();
+        event.tagHash = send.tagHash();
+        event.bornTimestampMs = model.bornTimestampMs + send.bornOffsetMs();
+        event.producerId = model.producerId;
+        readSequence(event, model.producerSequence(event.requestSequence));
+        event.producerEpoch = model.producerEpoch;
+        event.topicId = send.topicId();
+        event.queueId = send.queueId();
+        event.userFlag = model.userFlag;
+
+        return !model.isSet() ? ErrorCode.REQUEST_INVALID :
+            readFirst(event, buffer, send.limit() + DATA_LENGTH_FIELD, event.payloadLength, nowNs);
     }
 
     /** Read a SendDelayed frame, whose block starts like that of a Send. */

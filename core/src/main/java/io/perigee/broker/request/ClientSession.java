@@ -44,6 +44,7 @@ public final class ClientSession extends Session
 
     /** Ingress: requests that went into the ring. */
     public long claimed;
+    public final SendModel sendModel = new SendModel();
     /** Ingress: why the session is over. */
     public ErrorCode closeStatus = ErrorCode.OK;
     /** Ingress: until when the client of a session that is over may consume the queues that it had. */

@@ -47,6 +47,7 @@ import io.perigee.protocol.SendDelayedDecoder;
 import io.perigee.protocol.SendPartDecoder;
 import io.perigee.protocol.SendStepDecoder;
 import io.perigee.protocol.SettingsQueryDecoder;
+import io.perigee.protocol.ShortSendDecoder;
 import io.perigee.protocol.SnapshotFetchDecoder;
 import io.perigee.protocol.TopicAlterDecoder;
 import io.perigee.protocol.TopicCreateDecoder;
@@ -71,7 +72,7 @@ public enum FrameRight
         AuthorizeDecoder.TEMPLATE_ID, TraceDecoder.TEMPLATE_ID),
     /** The sequencer checks the topic of each message, and the conditions and inputs of a step. */
     WRITE(SendDecoder.TEMPLATE_ID, SendBatchDecoder.TEMPLATE_ID, SendPartDecoder.TEMPLATE_ID,
-        SendDelayedDecoder.TEMPLATE_ID, SendStepDecoder.TEMPLATE_ID),
+        SendDelayedDecoder.TEMPLATE_ID, SendStepDecoder.TEMPLATE_ID, ShortSendDecoder.TEMPLATE_ID),
     /** Delivery checks the topic and group of the pull, when it opens and at each turn. */
     READ(PullDecoder.TEMPLATE_ID, PullLastValuesDecoder.TEMPLATE_ID, CreditDecoder.TEMPLATE_ID,
         PullStopDecoder.TEMPLATE_ID, PullLogDecoder.TEMPLATE_ID, PassRequestDecoder.TEMPLATE_ID),

@@ -9,6 +9,7 @@ import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.KeepAliveDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.ProtocolVersion;
+import io.perigee.protocol.ShortSendDecoder;
 import io.perigee.protocol.Staleness;
 import io.perigee.transport.AcceptorHandler;
 import io.perigee.transport.FrameAction;
@@ -37,6 +38,8 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
         MessageHeaderDecoder.ENCODED_LENGTH + KeepAliveDecoder.sessionIdEncodingOffset();
     private static final int SEQUENCE_OFFSET =
         MessageHeaderDecoder.ENCODED_LENGTH + KeepAliveDecoder.sequenceEncodingOffset();
+    private static final int SHORT_SEQUENCE_OFFSET =
+        MessageHeaderDecoder.ENCODED_LENGTH + ShortSendDecoder.sequenceEncodingOffset();
     private static final int MIN_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH + KeepAliveDecoder.BLOCK_LENGTH;
 
     /** Pulls whose lag one check may sample. The remaining sessions follow in the next checks. */
@@ -372,10 +375,15 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
         return !session.isClosing;
     }
 
-    /** Every frame of a connected session starts like a keep-alive. */
+    /** Every frame of a connected session starts like a keep-alive, except for a ShortSend. */
     private static ErrorCode fault(
         final Session session, final int templateId, final DirectBuffer buffer, final int offset, final int length)
     {
+        if (ShortSendDecoder.TEMPLATE_ID == templateId)
+        {
+            return (int)session.nextReceiveSequence == buffer.getInt(offset + SHORT_SEQUENCE_OFFSET, LITTLE_ENDIAN) ?
+                ErrorCode.OK : ErrorCode.SEQUENCE_GAP;
+        }
         if (length < MIN_LENGTH || ConnectDecoder.TEMPLATE_ID == templateId)
         {
             return ErrorCode.REQUEST_INVALID;

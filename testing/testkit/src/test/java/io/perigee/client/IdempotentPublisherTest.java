@@ -8,6 +8,7 @@ import io.perigee.protocol.SendAckDecoder;
 import io.perigee.protocol.SendAckEncoder;
 import io.perigee.protocol.SendBatchDecoder;
 import io.perigee.protocol.SendDecoder;
+import io.perigee.protocol.ShortSendDecoder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -198,9 +199,15 @@ class IdempotentPublisherTest extends ClientFixture
     private List<Long> producerSequences()
     {
         final MessageHeaderDecoder header = new MessageHeaderDecoder();
-        return sent(SendDecoder.TEMPLATE_ID, SendBatchDecoder.TEMPLATE_ID)
-            .map((frame) -> SendDecoder.TEMPLATE_ID == header.wrap(frame, 0).templateId() ?
-                new SendDecoder().wrapAndApplyHeader(frame, 0, header).producerSequence() :
-                new SendBatchDecoder().wrapAndApplyHeader(frame, 0, header).producerSequence()).toList();
+        final List<Long> sequences = new ArrayList<>();
+        sent(SendDecoder.TEMPLATE_ID, ShortSendDecoder.TEMPLATE_ID, SendBatchDecoder.TEMPLATE_ID)
+            .forEach((frame) -> sequences.add(switch (header.wrap(frame, 0).templateId())
+            {
+                case ShortSendDecoder.TEMPLATE_ID -> sequences.get(sequences.size() - 1) + 1;
+                case SendDecoder.TEMPLATE_ID ->
+                    new SendDecoder().wrapAndApplyHeader(frame, 0, header).producerSequence();
+                default -> new SendBatchDecoder().wrapAndApplyHeader(frame, 0, header).producerSequence();
+            }));
+        return sequences;
     }
 }

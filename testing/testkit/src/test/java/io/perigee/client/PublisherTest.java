@@ -9,6 +9,7 @@ import io.perigee.protocol.RunAckEncoder;
 import io.perigee.protocol.SendAckEncoder;
 import io.perigee.protocol.SendDecoder;
 import io.perigee.protocol.SendPartDecoder;
+import io.perigee.protocol.ShortSendDecoder;
 import io.perigee.sim.NetworkSettings;
 import io.perigee.transport.Lane;
 import io.perigee.transport.TransportResult;
@@ -433,7 +434,7 @@ class PublisherTest extends ClientFixture
     {
         publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, length) ->
         {
-            if (sent(SendDecoder.TEMPLATE_ID).count() < 3)
+            if (sent(SendDecoder.TEMPLATE_ID, ShortSendDecoder.TEMPLATE_ID).count() < 3)
             {
                 assertTrue(publisher.offer(hello, 0, 5) > sequence);
             }

@@ -390,6 +390,12 @@ public final class BrokerSession
         return State.LINKING == state || State.HANDSHAKE == state ? silence : "";
     }
 
+    /** The sequence that the next claim gets. */
+    public long nextSequence()
+    {
+        return nextOutSequence;
+    }
+
     public long sessionId()
     {
         return sessionId;

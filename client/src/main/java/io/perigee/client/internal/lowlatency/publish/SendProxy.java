@@ -26,7 +26,8 @@ import static io.perigee.client.ClientContext.MAX_MESSAGE_LENGTH;
 /**
  * Writes sends to a session. A send takes these steps:
  * <ol>
- * <li>Write its first frame, and keep a copy of the send if the publisher is idempotent.</li>
+ * <li>Write its first frame, which may be one of the {@link ShortSends}. An idempotent publisher keeps a copy of the
+ * send, always with the full header.</li>
  * <li>Copy a payload that is longer than a frame, and write its parts in further calls of {@link #sendParts()}. Until
  * the last part nothing else may be written.</li>
  * </ol>
@@ -57,6 +58,8 @@ final class SendProxy
     private final SendDelayedEncoder delayedEncoder = new SendDelayedEncoder();
     private final SendStepEncoder stepEncoder = new SendStepEncoder();
     private final SendPartEncoder partEncoder = new SendPartEncoder();
+    private final ShortSends shortSends = new ShortSends();
+    private final UnsafeBuffer fullHeader = new UnsafeBuffer(new byte[SEND_OVERHEAD]);
     private final ClientContext context;
     private final BrokerSession session;
     private final EpochClock clock;
@@ -88,6 +91,7 @@ final class SendProxy
 
     void onSessionOpen()
     {
+        shortSends.onSessionOpen(session.handshake().schemaVersion());
         maxMessageLength = Math.min(
             Math.min(context.get(MAX_MESSAGE_LENGTH), session.handshake().maxMessageLengthBytes()),
             null == copies ? Integer.MAX_VALUE : SendCopies.MAX_PAYLOAD_LENGTH);
@@ -129,6 +133,11 @@ final class SendProxy
         final int length = (int)message.payloadLength();
         final int sliceLength = Math.min(length, maxSliceLength());
         session.tracer().beforeSend();
+        if (sliceLength == length && shortSends.fits(session.nextSequence(), topicId, message, peekBornTimestampMs()))
+        {
+            return sendShort(topicId, message, length);
+        }
+
         final long sequence = session.claim(SEND_OVERHEAD + sliceLength);
         if (sequence > 0)
         {
@@ -146,12 +155,43 @@ final class SendProxy
             if (sliceLength == length)
             {
                 commit(length);
+                shortSends.onModel(sequence, bornTimestampMs, message.userFlag());
             }
             else
             {
                 commit(SEND_OVERHEAD, payload, 0, length, 1);
             }
             startParts(length, sliceLength);
+        }
+
+        return sequence;
+    }
+
+    private long sendShort(final int topicId, final OutgoingMessage message, final int length)
+    {
+        final long sequence = session.claim(ShortSends.OVERHEAD + length);
+        if (sequence > 0)
+        {
+            final MutableDirectBuffer buffer = session.buffer();
+            final int payloadOffset = session.offset() + ShortSends.OVERHEAD;
+            try
+            {
+                shortSends.putHeader(buffer, session.offset(), topicId, message, bornTimestampMs(), length);
+                message.copyPayload(buffer, payloadOffset);
+            }
+            catch (final RuntimeException ex)
+            {
+                session.abort();
+                throw ex;
+            }
+            if (null != copies)
+            {
+                putHeader(fullHeader, 0, sequence, topicId, message, bornTimestampMs, length, length);
+                copyPosition = copies.add(fullHeader, 0, SEND_OVERHEAD, buffer, payloadOffset, length);
+                producerSequence++;
+            }
+            session.commit();
+            shortSends.onSent();
         }
 
         return sequence;
@@ -436,16 +476,29 @@ final class SendProxy
     private void putHeader(
         final long sequence, final int topicId, final OutgoingMessage message, final int length, final int sliceLength)
     {
+        putHeader(
+            session.buffer(), session.offset(), sequence, topicId, message, bornTimestampMs(), length, sliceLength);
+    }
+
+    private void putHeader(
+        final MutableDirectBuffer buffer,
+        final int offset,
+        final long sequence,
+        final int topicId,
+        final OutgoingMessage message,
+        final long bornMs,
+        final int length,
+        final int sliceLength)
+    {
         // Fields of four bytes are written in pairs, in the order of the schema.
-        final MutableDirectBuffer buffer = session.buffer();
         final byte[] base = buffer.byteArray();
-        final long frame = Words.address(buffer, session.offset(), SEND_OVERHEAD);
+        final long frame = Words.address(buffer, offset, SEND_OVERHEAD);
         final long block = frame + MessageHeaderEncoder.ENCODED_LENGTH;
         Words.putLong(base, frame, SEND_HEADER);
         Words.putLong(base, block + SendEncoder.sessionIdEncodingOffset(), session.sessionId());
         Words.putLong(base, block + SendEncoder.sequenceEncodingOffset(), sequence);
         Words.putLong(base, block + SendEncoder.tagHashEncodingOffset(), message.tagHash());
-        Words.putLong(base, block + SendEncoder.bornTimestampMsEncodingOffset(), bornTimestampMs());
+        Words.putLong(base, block + SendEncoder.bornTimestampMsEncodingOffset(), bornMs);
         Words.putLong(base, block + SendEncoder.producerIdEncodingOffset(), producerId);
         Words.putLong(base, block + SendEncoder.producerSequenceEncodingOffset(), producerSequence);
         Words.putLong(base, block + SendEncoder.producerEpochEncodingOffset(), Words.pair(0, topicId));
@@ -498,15 +551,21 @@ final class SendProxy
         sendsLeftWithTimestamp = 1;
     }
 
-    /** One reading of the clock is enough for messages that follow each other without a poll. */
     private long bornTimestampMs()
+    {
+        peekBornTimestampMs();
+        sendsLeftWithTimestamp--;
+        return bornTimestampMs;
+    }
+
+    /** One reading of the clock is enough for messages that follow each other without a poll. */
+    private long peekBornTimestampMs()
     {
         if (0 == sendsLeftWithTimestamp)
         {
             sendsLeftWithTimestamp = SENDS_PER_CLOCK_READING;
             bornTimestampMs = clock.time();
         }
-        sendsLeftWithTimestamp--;
         return bornTimestampMs;
     }
 

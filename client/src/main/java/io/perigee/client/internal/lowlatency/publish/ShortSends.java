@@ -1,0 +1,83 @@
+package io.perigee.client.internal.lowlatency.publish;
+
+import io.perigee.client.OutgoingMessage;
+import io.perigee.journal.record.Words;
+import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.ShortSendEncoder;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Decides which messages travel as ShortSend frames, and writes their headers. The broker takes the other fields from
+ * the session's last Send frame, the model. Only short sends may lie between a model and a short send, because the
+ * producer's sequence rises with that of the frames.
+ */
+final class ShortSends
+{
+    /** Length of a ShortSend frame without its payload. */
+    static final int OVERHEAD =
+        MessageHeaderEncoder.ENCODED_LENGTH + ShortSendEncoder.BLOCK_LENGTH + ShortSendEncoder.payloadHeaderLength();
+
+    private static final int FIRST_SCHEMA_VERSION = 16;
+    private static final long HEADER = Words.pair(
+        ShortSendEncoder.BLOCK_LENGTH | ShortSendEncoder.TEMPLATE_ID << Short.SIZE,
+        ShortSendEncoder.SCHEMA_ID | ShortSendEncoder.SCHEMA_VERSION << Short.SIZE);
+
+    private boolean isSupported;
+    /** The only sequence that a short send can have; 0 for none. */
+    private long nextSequence;
+    private long modelBornMs;
+    private int modelUserFlag;
+
+    void onSessionOpen(final int brokerSchemaVersion)
+    {
+        isSupported = brokerSchemaVersion >= FIRST_SCHEMA_VERSION;
+        nextSequence = 0;
+    }
+
+    /** A Send frame with a whole message was written. */
+    void onModel(final long sequence, final long bornMs, final int userFlag)
+    {
+        nextSequence = isSupported ? sequence + 1 : 0;
+        modelBornMs = bornMs;
+        modelUserFlag = userFlag;
+    }
+
+    /** A short send was written. */
+    void onSent()
+    {
+        nextSequence++;
+    }
+
+    /** Whether a message that fits one frame can be a short send with this sequence. */
+    boolean fits(final long sequence, final int topicId, final OutgoingMessage message, final long bornMs)
+    {
+        final long bornOffsetMs = bornMs - modelBornMs;
+
+        return sequence == nextSequence && modelUserFlag == message.userFlag() && bornOffsetMs == (short)bornOffsetMs &&
+            0 == (topicId | message.queueId()) >>> Short.SIZE &&
+            0 == (message.keysLength() | message.propertiesLength()) >>> Byte.SIZE;
+    }
+
+    /** Write the header of a message that {@link #fits}. The broker keeps only 32 bits of any tag hash. */
+    void putHeader(
+        final MutableDirectBuffer buffer,
+        final int offset,
+        final int topicId,
+        final OutgoingMessage message,
+        final long bornMs,
+        final int length)
+    {
+        // Neighbouring fields are written as words, in the order of the schema. The last two words overlap.
+        final byte[] base = buffer.byteArray();
+        final long frame = Words.address(buffer, offset, OVERHEAD);
+        final long block = frame + MessageHeaderEncoder.ENCODED_LENGTH;
+        final int bornAndLengths = (char)(bornMs - modelBornMs) |
+            (message.keysLength() | message.propertiesLength() << Byte.SIZE) << Short.SIZE;
+        Words.putLong(base, frame, HEADER);
+        Words.putLong(base, block + ShortSendEncoder.sequenceEncodingOffset(),
+            Words.pair((int)nextSequence, (int)message.tagHash()));
+        Words.putLong(base, block + ShortSendEncoder.topicIdEncodingOffset(),
+            Words.pair(topicId | message.queueId() << Short.SIZE, bornAndLengths));
+        Words.putLong(base, block + ShortSendEncoder.bornOffsetMsEncodingOffset(), Words.pair(bornAndLengths, length));
+    }
+}
