@@ -115,7 +115,7 @@ class ShortSendTest extends ClientFixture
 
     private static List<Long> fields(final RecordView record)
     {
-        return List.of((long)record.queueId(), (long)record.userFlag(), (long)record.tagHash(),
+        return List.of((long)record.queueId(), (long)record.userFlag(), record.tagHash(),
             (long)record.keysLength(), (long)record.propertiesLength(), (long)record.bodyLength(),
             record.bornTimestampMs(), record.producerSequence());
     }
