@@ -36,6 +36,12 @@ public interface Doorbell extends Blocker
     {
     }
 
+    /** Whether all work of the thread rings, so that it need not poll for answers that follow its last work. */
+    default boolean ringsForAllWork()
+    {
+        return false;
+    }
+
     default void disarm()
     {
     }

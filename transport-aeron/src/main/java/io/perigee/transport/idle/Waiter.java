@@ -8,6 +8,7 @@ import org.agrona.concurrent.SystemNanoClock;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import static io.perigee.transport.idle.WaitPlan.FOREVER;
@@ -36,6 +37,7 @@ public final class Waiter implements IdleStrategy
     private final boolean isRationed;
     private Runnable afterWork = () -> {};
     private Runnable afterSleep = () -> {};
+    private LongSupplier deadline = () -> FOREVER;
 
     /** Length of the current sleep; 0 outside one. It publishes the two fields after it. */
     private volatile long announcedNs;
@@ -88,6 +90,13 @@ public final class Waiter implements IdleStrategy
     public Waiter afterSleep(final Runnable action)
     {
         afterSleep = action;
+        return this;
+    }
+
+    /** Set the source of the time until the thread's next deadline, which bounds the sleeps of its plans. */
+    public Waiter until(final LongSupplier dueInNs)
+    {
+        deadline = dueInNs;
         return this;
     }
 
@@ -242,7 +251,7 @@ public final class Waiter implements IdleStrategy
         else if (!tryDoorbell(doorbell, dueInNs))
         {
             final long plannedNs = isPolling ? Math.min(NAP_NS, plan.minSleepNs()) : nextSleepNs(plan);
-            block(isPolling ? blocker : sleepIn, Math.min(plannedNs, dueInNs));
+            block(isPolling ? blocker : sleepIn, Math.min(Math.min(plannedNs, dueInNs), deadline.getAsLong()));
         }
     }
 
@@ -300,7 +309,8 @@ public final class Waiter implements IdleStrategy
         announcedNs = 0;
         if (maySleep && sleepIn == armed)
         {
-            armedWaitNs = Math.max(armedWaitNs, ARMED_GROWTH * timeoutNs);
+            armedWaitNs = armed.ringsForAllWork() && timeoutNs >= MIN_TICK_NS ?
+                FOREVER : Math.max(armedWaitNs, ARMED_GROWTH * timeoutNs);
         }
         afterSleep.run();
 

@@ -84,6 +84,12 @@ public final class FifoDoorbell extends WiredDoorbell
     }
 
     @Override
+    public boolean ringsForAllWork()
+    {
+        return true;
+    }
+
+    @Override
     public synchronized void close()
     {
         super.close();
