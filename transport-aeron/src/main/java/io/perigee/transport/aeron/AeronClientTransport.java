@@ -20,7 +20,6 @@ import io.perigee.transport.aeron.driver.DriverSockets;
 import io.perigee.transport.aeron.driver.DriverThreads;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.idle.Doorbell;
-import io.perigee.transport.idle.Lull;
 import io.perigee.transport.tls.TlsConnector;
 import org.agrona.CloseHelper;
 
@@ -343,7 +342,7 @@ public final class AeronClientTransport implements ClientTransport
         }
         final DriverInvoker invoker = isOurs ? ownDriver.invoker() : null;
         final ConductorRunner runner =
-            null == invoker ? ConductorRunner.onThread(new Lull()) : ConductorRunner.inCalls(invoker);
+            null == invoker ? ConductorRunner.onThread() : ConductorRunner.inCalls(invoker);
         final AeronConnection connection = Uninterruptible.call(() -> new AeronConnection(
             directory, isOurs, context.driver().get(IS_PRE_TOUCHED), context.errorHandler(), () -> {}, runner));
         connectionByDirectory.put(directory, connection);

@@ -14,7 +14,6 @@ import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.driver.StepLimitClock;
 import io.perigee.transport.aeron.path.PathTable;
-import io.perigee.transport.idle.Lull;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
@@ -81,7 +80,7 @@ final class AeronConnection implements AutoCloseable
         final ErrorHandler errorHandler,
         final Runnable lostHandler)
     {
-        this(directory, isDriverOurs, isPreTouched, errorHandler, lostHandler, ConductorRunner.onThread(new Lull()));
+        this(directory, isDriverOurs, isPreTouched, errorHandler, lostHandler, ConductorRunner.onThread());
     }
 
     AeronConnection(

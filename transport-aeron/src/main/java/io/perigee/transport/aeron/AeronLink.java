@@ -40,6 +40,9 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
     private int maxFrameLengthBytes;
     /** Null unless the calls of this link serve the sockets of its driver. Set before the first poll. */
     private Pacer pacer;
+    /** Null unless the link wakes the media driver for its limits. Set before the first poll. */
+    private WindowMeter readMeter;
+    private WindowMeter writeMeter;
     /** The other end does not ring when it makes room. */
     private volatile boolean wasRefused;
 
@@ -106,7 +109,7 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
         final long result =
             null == publication ? TransportResult.NOT_CONNECTED : publication.tryClaim(lengthBytes, claim);
         hasClaim = result > 0;
-        return hasClaim ? result : refused(result);
+        return hasClaim ? metered(result) : refused(result);
     }
 
     @Override
@@ -168,7 +171,7 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
         }
 
         onWritten(headerLength + bodyLength);
-        return result;
+        return metered(result);
     }
 
     @Override
@@ -206,6 +209,11 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
         }
 
         final int frames = image.controlledPoll(this, frameLimit);
+        if (frames > 0 && null != readMeter)
+        {
+            readMeter.onPosition(image.position());
+        }
+
         return null == pacer || isClosed ? frames : pace(image, frames, frameLimit);
     }
 
@@ -223,6 +231,12 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
     final Pacer pacer()
     {
         return pacer;
+    }
+
+    final void meters(final WindowMeter ofReads, final WindowMeter ofWrites)
+    {
+        readMeter = ofReads;
+        writeMeter = ofWrites;
     }
 
     final void wire(final Wire wire)
@@ -307,6 +321,16 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
         {
             pacer.onFrame(length);
         }
+    }
+
+    private long metered(final long position)
+    {
+        if (null != writeMeter)
+        {
+            writeMeter.onPosition(position);
+        }
+
+        return position;
     }
 
     private long refused(final long result)

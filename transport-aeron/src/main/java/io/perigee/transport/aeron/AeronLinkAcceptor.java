@@ -18,6 +18,7 @@ import org.agrona.concurrent.NanoClock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
 
 import static io.perigee.transport.aeron.AeronServerContext.ACK_TERM_LENGTH;
 import static io.perigee.transport.aeron.AeronServerContext.BIND_HOST;
@@ -48,6 +49,8 @@ final class AeronLinkAcceptor implements LinkAcceptor
     private final Doorbell doorbell;
     /** Null if clients cannot ring. */
     private final WireListener wires;
+    /** Gets the eighths of their windows that links in shared memory have used. */
+    private final IntConsumer onSharedMemory;
     private final AtomicBoolean isChanged = new AtomicBoolean();
     private final Subscription ipcSubscription;
     private final Subscription udpSubscription;
@@ -73,8 +76,10 @@ final class AeronLinkAcceptor implements LinkAcceptor
         final ClientStreams streams,
         final Lane lane,
         final Doorbell doorbell,
-        final WireListener wires)
+        final WireListener wires,
+        final IntConsumer onSharedMemory)
     {
+        this.onSharedMemory = onSharedMemory;
         this.doorbell = doorbell;
         this.wires = wires;
         this.connection = connection;
@@ -245,6 +250,11 @@ final class AeronLinkAcceptor implements LinkAcceptor
             Channels.responseStreamId(media, lane, context.get(REQUEST_PORT)),
             () -> isAnyClosed = true);
         link.maxFrameLengthBytes(lengths.payloadLength());
+        if (Media.IPC == media)
+        {
+            link.meters(
+                new WindowMeter(image.termBufferLength(), onSharedMemory), new WindowMeter(termLength, onSharedMemory));
+        }
         return link;
     }
 

@@ -97,7 +97,7 @@ public final class AeronServerTransport implements ServerTransport
                 driverContext.get(IS_PRE_TOUCHED),
                 context.errorHandler(),
                 context.driverLostHandler(),
-                ConductorRunner.onThread(null == driver ? new Lull() : driverThreads.lull())).paths(driver);
+                null == sockets ? ConductorRunner.onThread() : ConductorRunner.onThread(driverThreads)).paths(driver);
         }
         catch (final RuntimeException ex)
         {
@@ -155,8 +155,8 @@ public final class AeronServerTransport implements ServerTransport
     {
         try
         {
-            final AeronLinkAcceptor acceptor =
-                new AeronLinkAcceptor(connection, context, streams, lane, doorbell, wires);
+            final AeronLinkAcceptor acceptor = new AeronLinkAcceptor(connection, context, streams, lane, doorbell,
+                wires, null == sockets ? (eighths) -> {} : sockets::onSharedMemory);
             acceptors.add(acceptor);
             if (null == context.security())
             {

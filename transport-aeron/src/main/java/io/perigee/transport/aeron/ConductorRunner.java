@@ -2,7 +2,7 @@ package io.perigee.transport.aeron;
 
 import io.perigee.transport.SharedThread;
 import io.perigee.transport.aeron.driver.DriverInvoker;
-import io.perigee.transport.idle.Lull;
+import io.perigee.transport.aeron.driver.DriverThreads;
 import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
 import org.agrona.ErrorHandler;
@@ -15,10 +15,18 @@ import org.agrona.concurrent.AgentRunner;
  */
 abstract class ConductorRunner
 {
-    /** @param lull that the driver ends when it has news for this client. */
-    static ConductorRunner onThread(final Lull lull)
+    /** For a driver whose news the thread finds only by polling. */
+    static ConductorRunner onThread()
     {
-        return new OnThread(lull);
+        return new OnThread(WaitPlan.CONTROL);
+    }
+
+    /** For a shared driver in this process, which wakes the thread when it has news. */
+    static ConductorRunner onThread(final DriverThreads driver)
+    {
+        final ConductorRunner runner = new OnThread(WaitPlan.CONTROL.resting(WaitPlan.QUIET_NS, WaitPlan.LULL_NS));
+        driver.onEvent(runner::wake);
+        return runner;
     }
 
     static ConductorRunner inCalls(final DriverInvoker invoker)
@@ -39,9 +47,9 @@ abstract class ConductorRunner
         private final Waiter waiter;
         private AgentRunner runner;
 
-        OnThread(final Lull lull)
+        OnThread(final WaitPlan plan)
         {
-            waiter = lull.newWaiter(WaitPlan.CONTROL, WaitPlan.LULL);
+            waiter = new Waiter(plan);
         }
 
         @Override

@@ -3,11 +3,13 @@ package io.perigee.transport.aeron.driver;
 import io.perigee.transport.idle.Waiter;
 
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 import static io.perigee.transport.idle.WaitPlan.BURST_NS;
 import static io.perigee.transport.idle.WaitPlan.NAP_NS;
+import static io.perigee.transport.idle.WaitPlan.TICK_NS;
 
 /**
  * The sleep of the driver's thread, which other threads end when they need it. The conductor runs on that thread,
@@ -19,6 +21,8 @@ final class ConductorRest
     private static final int MAX_WAKING_BYTES = 48 * 1024;
     /** Less than a third of the window of a default term. */
     private static final int MAX_BULK_WAKING_BYTES = 160 * 1024;
+    /** Links in shared memory are busy if together they use so many eighths of a window in one long sleep. */
+    static final int BUSY_EIGHTHS = 4;
 
     private final LongSupplier datagramBytes;
     private final IntSupplier shortestWindow;
@@ -27,6 +31,7 @@ final class ConductorRest
     private final AtomicBoolean isHurried = new AtomicBoolean();
     private final AtomicBoolean hasBurst = new AtomicBoolean();
     private final AtomicBoolean hasSend = new AtomicBoolean();
+    private final AtomicInteger usedEighths = new AtomicInteger();
     private volatile long wakingPosition = Long.MAX_VALUE;
     private volatile boolean isServing;
 
@@ -105,6 +110,25 @@ final class ConductorRest
     {
         isHurried.set(true);
         waiter.wake();
+    }
+
+    /** A link in shared memory has carried so many further eighths of its window. Any thread. */
+    void onSharedMemory(final int eighths)
+    {
+        if (usedEighths.addAndGet(eighths) >= BUSY_EIGHTHS)
+        {
+            waiter.wakeWithin(TICK_NS);
+        }
+    }
+
+    /**
+     * Whether the links in shared memory have been busy. Call it before the conductor's step.
+     *
+     * @param isCountOver whether the count starts again even if they have not.
+     */
+    boolean takeBusy(final boolean isCountOver)
+    {
+        return (isCountOver || usedEighths.get() >= BUSY_EIGHTHS) && usedEighths.getAndSet(0) >= BUSY_EIGHTHS;
     }
 
     /** Another thread has left the sockets. Any thread. */

@@ -29,6 +29,8 @@ final class DriverLoop implements Agent, IdleStrategy
     /** The first step of a client that connects in a lull waits for up to this time. */
     private static final WaitPlan ALONE = WaitPlan.every(2 * MAX_WAIT_NS);
     private static final WaitPlan HEARTBEATS = WaitPlan.every(MAX_WAIT_NS);
+    /** While messages need little of their windows. The first step of a client that connects waits that long. */
+    private static final WaitPlan CALM = WaitPlan.every(REST_NS);
     private static final WaitPlan PROBE = WaitPlan.every(TailProbes.DELAY_NS);
     /** After a loss, a command or many bytes, which have later steps. */
     private static final WaitPlan ALERT = WaitPlan.every(MIN_TICK_NS);
@@ -52,9 +54,13 @@ final class DriverLoop implements Agent, IdleStrategy
     /** Null if all steps of the conductor are whole ones. */
     private BusyPublications publications;
     private Lull lull = new Lull();
+    private Runnable onEvent = () -> {};
     private long cycleNs;
     private long alertNs;
     private long selectedNs;
+    /** The last cycle that has found links in shared memory busy, and the start of the current count. */
+    private long busyNs;
+    private long countedNs;
     private long sentNs;
     private int followUps;
     private long rungBytes;
@@ -92,17 +98,20 @@ final class DriverLoop implements Agent, IdleStrategy
         datagrams = new Flow(datagramBytes, clock.nanoTime());
         events = new Flow(eventPosition, clock.nanoTime());
         lastVisitNs = clock.nanoTime() - MAX_TICK_NS;
+        busyNs = lastVisitNs - MAX_WAIT_NS;
+        countedNs = lastVisitNs;
     }
 
-    /** Sleep longer in the lull of a broker, and end it with each event. */
-    DriverLoop following(final Lull brokerLull)
+    /** Sleep longer in the lull of a broker. Each event ends it, and runs the action. */
+    DriverLoop following(final Lull brokerLull, final Runnable eventAction)
     {
+        onEvent = eventAction;
         lull = brokerLull;
         lull.add(waiter);
         return this;
     }
 
-    /** Make short steps of the conductor while nothing else is due. */
+    /** For a broker, whose links report their traffic in shared memory: make short steps while nothing else is due. */
     DriverLoop preferring(final BusyPublications busyPublications)
     {
         publications = busyPublications;
@@ -170,6 +179,7 @@ final class DriverLoop implements Agent, IdleStrategy
         if (hasEvent)
         {
             lull.end();
+            onEvent.run();
         }
 
         rest.begin(
@@ -181,7 +191,7 @@ final class DriverLoop implements Agent, IdleStrategy
         }
         else if (!sockets.hasLeft())
         {
-            sleep(isHurried || hasEvent, workCount > 0 && sockets.isPolled(), planBeside());
+            sleep(isHurried || hasEvent, workCount > 0 && sockets.isPolled() && !isCalm(), planBeside());
         }
         rest.onWoken();
     }
@@ -210,6 +220,10 @@ final class DriverLoop implements Agent, IdleStrategy
         {
             waiter.idle(workCount, datagrams.isQuiet() ? ALONE : HEARTBEATS, sockets);
         }
+        else if (DriverIdling.FLOW_CONTROL == plan && isCalm() && sockets.hasLeft())
+        {
+            waiter.idle(0, CALM, sockets);
+        }
         else if (0 == plan.pollNs())
         {
             sleep(followUps > 0, workCount > 0, plan);
@@ -232,6 +246,12 @@ final class DriverLoop implements Agent, IdleStrategy
             waiter.shorten();
         }
         waiter.idle(0, plan);
+    }
+
+    /** Whether no client is connecting, and links in shared memory would wake this thread before they need it. */
+    private boolean isCalm()
+    {
+        return null != publications && 0 == followUps && events.isQuiet() && cycleNs - busyNs >= MAX_WAIT_NS;
     }
 
     private boolean isInLull()
@@ -273,6 +293,9 @@ final class DriverLoop implements Agent, IdleStrategy
     {
         isHurried = rest.takeHurry();
         hasBurst = rest.takeBurst();
+        final boolean isCountOver = nowNs - countedNs >= REST_NS;
+        busyNs = rest.takeBusy(isCountOver) ? nowNs : busyNs;
+        countedNs = isCountOver || nowNs == busyNs ? nowNs : countedNs;
         final int visits = sockets.visits();
         if (visits != lastVisits || sockets.isAwaited())
         {
@@ -285,10 +308,10 @@ final class DriverLoop implements Agent, IdleStrategy
         sockets.hasPeers(!datagrams.isQuiet());
     }
 
-    /** Beside a serving thread. Streams in shared memory need the conductor, too, and do not wake it. */
+    /** Beside a serving thread. Streams in shared memory need the conductor, too. */
     private WaitPlan planBeside()
     {
-        if (isBulk() || sockets.isPolled())
+        if (isBulk() || sockets.isPolled() && !isCalm())
         {
             return hasBurst ? BESIDE_BURST : DriverIdling.FLOW_CONTROL;
         }

@@ -156,6 +156,12 @@ public final class DriverSockets implements Sockets
         hasSleeper = false;
     }
 
+    /** A broker's link in shared memory has carried so many further eighths of its window. Any thread. */
+    public void onSharedMemory(final int eighths)
+    {
+        rest.onSharedMemory(eighths);
+    }
+
     /** The conductor has work. Any thread. */
     void hurry()
     {

@@ -21,6 +21,7 @@ public final class DriverThreads
     private final Map<String, Thread> byName = new LinkedHashMap<>();
     private final Lull lull = new Lull();
     private final BooleanSupplier hasOtherWork;
+    private volatile Runnable eventHandler = () -> {};
 
     /** For the driver of a client. */
     public DriverThreads()
@@ -68,6 +69,17 @@ public final class DriverThreads
     public Lull lull()
     {
         return lull;
+    }
+
+    /** Set what a shared driver runs after each answer or notice for its clients. */
+    public void onEvent(final Runnable handler)
+    {
+        eventHandler = handler;
+    }
+
+    void reportEvent()
+    {
+        eventHandler.run();
     }
 
     /** Null for a client. */

@@ -116,7 +116,7 @@ public final class EmbeddedDriver implements AutoCloseable
             driver = MediaDriver.launch(settings);
             if (null != shared)
             {
-                shared.start(DriverIdling.named(context.get(IDLE_STRATEGY)), threads.lull());
+                shared.start(DriverIdling.named(context.get(IDLE_STRATEGY)), threads);
             }
             DriverDirectories.open(lock.directory(), context.get(ACCESS));
             backLossReport(directory);

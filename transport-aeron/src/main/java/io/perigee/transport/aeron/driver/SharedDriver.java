@@ -8,7 +8,6 @@ import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.perigee.transport.SharedThread;
-import io.perigee.transport.idle.Lull;
 import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
 import org.agrona.CloseHelper;
@@ -97,7 +96,7 @@ final class SharedDriver implements AutoCloseable
     }
 
     /** Start the thread, after the driver was launched. */
-    void start(final DriverIdling idling, final Lull lull)
+    void start(final DriverIdling idling, final DriverThreads threads)
     {
         final ErrorHandler counting = new CountedErrorHandler(
             driver.errorHandler(), driver.systemCounters().get(SystemCounterDescriptor.ERRORS));
@@ -108,7 +107,8 @@ final class SharedDriver implements AutoCloseable
             sender, receiver, Kind.BROKER == kind ? selector : null, hasOtherWork, rest, counting);
         final Agent control = null == resources ? conductor : new CompositeAgent(resources, conductor);
         final DriverLoop loop = new DriverLoop(control, sockets, rest, idling, datagramBytes,
-            new BroadcastPosition(driver), windows::takeStatus, SystemNanoClock.INSTANCE).following(lull);
+            new BroadcastPosition(driver), windows::takeStatus, SystemNanoClock.INSTANCE)
+            .following(threads.lull(), threads::reportEvent);
         if (Kind.BROKER == kind)
         {
             loop.preferring(new BusyPublications(conductor, SystemNanoClock.INSTANCE.nanoTime()));

@@ -18,6 +18,8 @@ import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
 import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
 import static io.perigee.transport.idle.WaitPlan.NAP_NS;
 import static io.perigee.transport.idle.WaitPlan.QUIET_NS;
+import static io.perigee.transport.idle.WaitPlan.REST_NS;
+import static io.perigee.transport.idle.WaitPlan.TICK_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -249,10 +251,36 @@ class DriverSocketsTest implements Blocker
     }
 
     @Test
+    void shouldSleepLongBesideABrokerUntilItsLinksUseHalfAWindowInOneSleep() throws Exception
+    {
+        final DriverSockets polled = new DriverSockets(sender, receiver, null, () -> true, rest, errors::add);
+        final DriverLoop ofBroker = new DriverLoop(
+            conductor, polled, rest, DriverIdling.YIELD, () -> 0, () -> eventPosition, () -> false, clock)
+            .preferring(new BusyPublications(conductor, 0));
+        polled.isWaitable();
+        duringSleep = () -> polled.onSharedMemory(ConductorRest.BUSY_EIGHTHS - 1);
+        for (int i = 0; i < 10; i++)
+        {
+            clock.advance(REST_NS);
+            conductor.waiting = 1;
+            polled.receive();
+            ofBroker.idle(ofBroker.doWork());
+        }
+        assertEquals(List.of(REST_NS, 0L), List.of(sleptNs, (long)wakeUps));
+
+        duringSleep = () -> polled.onSharedMemory(1);
+        ofBroker.idle(ofBroker.doWork());
+        assertEquals(1, wakeUps);
+        ofBroker.idle(ofBroker.doWork());
+        assertTrue(sleptNs <= TICK_NS);
+    }
+
+    @Test
     void shouldEndALullForAnEventButNotForTimersAndStayAlertInTheNextOne() throws Exception
     {
         final Lull lull = new Lull();
-        loop.following(lull);
+        final List<Long> events = new ArrayList<>();
+        loop.following(lull, () -> events.add(eventPosition));
         lull.begin();
         sockets.receive();
         conductor.waiting = 1;
@@ -261,6 +289,7 @@ class DriverSocketsTest implements Blocker
         eventPosition += 64;
         sleepNs();
         assertFalse(lull.isOn());
+        assertEquals(List.of(64L), events);
 
         lull.begin();
         assertEquals(2 * NAP_NS, sleepNs());
