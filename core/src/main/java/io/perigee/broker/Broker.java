@@ -118,6 +118,7 @@ public final class Broker implements AutoCloseable
             ctx.get(THREADING), ctx.get(BrokerContext.THREAD_FACTORY), failStop());
         consumeQueues = ConsumeQueueStore.open(journal);
         consumeQueues.packWhen(ctx.versions()::hasPackedRecords);
+        consumeQueues.onRequest(ctx.signals()::wakeHousekeeping);
         final int segmentLength = journal.get(JournalContext.SEGMENT_LENGTH);
         final double share = ctx.get(BrokerContext.PRODUCERS_SHARE);
         tables = new Tables(consumeQueues, ctx.versions(), segmentLength, share, true);
@@ -450,7 +451,8 @@ public final class Broker implements AutoCloseable
         final AppendBudget space = new AppendBudget();
         final BrokerThreads threads = new BrokerThreads(ctx, scheduler);
         final FlushGate flushGate = threads.flushGate();
-        final Duty flusher = new Flusher(ctx, commitLog.flusher(), flushGate);
+        final Flusher flusher = new Flusher(ctx, commitLog.flusher(), flushGate);
+        threads.followGrowth(flusher::isUrgent);
         final LogReader replay = commitLog.newReader();
         replay.seek(recovery.startPosition());
         final UncommittedMetadata uncommitted = new UncommittedMetadata(tables.all, replay);
@@ -486,7 +488,7 @@ public final class Broker implements AutoCloseable
         keyIndex = new KeyIndex(commitLog);
         checkpointer = newCheckpointer(recovery, checkpointed);
 
-        final Duty prefetcher = delivery.prefetcher(threads::signalPrefetcher);
+        final Duty prefetcher = delivery.prefetcher(ctx.signals()::wakePrefetcher);
         final Duty evaluator = delivery.evaluator(threads::signalEvaluator);
         delivery.searcher(new LastValueSearcher(ctx, features.searches, lastValues));
 

@@ -136,7 +136,7 @@ abstract class BrokerRole implements AutoCloseable
         void start(final BrokerThreads threads, final Duty flusher, final Duty... housekeeping)
         {
             threads.startFlusher(flusher);
-            threads.startBackground(ArrayUtil.add(housekeeping, repairs));
+            threads.startHousekeeping(ArrayUtil.add(housekeeping, repairs));
         }
 
         @Override
@@ -181,8 +181,8 @@ abstract class BrokerRole implements AutoCloseable
         void start(final BrokerThreads threads, final Duty flusher, final Duty... housekeeping)
         {
             threads.startFlusher(flusher);
-            threads.startBackground(housekeeping);
-            threads.startBackground(conductor);
+            threads.startHousekeeping(housekeeping);
+            threads.startConductor(conductor);
         }
 
         @Override
@@ -231,8 +231,8 @@ abstract class BrokerRole implements AutoCloseable
         void start(final BrokerThreads threads, final Duty flusher, final Duty... housekeeping)
         {
             threads.startFlusher(flusher, raft.voteFile());
-            threads.startBackground(ArrayUtil.add(housekeeping, raft.cutter()));
-            threads.startBackground(raft.background());
+            threads.startHousekeeping(ArrayUtil.add(housekeeping, raft.cutter()));
+            threads.startConductor(raft.background());
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.perigee.broker.append.FlushGate;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.delivery.Delivery;
+import io.perigee.broker.state.Signals;
 import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.journal.JournalContext;
 import io.perigee.pipeline.AgentScheduler;
@@ -23,37 +24,44 @@ import org.agrona.concurrent.IdleStrategy;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
+import static io.perigee.broker.config.BrokerContext.FLUSH_INTERVAL;
 import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
 import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
 import static io.perigee.broker.config.BrokerContext.THREADING;
 import static io.perigee.transport.idle.WaitPlan.FOLLOW_UP_NS;
 import static io.perigee.transport.idle.WaitPlan.FOREVER;
 import static io.perigee.transport.idle.WaitPlan.LULL_NS;
+import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
 import static io.perigee.transport.idle.WaitPlan.REST_NS;
 
 /**
- * Groups the duties of a broker into agents, and starts each with its idle strategy.
+ * Groups the duties of a broker into agents, and starts each with its idle strategy. A background thread wakes for a
+ * request ({@link Signals}), at the deadline of a duty ({@link Duty#dueInNs}), and after each step of the log's growth.
+ * Its plan only bounds the delay of other work.
  */
 final class BrokerThreads
 {
-    private static final long SCRUB_REST_NS = TimeUnit.MILLISECONDS.toNanos(30);
-    private static final long SCRUB_RATE_AT_REST = 8L * 1024 * 1024;
+    /** Housekeeping and the preparer wake whenever the log has grown by this length, or this part of a segment. */
+    private static final int MAX_STEP_LENGTH = 1024 * 1024;
+    private static final int STEPS_PER_SEGMENT = 16;
+    /** The log grows without a signal for each message, so its readers follow it in stretches. */
+    private static final WaitPlan FOLLOWER = WaitPlan.every(MAX_WAIT_NS);
+    private static final WaitPlan PREFETCHER = WaitPlan.BACKGROUND.resting(REST_NS, LULL_NS);
     /** It naps after work, so that the hot thread rarely pays the system call that wakes it. */
     private static final WaitPlan EVALUATOR = WaitPlan.every(FOLLOW_UP_NS).resting(REST_NS, FOREVER);
-    /** It works two segments ahead, so it needs no short naps. Their wake-ups lengthen the tail of sync flush. */
-    private static final WaitPlan PREPARER = new WaitPlan(0, WaitPlan.MAX_TICK_NS, REST_NS);
 
     private final BrokerContext ctx;
     private final AgentScheduler scheduler;
     private final Waiter flusher;
-    private final Waiter prefetcher;
+    private final Waiter housekeeping;
+    private final Waiter prefetcher = new Waiter(PREFETCHER);
+    private final Waiter preparer = new Waiter(WaitPlan.LULL);
     private final Waiter evaluator = new Waiter(EVALUATOR);
     private final FlushGate flushGate;
     private final Doorbell doorbell;
-    private final Lull lull;
     /** Null without an event loop. Its waiter takes the time of its cycle, which saves a clock reading. */
     private DutyAgent loopAgent;
 
@@ -62,12 +70,34 @@ final class BrokerThreads
         this.ctx = ctx;
         this.scheduler = scheduler;
         doorbell = ctx.transport().doorbell();
-        lull = ctx.transport().lull();
+        final Lull lull = ctx.transport().lull();
+        final WaitPlan async = WaitPlan.every(Math.max(REST_NS, Math.min(MAX_WAIT_NS, ctx.get(FLUSH_INTERVAL))));
         // A flusher that yields is scheduled last, and takes a core from the kernel threads that complete its force.
-        flusher = lull.newWaiter(FlushMode.SYNC != ctx.get(FLUSH_MODE) ? WaitPlan.every(REST_NS) :
+        flusher = lull.newWaiter(FlushMode.SYNC != ctx.get(FLUSH_MODE) ? async :
             IdleStrategyKind.SPIN == ctx.get(IDLE_STRATEGY) ? WaitPlan.SPIN : WaitPlan.LULL, WaitPlan.LULL);
         flushGate = new FlushGate(flusher);
-        prefetcher = newBackgroundWaiter(LULL_NS);
+        housekeeping = lull.newWaiter(FOLLOWER, WaitPlan.LULL);
+        ctx.signals().connect(housekeeping, prefetcher);
+    }
+
+    /**
+     * Have the growth of the log wake the threads that must keep up with it. Call it before any agent starts.
+     *
+     * @param isFlushUrgent whether so much is unforced that the flusher must not wait for its interval.
+     */
+    void followGrowth(final BooleanSupplier isFlushUrgent)
+    {
+        final int stepLength =
+            Math.min(MAX_STEP_LENGTH, ctx.journal().get(JournalContext.SEGMENT_LENGTH) / STEPS_PER_SEGMENT);
+        ctx.positions().dispatch().onEach(stepLength, ctx.signals()::wakeHousekeeping);
+        ctx.positions().append().onEach(stepLength, () ->
+        {
+            preparer.wake();
+            if (isFlushUrgent.getAsBoolean())
+            {
+                flusher.wake();
+            }
+        });
     }
 
     FlushGate flushGate()
@@ -120,11 +150,15 @@ final class BrokerThreads
         return flushGate.isHeld(durablePosition) && ctx.positions().append().get() > durablePosition;
     }
 
-    /** Start an agent that no client waits for, so that it takes no core from the others. */
-    void startBackground(final Duty... duties)
+    void startHousekeeping(final Duty... duties)
     {
-        final long restNs = duties[0] instanceof Housekeeping ? scrubRestNs() : LULL_NS;
-        startRinging(duties, newBackgroundWaiter(restNs));
+        startRinging(duties, housekeeping);
+    }
+
+    /** Start the agent that polls the connections of a replica to the others. */
+    void startConductor(final Duty... duties)
+    {
+        startRinging(duties, new Waiter(WaitPlan.BACKGROUND));
     }
 
     void startPrefetcher(final Duty... duties)
@@ -132,14 +166,9 @@ final class BrokerThreads
         startRinging(duties, prefetcher);
     }
 
-    void signalPrefetcher()
-    {
-        prefetcher.wakeWithin(WaitPlan.NAP_NS);
-    }
-
     void startPreparer(final Duty duty)
     {
-        startRinging(new Duty[] {duty}, lull.newWaiter(PREPARER, PREPARER.resting(REST_NS, LULL_NS)));
+        startRinging(new Duty[] {duty}, preparer);
     }
 
     void startFlusher(final Duty... duties)
@@ -174,21 +203,11 @@ final class BrokerThreads
         return threads;
     }
 
-    private Waiter newBackgroundWaiter(final long restNs)
-    {
-        return lull.newWaiter(WaitPlan.BACKGROUND, WaitPlan.BACKGROUND.resting(REST_NS, restNs));
-    }
-
-    /** The scrub checks one slice in a cycle, so it needs enough cycles for its rate. */
-    private long scrubRestNs()
-    {
-        return ctx.journal().get(JournalContext.SCRUB_RATE) <= SCRUB_RATE_AT_REST ? SCRUB_REST_NS : REST_NS;
-    }
-
     /** The hot duties may wait for the result of each cycle with work. */
     private void startRinging(final Duty[] duties, final Waiter waiter)
     {
-        scheduler.start(backgroundAgent(duties), waiter.afterWork(doorbell::ring));
+        final DutyAgent agent = backgroundAgent(duties);
+        scheduler.start(agent, waiter.until(agent::dueInNs).afterWork(doorbell::ring).afterSleep(agent::onWake));
     }
 
     private DutyAgent backgroundAgent(final Duty... duties)

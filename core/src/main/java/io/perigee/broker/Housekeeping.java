@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import static io.perigee.broker.config.BrokerContext.FULL_DISK_PAUSE_NS;
+import static io.perigee.transport.idle.WaitPlan.TICK_NS;
 
 /**
  * Removes old segments, writes pages of consume queues and checks the log for damage, so that the data path never waits
@@ -110,6 +111,12 @@ public final class Housekeeping implements Duty
         }
 
         return workCount;
+    }
+
+    @Override
+    public long dueInNs(final long nowNs)
+    {
+        return consumeQueues.isShortOfPages() ? TICK_NS : Math.max(TICK_NS, scrub.dueInNs());
     }
 
     /** Whether pages of consume queues found no space in the file system. Any agent. */

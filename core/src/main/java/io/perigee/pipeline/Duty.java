@@ -1,5 +1,7 @@
 package io.perigee.pipeline;
 
+import io.perigee.transport.idle.WaitPlan;
+
 /**
  * A task of the broker, stepped by a {@link DutyAgent}. A duty does not depend on which other duties share its thread.
  * It never blocks, unless its documentation says that it waits for the disk.
@@ -22,6 +24,17 @@ public interface Duty
      * @return how much was done; 0 if nothing.
      */
     int perform(long nowNs);
+
+    /**
+     * When a background duty has work again that nothing wakes its thread for. Called after a cycle without work.
+     *
+     * @param nowNs time of that cycle.
+     * @return the time from then on, or {@link WaitPlan#FOREVER} if the usual sleep of the thread is short enough.
+     */
+    default long dueInNs(final long nowNs)
+    {
+        return WaitPlan.FOREVER;
+    }
 
     /**
      * Called once after the last cycle, by the thread of the duty, unless that cycle threw an exception.

@@ -4,6 +4,9 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.status.AtomicCounter;
 
+import static io.perigee.transport.idle.WaitPlan.FOREVER;
+import static io.perigee.transport.idle.WaitPlan.NAP_NS;
+
 /**
  * Runs duties one after the other on one thread. Reads the clock once a cycle, and reports the longest cycle in a
  * counter: the first one to check when latency is high.
@@ -61,6 +64,18 @@ public final class DutyAgent implements Agent
     public long cycleNs()
     {
         return lastCycleNs;
+    }
+
+    /** Time until the first of its duties is due, after a cycle without work. At least a nap, so that none spins. */
+    public long dueInNs()
+    {
+        long dueInNs = FOREVER;
+        for (final Duty duty : duties)
+        {
+            dueInNs = Math.min(dueInNs, isBroken ? FOREVER : duty.dueInNs(lastCycleNs));
+        }
+
+        return Math.max(NAP_NS, dueInNs - Math.max(0, nanoClock.nanoTime() - lastCycleNs));
     }
 
     /** The thread has slept for lack of work, which is no part of a cycle. */

@@ -26,6 +26,8 @@ public final class Position extends PositionRightPadding
     }
 
     private final AtomicCounter counter;
+    private long stepMask;
+    private Runnable onStep;
 
     /**
      * Create a position at 0.
@@ -35,6 +37,17 @@ public final class Position extends PositionRightPadding
     public Position(final AtomicCounter counter)
     {
         this.counter = counter;
+    }
+
+    /**
+     * Have the writer run an action whenever it has passed a multiple of a length. Call it before the agents start.
+     *
+     * @param stepLength a power of two.
+     */
+    public void onEach(final long stepLength, final Runnable action)
+    {
+        stepMask = -stepLength;
+        onStep = action;
     }
 
     /**
@@ -65,8 +78,13 @@ public final class Position extends PositionRightPadding
     /** The same at a start or at a cut of the log, where it may go back. */
     public void reset(final long position)
     {
+        final boolean isStep = 0 != ((position ^ value) & stepMask);
         VALUE.setRelease(this, position);
         counter.setRelease(position);
+        if (isStep)
+        {
+            onStep.run();
+        }
     }
 }
 

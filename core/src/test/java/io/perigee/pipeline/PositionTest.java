@@ -5,6 +5,9 @@ import org.agrona.concurrent.status.AtomicCounter;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -24,5 +27,15 @@ class PositionTest
 
         position.reset(64);
         assertEquals(64, position.get());
+    }
+
+    @Test
+    void shouldRunTheActionOnceForEachMovePastAStep()
+    {
+        final List<Long> seen = new ArrayList<>();
+        position.onEach(1024, () -> seen.add(position.get()));
+        LongStream.of(8, 1016, 1024, 2040, 9000, 9008).forEach(position::set);
+
+        assertEquals(List.of(1024L, 9000L), seen);
     }
 }

@@ -55,6 +55,7 @@ public final class FlushGate
     public void open()
     {
         turn = turn + 1;
+        flusher.wake();
     }
 
     /**

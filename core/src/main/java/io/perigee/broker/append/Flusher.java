@@ -13,6 +13,8 @@ import org.agrona.concurrent.status.AtomicCounter;
 import static io.perigee.broker.config.BrokerContext.FLUSH_INTERVAL;
 import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
 import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
+import static io.perigee.transport.idle.WaitPlan.FOREVER;
+import static io.perigee.transport.idle.WaitPlan.REST_NS;
 
 /**
  * Decides when the log is forced to the disk (fsync), on a thread of its own. Each duty cycle has these steps:
@@ -107,6 +109,28 @@ public final class Flusher implements Duty
         durable.set(appendPosition);
         forces.increment();
         return 1;
+    }
+
+    @Override
+    public long dueInNs(final long nowNs)
+    {
+        final long durablePosition = durable.get();
+        if (isSync || isCut)
+        {
+            return FOREVER;
+        }
+        if (durablePosition < positions.term().readyPosition())
+        {
+            return REST_NS;
+        }
+
+        return append.get() > durablePosition ? nextFlushNs - nowNs : FOREVER;
+    }
+
+    /** Whether so much is unforced that async flush does not wait for its interval. Any agent. */
+    public boolean isUrgent()
+    {
+        return append.get() - durable.get() >= urgentLength;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.log.LogPreparer;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.pipeline.Duty;
+import io.perigee.transport.idle.WaitPlan;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -73,6 +74,12 @@ public final class Preparer implements Duty
         space.messageLimit(isRefusing.getAsBoolean() ? 0 : space.spaceLimit());
         space.isExhausted(isLimited && log.isHandedOut());
         return workCount;
+    }
+
+    @Override
+    public long dueInNs(final long nowNs)
+    {
+        return isFull || isFullForQueues.getAsBoolean() ? WaitPlan.REST_NS : log.dueInNs(nowNs);
     }
 
     private int prepare(final long nowNs)

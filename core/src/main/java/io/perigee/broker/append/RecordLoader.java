@@ -1,6 +1,7 @@
 package io.perigee.broker.append;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.state.Signals;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.log.MessageReader;
@@ -51,6 +52,7 @@ public final class RecordLoader implements Duty
     private final Position commit;
     private final NanoClock clock;
     private final ErrorHandler errorHandler;
+    private final Signals signals;
 
     public RecordLoader(final BrokerContext ctx, final CommitLog log)
     {
@@ -62,6 +64,7 @@ public final class RecordLoader implements Duty
         commit = ctx.positions().commit();
         clock = ctx.nanoClock();
         errorHandler = ctx.errorHandler();
+        signals = ctx.signals();
     }
 
     /** A reader for a feature of the sequencer. */
@@ -138,6 +141,7 @@ public final class RecordLoader implements Duty
             {
                 load.isOpen = false;
             }
+            signals.wakePrefetcher();
         }
 
         return LOADING;

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import static io.perigee.broker.config.BrokerContext.CHECKPOINT_INTERVAL;
 import static io.perigee.broker.config.BrokerContext.CHECKPOINT_LENGTH;
 import static io.perigee.broker.config.BrokerContext.FULL_DISK_PAUSE_NS;
+import static io.perigee.transport.idle.WaitPlan.FOREVER;
 
 /**
  * Follows the log and makes checkpoints, so that a start has little to read and old segments can be removed. Runs on
@@ -109,6 +110,13 @@ public final class Checkpointer implements Duty
             pausedUntilNs = nowNs + FULL_DISK_PAUSE_NS;
             return 0;
         }
+    }
+
+    @Override
+    public long dueInNs(final long nowNs)
+    {
+        final long restInNs = pausedUntilNs - nowNs;
+        return Math.min(marks.dueInNs(nowNs), restInNs > 0 ? restInNs : task.isActive() ? FOLLOW_INTERVAL_NS : FOREVER);
     }
 
     @Override

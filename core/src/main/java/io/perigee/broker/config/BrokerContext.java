@@ -10,6 +10,7 @@ import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.Patience;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.state.RoleFile;
+import io.perigee.broker.state.Signals;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.Names;
 import io.perigee.journal.record.RecordLayout;
@@ -245,6 +246,7 @@ public class BrokerContext extends Settings<BrokerContext>
 
     private final AtomicLong sessionIds = new AtomicLong();
     private final Patience patience = new Patience();
+    private final Signals signals = new Signals();
     private CpuBudget cpuBudget;
     private final Map<String, Integer> initialTopics = new TreeMap<>();
 
@@ -552,6 +554,11 @@ public class BrokerContext extends Settings<BrokerContext>
     public Patience patience()
     {
         return patience;
+    }
+
+    public Signals signals()
+    {
+        return signals;
     }
 
     public AccessState access()

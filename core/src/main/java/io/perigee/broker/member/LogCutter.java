@@ -2,8 +2,10 @@ package io.perigee.broker.member;
 
 import io.perigee.broker.append.FlushGate;
 import io.perigee.broker.state.BrokerPositions;
+import io.perigee.broker.state.Signals;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.pipeline.Duty;
+import io.perigee.transport.idle.WaitPlan;
 
 /**
  * Cuts the log of a follower. Part of housekeeping, which owns the checkpoint file; it borrows the appender, the
@@ -16,10 +18,12 @@ public final class LogCutter implements Duty
     private final CommitLog log;
     private final BrokerPositions positions;
     private final FlushGate gate;
+    private final Signals signals;
     private volatile long position = NONE;
 
-    public LogCutter(final CommitLog log, final BrokerPositions positions, final FlushGate gate)
+    public LogCutter(final CommitLog log, final BrokerPositions positions, final FlushGate gate, final Signals signals)
     {
+        this.signals = signals;
         this.log = log;
         this.positions = positions;
         this.gate = gate;
@@ -30,6 +34,7 @@ public final class LogCutter implements Duty
     {
         gate.close();
         position = newPosition;
+        signals.wakeHousekeeping();
     }
 
     public boolean isCutting()
@@ -52,6 +57,12 @@ public final class LogCutter implements Duty
         position = NONE;
 
         return 1;
+    }
+
+    @Override
+    public long dueInNs(final long nowNs)
+    {
+        return isCutting() ? WaitPlan.MIN_TICK_NS : WaitPlan.FOREVER;
     }
 
     @Override

@@ -80,7 +80,7 @@ public final class RaftReplica implements RaftNode.Effects, VersionGate.Group, A
             new RaftNode.Config(replica.brokerId(), isDurable, ctx.get(BrokerContext.ELECTION_TIMEOUT), votes.isCopy()),
             log, vote, ctx.masterAccess().random(), this, ctx.nanoClock().nanoTime());
         conductor = new RaftConductor(ctx, repairs);
-        cutter = new LogCutter(commitLog, positions, flushGate);
+        cutter = new LogCutter(commitLog, positions, flushGate, ctx.signals());
         // A member with cores to spare prefers the shorter tail of a race between all followers.
         final boolean isPaced = ctx.cpuBudget().areCoresShared();
         shipper = new LogShipper(

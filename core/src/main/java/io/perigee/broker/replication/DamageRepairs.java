@@ -8,6 +8,7 @@ import io.perigee.journal.log.LogRepairs;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.pipeline.Duty;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.idle.WaitPlan;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
@@ -109,6 +110,12 @@ public final class DamageRepairs implements LogRepairs, Duty
             endAttempt(nowNs);
         }
         return workCount;
+    }
+
+    @Override
+    public long dueInNs(final long nowNs)
+    {
+        return null == damage ? WaitPlan.FOREVER : WaitPlan.TICK_NS;
     }
 
     @Override

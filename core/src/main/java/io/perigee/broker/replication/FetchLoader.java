@@ -2,6 +2,7 @@ package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.state.ReplicaDisks;
+import io.perigee.broker.state.Signals;
 import io.perigee.broker.state.Term;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.checkpoint.SnapshotStore;
@@ -18,6 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+
+import static io.perigee.transport.idle.WaitPlan.FOREVER;
+import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
+import static io.perigee.transport.idle.WaitPlan.TICK_NS;
 
 /**
  * Waits for the disk on behalf of the shipper: compares the logs at the start of a fetch, reads snapshots, and
@@ -41,6 +46,10 @@ final class FetchLoader implements Duty
     private final long copyRate;
     private final ReplicaDisks disks;
     private final long absenceNs;
+    private final Signals signals;
+    private long seenPosition;
+    /** Whether the durable position has moved between the last two cycles, so that a replica may fall behind. */
+    private boolean isGrowing;
 
     FetchLoader(
         final BrokerContext ctx, final CommitLog log, final FetchRule rule, final Supplier<FetchSession[]> fetches)
@@ -48,6 +57,7 @@ final class FetchLoader implements Duty
         this.fetches = fetches;
         this.log = log;
         this.rule = rule;
+        this.signals = ctx.signals();
         this.disks = rule.disks(ctx.replica());
         this.absenceNs = ctx.get(BrokerContext.SLAVE_ABSENCE);
         this.shipped = rule.shipped();
@@ -59,9 +69,18 @@ final class FetchLoader implements Duty
         this.segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
     }
 
+    /** The open fetches have changed. */
+    void wake()
+    {
+        signals.wakePrefetcher();
+    }
+
     @Override
     public int perform(final long nowNs)
     {
+        final long position = durable.get();
+        isGrowing = position != seenPosition;
+        seenPosition = position;
         int workCount = 0;
         final FetchSession[] open = fetches.get();
         for (final FetchSession fetch : open)
@@ -85,6 +104,18 @@ final class FetchLoader implements Duty
         rule.onLoaded(open, nowNs);
         noteDisks(open, nowNs);
         return workCount + upload(open);
+    }
+
+    @Override
+    public long dueInNs(final long nowNs)
+    {
+        long dueInNs = FOREVER;
+        for (final FetchSession fetch : fetches.get())
+        {
+            final boolean isBehind = null == fetch.start || fetch.sentPosition < log.prefetchLimit();
+            dueInNs = Math.min(dueInNs, isBehind ? TICK_NS : isGrowing ? MAX_WAIT_NS : FOREVER);
+        }
+        return dueInNs;
     }
 
     @Override

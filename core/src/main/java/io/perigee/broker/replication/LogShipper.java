@@ -252,6 +252,7 @@ public final class LogShipper
             }
         }
         fetches = open;
+        loader.wake();
     }
 
     private ErrorCode onAck(final FetchSession fetch, final LogAckDecoder ack)

@@ -3,6 +3,7 @@ package io.perigee.broker.search;
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.RequestTable;
 import io.perigee.broker.session.Session;
+import io.perigee.broker.state.Signals;
 import io.perigee.broker.timer.WaitingTimers;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.protocol.RecordSearch;
@@ -23,9 +24,12 @@ public final class SearchRequestPool implements Feature
     private final SearchRequest[] searches;
     private final TopicTable topics;
     private final WaitingTimers.Source timers;
+    private final Signals signals;
 
-    public SearchRequestPool(final int capacity, final TopicTable topics, final WaitingTimers.Source timers)
+    public SearchRequestPool(
+        final int capacity, final TopicTable topics, final WaitingTimers.Source timers, final Signals signals)
     {
+        this.signals = signals;
         this.topics = topics;
         this.timers = timers;
         forHousekeeping = new OneToOneConcurrentArrayQueue<>(capacity);
@@ -75,5 +79,9 @@ public final class SearchRequestPool implements Feature
         final boolean isOfValues = RecordSearch.isKind(search.kind) && RecordSearch.DELAYED != search.kind;
         search.transition(SearchRequest.State.SUBMITTED);
         (isOfValues ? forDelivery : forHousekeeping).add(search);
+        if (!isOfValues)
+        {
+            signals.wakeHousekeeping();
+        }
     }
 }

@@ -7,6 +7,13 @@ abstract class LoaderRequest
 {
     private volatile boolean isOpen;
     private volatile boolean isAwaited;
+    private Runnable signal = () -> {};
+
+    /** Set the action that wakes the loader, before any agent runs. */
+    final void onSubmit(final Runnable action)
+    {
+        signal = action;
+    }
 
     /** Whether the sequencer may fill and submit it. */
     final boolean isFree()
@@ -18,6 +25,7 @@ abstract class LoaderRequest
     {
         isAwaited = true;
         isOpen = true;
+        signal.run();
     }
 
     /** Whether the sequencer may read the answer, until it calls {@link #end()}. */

@@ -13,6 +13,9 @@ import org.agrona.collections.LongArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import static io.perigee.transport.idle.WaitPlan.FOREVER;
+import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
+
 /**
  * Keeps the index of the timers on every replica, and answers the requests of a leader's sequencer from it. Runs on a
  * thread that may wait for the disk.
@@ -84,6 +87,7 @@ public final class TimerLoader implements Duty
         load = new TimerLoad(maxQueueSize / LOADS_PER_QUEUE);
         scanner = new TimerScanner(log, ctx.errorHandler());
         index = new TimerIndex(table, log, scanner, maxQueueSize / 2, ctx.errorHandler());
+        Stream.of(load, move, prefetch, lookup).forEach((request) -> request.onSubmit(ctx.signals()::wakeHousekeeping));
     }
 
     @Override
@@ -109,6 +113,18 @@ public final class TimerLoader implements Duty
         };
         scanner.release();
         return workCount;
+    }
+
+    @Override
+    public long dueInNs(final long nowNs)
+    {
+        if (State.FOLLOWING != state)
+        {
+            return PAUSE_NS;
+        }
+
+        // An open request waits for a commit or a repair.
+        return load.isOpen() || move.isOpen() || prefetch.isOpen() || lookup.isOpen() ? MIN_TICK_NS : FOREVER;
     }
 
     @Override

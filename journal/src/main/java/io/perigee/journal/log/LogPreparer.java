@@ -72,6 +72,8 @@ public final class LogPreparer
     private long forcedPosition;
     private long lastPacedNs;
     private boolean isPaced;
+    /** The target of the last cycle. */
+    private long target;
     private boolean isNameOwed;
 
     /**
@@ -133,11 +135,17 @@ public final class LogPreparer
     {
         // The target moves on with the appends, in slices, so that the work is spread as evenly as they are.
         final long next = (appendPosition.getAcquire() & -sliceLength) + sliceLength;
-        final long target = next + (long)SEGMENTS_AHEAD * segmentLength;
+        target = next + (long)SEGMENTS_AHEAD * segmentLength;
         final long urgentTarget = Math.min(target, next + urgentLength);
         fillPolicy.update(next, forceCount, nowNs);
         final int workCount = handOut();
-        return workCount + (preparedPosition < urgentTarget ? prepareNext() : preparePaced(target, nowNs));
+        return workCount + (preparedPosition < urgentTarget ? prepareNext() : preparePaced(nowNs));
+    }
+
+    /** Time until the next slice is due; {@link Long#MAX_VALUE} if only the growth of the log brings work. */
+    public long dueInNs(final long nowNs)
+    {
+        return preparedPosition < target ? lastPacedNs + PACE_NS - nowNs : Long.MAX_VALUE;
     }
 
     /**
@@ -224,7 +232,7 @@ public final class LogPreparer
         closeFillFile();
     }
 
-    private int preparePaced(final long target, final long nowNs)
+    private int preparePaced(final long nowNs)
     {
         if (preparedPosition >= target || isPaced && nowNs - lastPacedNs < PACE_NS)
         {

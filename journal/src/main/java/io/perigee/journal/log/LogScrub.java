@@ -73,6 +73,12 @@ public final class LogScrub
         return isPassing ? pass(nowNs, listener) : 0;
     }
 
+    /** The longest time until the next call with which it keeps its rate; {@link Long#MAX_VALUE} between passes. */
+    public long dueInNs()
+    {
+        return isPassing ? TimeUnit.SECONDS.toNanos(SLICE_LENGTH) / bytesPerSecond : Long.MAX_VALUE;
+    }
+
     private int pass(final long nowNs, final DamageListener listener)
     {
         // Time of more important work is not made up for.

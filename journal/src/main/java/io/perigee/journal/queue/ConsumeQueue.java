@@ -423,9 +423,13 @@ public final class ConsumeQueue
         {
             return ABSENT;
         }
-        if (WANTED_OFFSET.compareAndSet(this, NONE, queueOffset) && !requests.offer(this))
+        if (WANTED_OFFSET.compareAndSet(this, NONE, queueOffset))
         {
-            wantedOffset = NONE;
+            if (!requests.offer(this))
+            {
+                wantedOffset = NONE;
+            }
+            pool.wakeHousekeeping();
         }
         return NOT_READY;
     }

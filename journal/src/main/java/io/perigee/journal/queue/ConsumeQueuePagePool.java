@@ -26,6 +26,9 @@ final class ConsumeQueuePagePool
     private volatile int count;
     private int nextToEvict;
     private int freeTarget = FREE_PAGES;
+    private Runnable signal = () -> {};
+    /** Of the dispatcher. */
+    private boolean wasShort;
 
     ConsumeQueuePagePool(final long lengthBytes)
     {
@@ -39,10 +42,27 @@ final class ConsumeQueuePagePool
         }
     }
 
+    /** Set the action that wakes housekeeping, before any agent runs. */
+    void signal(final Runnable action)
+    {
+        signal = action;
+    }
+
+    /** Any agent: housekeeping has a request. */
+    void wakeHousekeeping()
+    {
+        signal.run();
+    }
+
     /** Dispatcher: take a page for a queue; null if housekeeping has none ready. */
     ConsumeQueuePage open(final ConsumeQueue queue, final long queueOffset, final boolean isFirst)
     {
         final ConsumeQueuePage page = freePages.poll();
+        if (wasShort != isShort())
+        {
+            wasShort = !wasShort;
+            signal.run();
+        }
         if (null == page)
         {
             if (count == pages.length && closedPages.isEmpty())
@@ -81,7 +101,7 @@ final class ConsumeQueuePagePool
         return closedPages.size();
     }
 
-    /** Housekeeping: whether so few pages are free that closed ones must not wait. */
+    /** Whether so few pages are free that closed ones must not wait. */
     boolean isShort()
     {
         return freePages.size() < FREE_PAGES / 2;

@@ -95,6 +95,18 @@ public final class ConsumeQueueStore implements AutoCloseable
         storage.packWhen(condition);
     }
 
+    /** Before any agent runs: set what wakes housekeeping when a reader waits for it, or pages become short. */
+    public void onRequest(final Runnable signal)
+    {
+        pool.signal(signal);
+    }
+
+    /** Whether so few pages are free that the dispatcher may soon wait for housekeeping. */
+    public boolean isShortOfPages()
+    {
+        return pool.isShort();
+    }
+
     /** Most files that a store keeps open in a process with this limit. */
     public static int maxOpenFiles(final long openFileLimit)
     {
