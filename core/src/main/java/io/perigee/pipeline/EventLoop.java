@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
 import static io.perigee.transport.idle.WaitPlan.MAX_TICK_NS;
 import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
 import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
+import static io.perigee.transport.idle.WaitPlan.QUIET_NS;
 import static io.perigee.transport.idle.WaitPlan.REST_NS;
 import static io.perigee.transport.idle.WaitPlan.SILENCE_NS;
 import static io.perigee.transport.idle.WaitPlan.TICK_NS;
@@ -112,7 +113,7 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
         lull = transport.lull();
         messages = new Flow(load::position, nowNs);
         sessions = load::sessions;
-        lullControl = new LullControl(lull, messages, this::prepare, nowNs);
+        lullControl = new LullControl(lull, messages, this::prepare);
         usesDoorbell = IdleStrategyKind.YIELD == kind && Source.CLIENTS == source;
         intervalNs = nowNs;
         intervalPosition = load.position();
@@ -203,7 +204,7 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
     {
         final WaitPlan plan = kind.plan(messages, sessions);
         final boolean mayArm = usesDoorbell && !isServing &&
-            (messages.silenceNs() >= SILENCE_NS || !waiter.mayPoll()) &&
+            (messages.isOver(SILENCE_NS) || !waiter.mayPoll()) &&
             !isTimerDue(2 * MAX_WAIT_NS) && !load.needsPolling();
 
         final boolean wasArmed = waiter.isArmed();
@@ -217,13 +218,13 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
 
     private void updateLull(final boolean isAllowed, final boolean isAboutToSleep)
     {
-        if (messages.isQuiet() && !isAllowed)
+        if (!isAllowed && messages.isOver(QUIET_NS))
         {
             lull.end();
         }
-        else if (messages.isQuiet() && isAboutToSleep)
+        else if (isAboutToSleep && messages.isOver(QUIET_NS))
         {
-            lullControl.beforeSleep(waiter.idleNs(), cycleNs);
+            lullControl.beforeSleep(waiter.idleNs());
         }
     }
 
@@ -275,7 +276,7 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
             socketWork = 0;
             messages.update(nowNs);
             // During a sleep on the doorbell, the transport's thread must receive, and ring it.
-            if (!sockets.hasPeers() || usesDoorbell && messages.silenceNs() >= SILENCE_NS && !sockets.isWaitable())
+            if (!sockets.hasPeers() || usesDoorbell && messages.isOver(SILENCE_NS) && !sockets.isWaitable())
             {
                 leave();
                 return 0;

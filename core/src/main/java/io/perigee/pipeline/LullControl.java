@@ -5,7 +5,6 @@ import io.perigee.transport.idle.Lull;
 
 import static io.perigee.transport.idle.WaitPlan.BURST_NS;
 import static io.perigee.transport.idle.WaitPlan.MAX_TICK_NS;
-import static io.perigee.transport.idle.WaitPlan.REST_NS;
 
 /**
  * Begins and ends the lull for the {@link EventLoop}.
@@ -19,40 +18,34 @@ final class LullControl
     private final Flow messages;
     private final Runnable prepare;
     private int workSinceWake;
-    private long lastWakeNs;
+    /** Of the messages, at the start of the lull. */
+    private long position;
 
-    LullControl(final Lull lull, final Flow messages, final Runnable prepare, final long nowNs)
+    LullControl(final Lull lull, final Flow messages, final Runnable prepare)
     {
         this.lull = lull;
         this.messages = messages;
         this.prepare = prepare;
-        lastWakeNs = nowNs - REST_NS;
     }
 
     /** After each cycle of a lull. The first messages do not wait for the system calls that end it. */
     void onCycle(final int workCount)
     {
         workSinceWake += workCount;
-        if (workSinceWake >= ENDING_WORK || !messages.isQuiet() && messages.ageNs() >= BURST_NS)
+        if (workSinceWake >= ENDING_WORK || messages.position() != position && messages.ageNs() >= BURST_NS)
         {
             lull.end();
         }
     }
 
     /** Before each sleep of a quiet broker, if any frame would end it. */
-    void beforeSleep(final long idleNs, final long nowNs)
+    void beforeSleep(final long idleNs)
     {
+        workSinceWake = 0;
         if (!lull.isOn())
         {
-            workSinceWake = 0;
+            position = messages.position();
         }
-        else if (workSinceWake > 0 && nowNs - lastWakeNs >= REST_NS)
-        {
-            workSinceWake = 0;
-            lastWakeNs = nowNs;
-            lull.wakeAll();
-        }
-
         if (idleNs >= MAX_TICK_NS)
         {
             lull.begin();

@@ -9,6 +9,7 @@ import io.perigee.transport.Sockets;
 import io.perigee.transport.host.CpuBudget;
 import io.perigee.transport.idle.Doorbell;
 import io.perigee.transport.idle.Lull;
+import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +19,7 @@ import java.util.List;
 import static io.perigee.pipeline.EventLoop.BUSY_LENGTH;
 import static io.perigee.transport.idle.WaitPlan.BURST_NS;
 import static io.perigee.transport.idle.WaitPlan.FOLLOW_UP_NS;
+import static io.perigee.transport.idle.WaitPlan.MAX_TICK_NS;
 import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
 import static io.perigee.transport.idle.WaitPlan.QUIET_NS;
 import static io.perigee.transport.idle.WaitPlan.REST_NS;
@@ -50,7 +52,7 @@ class EventLoopTest implements EventLoop.Load, ServerTransport
     void shouldPollWhileMessagesFlowThenNapThenSleepOnTheDoorbell()
     {
         start(Source.CLIENTS);
-        flow(20);
+        flow(100);
         assertEquals("yield", idleAfter(REST_NS - 1));
         assertEquals("park-100", idleAfter(1));
         assertEquals("park-100", idleAfter(SILENCE_NS - REST_NS - 1));
@@ -61,6 +63,38 @@ class EventLoopTest implements EventLoop.Load, ServerTransport
         assertEquals("yield", idleAfter(0));
         assertEquals("arm", idleAfter(FOLLOW_UP_NS));
         assertEquals("pipe-1000", idleAfter(0));
+    }
+
+    @Test
+    void shouldReturnToTheLullSoonAfterALoneMessageButNapBetweenRegularOnes()
+    {
+        start(Source.CLIENTS);
+        beginLull();
+        flow(1);
+        assertEquals("park-100", idleAfter(MAX_TICK_NS - 1));
+        assertFalse(lull.isOn());
+        assertEquals("arm", idleAfter(1));
+        assertEquals("pipe-1000", idleAfter(0));
+        assertTrue(lull.isOn());
+
+        nowNs += SILENCE_NS / 2;
+        flow(1);
+        assertEquals("park-100", idleAfter(SILENCE_NS - 1));
+        assertFalse(lull.isOn());
+    }
+
+    @Test
+    void shouldEndTheLullForAMessageAlthoughItsNextCycleIsLate()
+    {
+        start(Source.CLIENTS);
+        beginLull();
+        final Waiter flusher = lull.newWaiter(WaitPlan.NAP, WaitPlan.LULL, new Recorder("flusher"));
+        flow(1);
+        idleAfter(QUIET_NS);
+
+        calls.clear();
+        flusher.idle();
+        assertEquals(List.of(), calls, "it was woken, and does not sleep");
     }
 
     @Test

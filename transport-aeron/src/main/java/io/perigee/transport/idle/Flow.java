@@ -2,9 +2,11 @@ package io.perigee.transport.idle;
 
 import java.util.function.LongSupplier;
 
+import static io.perigee.transport.idle.WaitPlan.MAX_TICK_NS;
 import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
 import static io.perigee.transport.idle.WaitPlan.QUIET_NS;
 import static io.perigee.transport.idle.WaitPlan.REST_NS;
+import static io.perigee.transport.idle.WaitPlan.SILENCE_NS;
 
 /**
  * Watches a position that moves with traffic. Work counts cannot do that, because they include keep-alives and timers.
@@ -12,8 +14,13 @@ import static io.perigee.transport.idle.WaitPlan.REST_NS;
  */
 public final class Flow
 {
+    /** A spell of moves is over after so many times its length. */
+    private static final int SPELL_FACTOR = 4;
+
     private final LongSupplier position;
     private long lastPosition;
+    /** The first move after the last {@link WaitPlan#SILENCE_NS}. */
+    private long spellStartNs;
     private long nowNs;
     private long firstMoveNs;
     private long lastMoveNs;
@@ -24,6 +31,7 @@ public final class Flow
         this.nowNs = nowNs;
         lastMoveNs = nowNs - QUIET_NS;
         firstMoveNs = lastMoveNs;
+        spellStartNs = lastMoveNs;
     }
 
     /** Returns how far the position has moved. */
@@ -35,6 +43,7 @@ public final class Flow
         {
             lastPosition += distance;
             firstMoveNs = silenceNs() > 3 * REST_NS / 2 ? nowNs : firstMoveNs;
+            spellStartNs = silenceNs() >= SILENCE_NS ? nowNs : spellStartNs;
             lastMoveNs = nowNs;
         }
 
@@ -60,6 +69,12 @@ public final class Flow
     public boolean isQuiet()
     {
         return silenceNs() >= QUIET_NS;
+    }
+
+    /** Whether the silence has lasted for a time, or for less after a lone move, such as the bookmark of a relay. */
+    public boolean isOver(final long afterNs)
+    {
+        return silenceNs() >= Math.min(afterNs, Math.max(MAX_TICK_NS, SPELL_FACTOR * (lastMoveNs - spellStartNs)));
     }
 
     /** Whether more is likely: a flow may pause for as long as it has lasted, so a short burst ends soon. */
