@@ -176,7 +176,7 @@ final class RelayCommand implements Callable<Integer>
     {
         try (Relay relay = new Relay(setup, reset); HttpEndpoint http = null == reset ? startHttp() : null)
         {
-            final RelayRun run = new RelayRun(terminal, relay, otherSources);
+            final RelayRun run = new RelayRun(terminal, setup, relay, otherSources);
             if (null != reset)
             {
                 terminal.out().println("relay '" + name + "' continues after " + run.reset());

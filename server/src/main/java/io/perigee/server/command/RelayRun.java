@@ -3,18 +3,16 @@ package io.perigee.server.command;
 import io.perigee.client.Bookmark;
 import io.perigee.client.internal.lowlatency.relay.Relay;
 import io.perigee.client.internal.lowlatency.relay.RelayFault;
+import io.perigee.client.internal.lowlatency.relay.RelaySetup;
 import io.perigee.client.internal.lowlatency.relay.RelayStatus;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.Terminal;
-import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.IdleStrategy;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
@@ -26,9 +24,10 @@ final class RelayRun
     private static final long LASTING_NS = SECONDS.toNanos(2);
     /** The longest wait of a reset for a broker. */
     private static final long RESET_WAIT_NS = SECONDS.toNanos(10);
-    private static final long MAX_PARK_NS = MILLISECONDS.toNanos(1);
+    /** Bookmarks and a takeover are late by up to this part of the takeover time. */
+    private static final int SLEEPS_PER_TAKEOVER = 100;
 
-    private final IdleStrategy idleStrategy = new BackoffIdleStrategy(100, 10, 1_000, MAX_PARK_NS);
+    private final ReadWaiter waiter;
     private final Terminal terminal;
     private final Relay relay;
     private final RelayStatus status;
@@ -39,8 +38,9 @@ final class RelayRun
     private RelayFault loggedSource;
     private String loggedNotice;
 
-    RelayRun(final Terminal terminal, final Relay relay, final OtherSources otherSources)
+    RelayRun(final Terminal terminal, final RelaySetup setup, final Relay relay, final OtherSources otherSources)
     {
+        waiter = new ReadWaiter(setup.source(), setup.takeoverNs() / SLEEPS_PER_TAKEOVER);
         this.otherSources = otherSources;
         this.terminal = terminal;
         this.relay = relay;
@@ -52,7 +52,7 @@ final class RelayRun
     {
         while (!terminal.shutdownSignal().isRequested())
         {
-            idleStrategy.idle(relay.poll());
+            waiter.idle(relay.poll(), relay.isAtRest());
             final RelayFault fault = status.fault();
             final RelayStatus.Role role = status.role();
             logOtherSource();
@@ -86,7 +86,7 @@ final class RelayRun
     {
         while (!relay.isEnded() && faultNs() < RESET_WAIT_NS && !terminal.shutdownSignal().isRequested())
         {
-            idleStrategy.idle(relay.poll());
+            waiter.idle(relay.poll(), false);
             healthyNs = null == status.fault() ? System.nanoTime() : healthyNs;
         }
         if (null != relay.resetBookmark())

@@ -11,8 +11,6 @@ import io.perigee.server.command.print.MessagePrinter;
 import io.perigee.server.terminal.DurationConverter;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.Terminal;
-import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.IdleStrategy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,7 +20,6 @@ import picocli.CommandLine.Spec;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 
 /**
  * {@code perigee sub}: consumes a topic and prints its messages.
@@ -36,7 +33,6 @@ import java.util.concurrent.TimeUnit;
         "did not answer."})
 final class SubCommand implements Callable<Integer>
 {
-    private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int POLL_LIMIT = 512;
 
     private final Terminal terminal;
@@ -129,7 +125,7 @@ final class SubCommand implements Callable<Integer>
             WatchInput changes = readsChanges ? new WatchInput(terminal.in(), terminal.err()) : null)
         {
             final MessagePrinter printer = newPrinter(read.areBrokersNamed());
-            consume(reader, changes, printer, startNs);
+            consume(reader, changes, printer, new ReadWaiter(perigee.context()), startNs);
             final int code = exitCode(printer);
             return ExitCode.OK == code && failsOnDamage && read.hasMetDamage() ? ExitCode.PARTIAL : code;
         }
@@ -153,9 +149,12 @@ final class SubCommand implements Callable<Integer>
     }
 
     private void consume(
-        final TopicReader reader, final WatchInput changes, final MessagePrinter printer, final long startNs)
+        final TopicReader reader,
+        final WatchInput changes,
+        final MessagePrinter printer,
+        final ReadWaiter waiter,
+        final long startNs)
     {
-        final IdleStrategy idleStrategy = new BackoffIdleStrategy(100, 10, 1_000, MAX_PARK_NS);
         while (wantsMore(printer, startNs) && !reader.isAtEnd())
         {
             if (null != changes)
@@ -172,7 +171,7 @@ final class SubCommand implements Callable<Integer>
             {
                 reader.commitExamined();
             }
-            idleStrategy.idle(received);
+            waiter.idle(received);
         }
     }
 
@@ -181,10 +180,10 @@ final class SubCommand implements Callable<Integer>
         try (PerigeeClient perigee = client.connect(); LogOrderSource source = logOrder.open(terminal, perigee, read))
         {
             final MessagePrinter printer = newPrinter(false);
-            final IdleStrategy idleStrategy = new BackoffIdleStrategy(100, 10, 1_000, MAX_PARK_NS);
+            final ReadWaiter waiter = new ReadWaiter(perigee.context());
             while (printer.flush() && wantsMore(printer, startNs) && !source.isAtEnd())
             {
-                idleStrategy.idle(source.poll(printer, (int)Math.min(POLL_LIMIT, count - printer.count())));
+                waiter.idle(source.poll(printer, (int)Math.min(POLL_LIMIT, count - printer.count())));
             }
 
             // A closed output has not taken all messages before the bookmark.

@@ -8,6 +8,12 @@ interface Phase extends AutoCloseable
 
     boolean isEnded();
 
+    /** Whether it has work only at its next deadline, or when the source sends a frame. */
+    default boolean isAtRest()
+    {
+        return false;
+    }
+
     /** The reason for its end; null if it has done its job. */
     RelayFault failure();
 

@@ -93,6 +93,12 @@ public final class Relay implements AutoCloseable
         return workCount;
     }
 
+    /** Whether it expects nothing of the target, so that its thread may sleep until the source sends a frame. */
+    public boolean isAtRest()
+    {
+        return null != phase && phase.isAtRest();
+    }
+
     public RelayStatus status()
     {
         return status;

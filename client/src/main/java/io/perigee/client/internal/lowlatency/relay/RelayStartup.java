@@ -67,6 +67,12 @@ final class RelayStartup implements Phase
     }
 
     @Override
+    public boolean isAtRest()
+    {
+        return RelayStatus.Role.STANDBY == status.role() && !isReviewing && sessions.isIdle();
+    }
+
+    @Override
     public boolean isEnded()
     {
         return isDone || null != sessions.failure;

@@ -111,6 +111,13 @@ final class Tenure implements Phase, MessageHandler, SubscriptionListener
     }
 
     @Override
+    public boolean isAtRest()
+    {
+        return RelayStatus.Role.ACTIVE == status.role() && sender.isIdle() && !sender.isOpen() && !isReviewDue() &&
+            BookmarkMessage.NO_VALUES == bookmark.valuesPosition;
+    }
+
+    @Override
     public boolean isEnded()
     {
         return (null != failure() || hasLastStep) && sender.isIdle() && !sender.isOpen();

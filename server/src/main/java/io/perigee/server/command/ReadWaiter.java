@@ -1,0 +1,48 @@
+package io.perigee.server.command;
+
+import io.perigee.client.ClientContext;
+import io.perigee.transport.idle.Doorbell;
+import io.perigee.transport.idle.WaitPlan;
+import io.perigee.transport.idle.Waiter;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The waits of a command that reads messages for a long time. Its thread polls while frames flow, and otherwise sleeps
+ * on the doorbell of its client. Belongs to that thread.
+ */
+final class ReadWaiter
+{
+    /** Keep-alives, answers of NameServers, timeouts and signals are late by up to this time. */
+    private static final long MAX_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final int SLEEPS_PER_SESSION_TIMEOUT = 20;
+
+    private final Waiter waiter = new Waiter(WaitPlan.CLIENT);
+    private final Doorbell doorbell;
+    private final long sleepNs;
+
+    ReadWaiter(final ClientContext client)
+    {
+        this(client, MAX_SLEEP_NS);
+    }
+
+    /** @param maxSleepNs for a command with deadlines of its own. */
+    ReadWaiter(final ClientContext client, final long maxSleepNs)
+    {
+        final long keepAliveNs = client.get(ClientContext.SESSION_TIMEOUT) / SLEEPS_PER_SESSION_TIMEOUT;
+        sleepNs = Math.max(WaitPlan.MIN_TICK_NS, Math.min(Math.min(MAX_SLEEP_NS, maxSleepNs), keepAliveNs));
+        doorbell = client.transport().doorbell();
+        doorbell.attach(waiter);
+    }
+
+    void idle(final int workCount)
+    {
+        idle(workCount, true);
+    }
+
+    /** @param maySleep false while work can come without a frame for this client. */
+    void idle(final int workCount, final boolean maySleep)
+    {
+        waiter.idle(workCount, WaitPlan.CLIENT, maySleep ? doorbell : Doorbell.NONE, sleepNs);
+    }
+}
