@@ -181,6 +181,22 @@ class PassTest extends SubscriberCluster
         assertEquals(List.of(), member.events);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void shouldWaitInLongPollsAfterASilenceAndComeBack(final Source source)
+    {
+        subscribeInPass(source, UnaryOperator.identity());
+
+        for (int i = 0; i < 50; i++)
+        {
+            passMs(100);
+            publisher.poll();
+        }
+
+        assertEquals(0, startCount);
+        settle(source);
+    }
+
     @Test
     void shouldNotMapTheWindowIfTheSubscriptionForbidsIt()
     {

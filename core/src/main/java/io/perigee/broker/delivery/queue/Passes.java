@@ -203,10 +203,15 @@ public final class Passes
     /** Called a few times in a second for a pull in the frames of a pass. */
     void checkSilence(final QueueCursor cursor, final long nowNs)
     {
-        if (nowNs - cursor.pull.lastActivityNs >= SILENCE_NS)
+        if (isSilent(cursor, nowNs))
         {
             reader.dismiss(cursor, "the pass has had no message for it");
         }
+    }
+
+    private static boolean isSilent(final QueueCursor cursor, final long nowNs)
+    {
+        return nowNs - cursor.pull.lastActivityNs >= SILENCE_NS;
     }
 
     /** Null if the pull stays by itself. */
@@ -220,7 +225,8 @@ public final class Passes
         }
 
         // A single pull is one pass already.
-        return isDue && pass.takesFrames && pass.session.pulls.size() > 1 ? pass.inFrames : null;
+        return isDue && pass.takesFrames && pass.session.pulls.size() > 1 && !isSilent(cursor, nowNs) ?
+            pass.inFrames : null;
     }
 
     private void join(final Pass pass, final PassCursors cursors, final QueueCursor cursor, final long position)
