@@ -197,6 +197,27 @@ class PassTest extends SubscriberCluster
         settle(source);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void shouldSelectAtTheBrokerAgainWhenAWatchListHasSettled(final Source source)
+    {
+        subscribe(source, (subscription) -> subscription.keys("none"));
+        for (int i = 0; i < 8; i++)
+        {
+            subscriber.watch(TOPIC, "none" + i);
+            subscriber.poll((message) -> {}, 1);
+        }
+        flow(100, 8, this::keyed);
+        assertEquals(800, pulledMessages);
+        flow(1_000, 8, this::keyed);
+        final long before = pulledMessages;
+
+        flow(20, 8, this::keyed);
+
+        assertEquals(before, pulledMessages);
+        assertEquals(0, startCount + mappingCount);
+    }
+
     @Test
     void shouldNotMapTheWindowIfTheSubscriptionForbidsIt()
     {

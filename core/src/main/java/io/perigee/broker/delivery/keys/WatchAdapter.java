@@ -138,6 +138,7 @@ public final class WatchAdapter
         final DeliverySession session = cursor.pull.session();
         final SessionList keys = null == watch ? null : named(cursor, watch.keyListId, false);
         final SessionList tags = null == watch ? null : named(cursor, watch.tagListId, true);
+        cursor.wantsAll = null == watch && null == tagHashes;
         if (null != watch && !watch.fits(keys, tags) || null != tags && null != tagHashes)
         {
             cursor.pull.end(ErrorCode.REQUEST_INVALID);

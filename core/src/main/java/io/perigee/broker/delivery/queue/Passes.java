@@ -5,7 +5,6 @@ import io.perigee.broker.delivery.pull.DeliverySession;
 import io.perigee.broker.delivery.pull.PullScheduler;
 import io.perigee.broker.delivery.pull.PullSession;
 import io.perigee.broker.latency.LatencyTracer;
-import io.perigee.broker.watch.Selection;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.PassFrames;
 import org.agrona.collections.ArrayListUtil;
@@ -162,7 +161,7 @@ public final class Passes
     void count(final QueueCursor cursor)
     {
         final Pass pass = Pass.of(cursor.pull.session());
-        if (null != pass && Selection.ALL == cursor.selection)
+        if (null != pass && cursor.wantsAll)
         {
             pass.share.count(cursor);
         }
@@ -217,7 +216,7 @@ public final class Passes
     /** Null if the pull stays by itself. */
     private PassCursors destination(final Pass pass, final QueueCursor cursor, final long nowNs)
     {
-        final boolean isDue = pass.share.isLarge() && Selection.ALL == cursor.selection &&
+        final boolean isDue = pass.share.isLarge() && cursor.wantsAll &&
             (QueueCursor.NEVER == cursor.joinedNs || nowNs - cursor.joinedNs >= REJOIN_NS);
         if (Pass.Window.NONE != pass.window)
         {

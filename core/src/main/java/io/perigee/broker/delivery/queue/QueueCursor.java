@@ -27,6 +27,8 @@ public final class QueueCursor
     /** As {@link PullSource#position()}. */
     public long position = PullSource.UNKNOWN;
     public Selection selection = Selection.ALL;
+    /** Whether the client wants each message. One with a watch list may pull them all, while that list changes. */
+    public boolean wantsAll;
     public KeyChanges changes = KeyChanges.NONE;
     /** The next offset as the client of a selection knows it, or {@link #END_REPORTED} if that has caught up. */
     public long reportedOffset = END_REPORTED;
