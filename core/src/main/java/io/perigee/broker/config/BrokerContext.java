@@ -48,6 +48,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 import static io.perigee.settings.Setting.choice;
@@ -228,6 +229,8 @@ public class BrokerContext extends Settings<BrokerContext>
         internal(16).formerly("perigee.broker.max.searches");
     /** Most bytes before the end of the log that are served without verification, as this process has written them. */
     public static final Setting<Long> HOT_TAIL_LENGTH = internal(1L << 40);
+    /** The fewest messages in 50 ms for which a subscriber gets a pass through the log, given those of the log. */
+    public static final Setting<LongUnaryOperator> LARGE_SHARE = internal((count) -> Math.max(100, (count + 2) / 3));
 
     /** Frames for clients, or events of the ring, that an agent handles at most in one duty cycle. */
     public static final int FRAMES_PER_CYCLE = 256;

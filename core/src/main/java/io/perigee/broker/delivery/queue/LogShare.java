@@ -6,8 +6,6 @@ package io.perigee.broker.delivery.queue;
  */
 final class LogShare
 {
-    /** A share is large from this part of the log's messages on. */
-    private static final int LARGE_DIVISOR = 3;
     /** The result changes after so many reviews in a row that contradict it. */
     private static final int CONTRARY_REVIEWS = 3;
 
@@ -29,14 +27,14 @@ final class LogShare
     }
 
     /**
-     * Compare the messages since the last review with those of the log.
+     * Judge the messages since the last review.
      *
-     * @param minCount the least messages for which a pass saves work.
+     * @param minCount the fewest that are a large share.
      * @return whether the result has changed.
      */
-    boolean review(final long logMessageCount, final int minCount)
+    boolean review(final long minCount)
     {
-        final boolean seemsLarge = messageCount >= minCount && LARGE_DIVISOR * messageCount >= logMessageCount;
+        final boolean seemsLarge = messageCount >= minCount;
         messageCount = 0;
         contraryCount = seemsLarge == isLarge ? 0 : contraryCount + 1;
         if (contraryCount < CONTRARY_REVIEWS)

@@ -12,6 +12,7 @@ import org.agrona.collections.ArrayListUtil;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Decides which pulls are served by the {@link Pass} of their session. Part of delivery.
@@ -26,6 +27,7 @@ import java.util.function.LongSupplier;
  */
 public final class Passes
 {
+    private static final long REVIEW_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** A pull that keeps leaving its pass joins it only so often, because each time may repeat a part of the pass. */
     private static final long REJOIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** A silent pull leaves the frames of a pass, so that it ends as a long poll does. */
@@ -38,8 +40,7 @@ public final class Passes
     private final LatencyTracer tracer;
     private final Position dispatch;
     private final LongSupplier logMessages;
-    private final long reviewIntervalNs;
-    private final int minMessages;
+    private final LongUnaryOperator largeShare;
     private final ArrayList<Pass> passes = new ArrayList<>();
     /** Those with pulls. An empty one leaves in the next cycle. */
     private final ArrayList<Pass> listed = new ArrayList<>();
@@ -62,8 +63,7 @@ public final class Passes
         this.tracer = ctx.tracer();
         this.marks = new PassMarks(tracer);
         this.dispatch = ctx.positions().dispatch();
-        this.reviewIntervalNs = TimeUnit.MILLISECONDS.toNanos(50);
-        this.minMessages = 100;
+        this.largeShare = ctx.get(BrokerContext.LARGE_SHARE);
     }
 
     public void onStart(final long nowNs)
@@ -105,7 +105,7 @@ public final class Passes
     public void onTick(final long nowNs)
     {
         reader.release();
-        if (nowNs - reviewNs >= reviewIntervalNs)
+        if (nowNs - reviewNs >= REVIEW_INTERVAL_NS)
         {
             reviewNs = nowNs;
             final long messageCount = logMessages.getAsLong() - reviewedMessages;
@@ -286,7 +286,7 @@ public final class Passes
     {
         count(pass, pass.inWindow);
         count(pass, pass.inFrames);
-        if (!pass.share.review(logMessageCount, minMessages))
+        if (!pass.share.review(largeShare.applyAsLong(logMessageCount)))
         {
             return;
         }
