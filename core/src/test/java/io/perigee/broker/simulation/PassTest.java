@@ -105,7 +105,8 @@ class PassTest extends SubscriberCluster
         for (int queueId = 0; queueId < QUEUES; queueId++)
         {
             final Subscription single = new Subscription().topic(TOPIC).queue(queueId).directRead(false);
-            new Member(() -> single).connect(node).handler = (message) -> pulled.add(bytesOf(message));
+            final Member puller = new Member(() -> single).connect(node);
+            puller.handler = (message) -> pulled.add(bytesOf(message));
         }
         subscribe(source, UnaryOperator.identity());
         member.handler = (message) -> passed.add(bytesOf(message));
