@@ -334,7 +334,7 @@ public final class BatchLayout
         final int stride = entryLength(head);
         int count = 1;
         while (!hasQueue(head) && (count + 1) * stride <= end - entry &&
-            0 == ((head ^ Words.getLong(base, address + (long)count * stride)) & (HIGH_HALF | FORM_MASK)) &&
+            areAlike(head, Words.getLong(base, address + (long)count * stride)) &&
             (!isDelta(head) || DeltaEntry.areAlike(base, address, head, count * stride)))
         {
             count++;
@@ -504,6 +504,12 @@ public final class BatchLayout
     static int entryLength(final long head)
     {
         return BitUtil.align(headerLength(head) + payloadLength(head), RecordLayout.ALIGNMENT);
+    }
+
+    /** Whether two entries have the same form, stored length and born time. */
+    static boolean areAlike(final long head, final long otherHead)
+    {
+        return 0 == ((head ^ otherHead) & (HIGH_HALF | FORM_MASK));
     }
 
     /** The head of the next entry, if it differs in nothing but its place and payload. */

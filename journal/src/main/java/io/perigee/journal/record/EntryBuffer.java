@@ -279,6 +279,12 @@ final class EntryBuffer extends UnsafeBuffer
         capacity = end;
     }
 
+    /** The same within the same memory, and for the same range. */
+    void slideTo(final long address)
+    {
+        addressOffset = address;
+    }
+
     /** The address of a number. The superclass would check its bounds again, and is slower than {@link Words}. */
     private long address(final int index, final int length)
     {

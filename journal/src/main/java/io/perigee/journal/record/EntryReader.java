@@ -1,11 +1,13 @@
 package io.perigee.journal.record;
 
+import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
 
 import static io.perigee.journal.record.BatchLayout.FIRST_ENTRY_OFFSET;
+import static io.perigee.journal.record.BatchLayout.FULL_HEADER_LENGTH;
 import static io.perigee.journal.record.BatchLayout.SHORT_HEADER_LENGTH;
 
 /**
@@ -41,17 +43,16 @@ public final class EntryReader
     private long offsetAndQueue;
     /** The topic and the lengths of keys and properties, as in a full entry. */
     private long topicAndLengths;
-    /** The next four fields describe the expanded record. */
+    /** The next three fields describe the expanded record. */
     private int headerLength;
-    private int expandedLength;
     private int bodyOffset;
-    private int bodyLength;
-    /** The expanded record would start at this offset of the source if its body were that of the entry. */
-    private int start;
+    private int contentLength;
+    /** The expanded record would start at this address if its body were that of the entry. */
+    private long start;
     /** Whether the view shows an entry that is not in the copy. */
     private boolean isInPlace;
-    /** Whether the copy has the header of an entry that is {@linkplain #nextAlike() like} this one. */
-    private boolean hasAlikeHeader;
+    /** The head of the entry in the copy, if that is a short entry of this record; otherwise 0. */
+    private long copiedHead;
     /** Whether the consumer has the memory of the copy, through which it may read later messages too. */
     private boolean isRevealed;
 
@@ -77,7 +78,9 @@ public final class EntryReader
         producerId = word(RecordLayout.PRODUCER_ID_OFFSET);
         bornDelayMs = (word(RecordLayout.STORE_TIMESTAMP_OFFSET) & RecordLayout.STORE_TIMESTAMP_MASK) -
             word(RecordLayout.BORN_TIMESTAMP_OFFSET);
+        headerLength = headerLength(head);
         isInPlace = false;
+        copiedHead = 0;
         view.wrapEntries(this, source, recordOffset);
         return true;
     }
@@ -95,62 +98,24 @@ public final class EntryReader
      */
     public boolean moveTo(final int entry)
     {
-        if (entry < FIRST_ENTRY_OFFSET || entry > recordLength - SHORT_HEADER_LENGTH)
-        {
-            return false;
-        }
-        final long newHead = word(entry);
-        final int end = entry + BatchLayout.entryLength(newHead);
-        if (end > recordLength || !readAttributes(entry, newHead))
-        {
-            return false;
-        }
-        offset = entry;
-        endOffset = end;
-        head = newHead;
-        offsetAndQueue = BatchLayout.offsetAndQueue(base, address, entry, newHead);
-        headerLength = RecordLayout.HEADER_LENGTH +
-            BatchLayout.extensionLength(producerId, bornDelayMs - BatchLayout.bornOffsetMs(newHead));
-        final int payloadLength = BatchLayout.payloadLength(newHead) + DeltaEntry.sharedLength(delta);
-        expandedLength = RecordLayout.recordLength(headerLength - RecordLayout.HEADER_LENGTH + payloadLength);
-        bodyOffset = headerLength + BatchLayout.attributesLength(topicAndLengths);
-        bodyLength = headerLength + payloadLength - bodyOffset;
-        // The header and the model before the entry keep the start within the record.
-        start = entry + BatchLayout.headerLength(newHead) - DeltaEntry.sharedLength(delta) - headerLength;
-        hasAlikeHeader = false;
-        return true;
+        return entry >= FIRST_ENTRY_OFFSET && moveTo(entry, false);
     }
 
-    /** Go to the next entry, if it differs from this short one in nothing but its place and payload. */
-    public boolean nextAlike()
+    /**
+     * Go to the next entry and {@linkplain #expand expand} it, if it is the next message of the same queue.
+     *
+     * @return false if the reader has stayed.
+     */
+    public boolean expandNext()
     {
-        final int entry = endOffset;
-        final int step = entry - offset;
-        final long nextHead = BatchLayout.nextAlike(head, step);
-        if (!BatchLayout.isShort(nextHead) || step > recordLength - entry || nextHead != word(entry))
+        if (isInPlace && view.showsEntries() && slide())
         {
-            return false;
+            return true;
         }
-        offset = entry;
-        endOffset = entry + step;
-        start += step;
-        head = nextHead;
-        offsetAndQueue++;
-        return true;
-    }
-
-    /** Try to go to the next entry, if it is the next message of the same queue. After false the reader has stayed. */
-    public boolean nextInQueue()
-    {
-        final int last = offset;
-        final int entry = endOffset;
-        final int topicId = topicId();
-        final boolean isMoved = entry <= recordLength - 2 * Long.BYTES &&
-            offsetAndQueue + 1 == BatchLayout.offsetAndQueue(base, address, entry, word(entry)) && moveTo(entry);
-        if (isMoved && topicId != topicId())
+        final boolean isMoved = moveTo(endOffset, true);
+        if (isMoved)
         {
-            moveTo(last);
-            return false;
+            expand();
         }
         return isMoved;
     }
@@ -196,7 +161,7 @@ public final class EntryReader
     /** Length of the message as a record of its own. */
     public int expandedLength()
     {
-        return expandedLength;
+        return BitUtil.align(contentLength, RecordLayout.ALIGNMENT);
     }
 
     /** The message as a record of its own, until the reader moves. */
@@ -256,7 +221,7 @@ public final class EntryReader
 
     int bodyLength()
     {
-        return bodyLength;
+        return contentLength - bodyOffset;
     }
 
     int keysOffset()
@@ -267,13 +232,13 @@ public final class EntryReader
     /** Move the buffer to memory that has a range of the record. */
     void show(final int index, final int length)
     {
-        if (isInPlace && index >= bodyOffset && length <= bodyOffset + bodyLength - index)
+        if (isInPlace && index >= bodyOffset && length <= contentLength - index)
         {
             showBody();
         }
         else if (isInPlace && index >= headerLength && length <= headerLength + keysLength() - index)
         {
-            final long keysStart = address + start + DeltaEntry.sharedLength(delta);
+            final long keysStart = start + DeltaEntry.sharedLength(delta);
             shown.moveTo(base, keysStart, headerLength, headerLength + keysLength());
         }
         else
@@ -288,11 +253,10 @@ public final class EntryReader
         showCopy();
     }
 
-    /** Keys and properties are shown with the body, unless the model has a part of them. */
+    /** Keys and properties are shown with the body, except in a delta entry. */
     private void showBody()
     {
-        final int first = 0 == DeltaEntry.sharedLength(delta) ? headerLength : bodyOffset;
-        shown.moveTo(base, address + start, first, bodyOffset + bodyLength);
+        shown.moveTo(base, start, BatchLayout.isDelta(head) ? bodyOffset : headerLength, contentLength);
     }
 
     private void showCopy()
@@ -308,10 +272,10 @@ public final class EntryReader
     /** The result is that of {@link BatchLayout#expand}, which would decode and check the entry again. */
     private void writeRecord()
     {
-        if (!hasAlikeHeader)
+        if (0 == copiedHead || !BatchLayout.areAlike(copiedHead, head))
         {
             writeAlikeFields();
-            hasAlikeHeader = true;
+            copiedHead = BatchLayout.isShort(head) ? head : 0;
         }
         put(RecordLayout.DELIVERED_POSITION_OFFSET, position());
         put(RecordLayout.QUEUE_OFFSET_OFFSET, queueOffset());
@@ -323,7 +287,7 @@ public final class EntryReader
         final long payload = copyAddress + headerLength;
         if (0 == DeltaEntry.sharedLength(delta))
         {
-            Words.copy(base, address + start + headerLength, null, payload, bodyOffset + bodyLength - headerLength);
+            Words.copy(base, start + headerLength, null, payload, contentLength - headerLength);
         }
         else
         {
@@ -335,9 +299,9 @@ public final class EntryReader
     private void writeAlikeFields()
     {
         final boolean isExtended = headerLength > RecordLayout.HEADER_LENGTH;
-        put(expandedLength - Long.BYTES, 0L);
-        put(RecordLayout.LENGTH_OFFSET, expandedLength, word(RecordLayout.LENGTH_OFFSET));
-        put(RecordLayout.MAGIC_OFFSET, BatchLayout.magicAndFlags(bodyOffset + bodyLength - headerLength, isExtended),
+        put(expandedLength() - Long.BYTES, 0L);
+        put(RecordLayout.LENGTH_OFFSET, expandedLength(), word(RecordLayout.LENGTH_OFFSET));
+        put(RecordLayout.MAGIC_OFFSET, BatchLayout.magicAndFlags(contentLength - headerLength, isExtended),
             word(RecordLayout.MAGIC_OFFSET));
         put(RecordLayout.TERM_OFFSET, Words.pair((int)term, topicId()));
         put(RecordLayout.STORE_TIMESTAMP_OFFSET, offsetAndQueue & ~RecordLayout.STORE_TIMESTAMP_MASK |
@@ -363,35 +327,132 @@ public final class EntryReader
         Words.putLong(null, copyAddress + offsetInCopy, word);
     }
 
-    /** Returns false, and changes nothing, if the keys and properties do not lie within the entry and its model. */
-    private boolean readAttributes(final int entry, final long newHead)
+    /** Show the next message of the queue in place, if its entry differs in nothing but its place, tag and payload. */
+    private boolean slide()
     {
-        if (BatchLayout.isDelta(newHead))
-        {
-            return readDelta(entry, newHead);
-        }
-        final long fields = BatchLayout.isShort(newHead) ?
-            word(RecordLayout.TERM_OFFSET) >>> Integer.SIZE : BatchLayout.topicAndLengths(base, address + entry);
-        if (BatchLayout.attributesLength(fields) > BatchLayout.payloadLength(newHead))
+        final int entry = endOffset;
+        final int step = entry - offset;
+        final long newHead = BatchLayout.nextAlike(head, step);
+        if (step > recordLength - entry || newHead != word(entry) ||
+            !BatchLayout.isShort(head) && !isAlikeFull(entry))
         {
             return false;
         }
-        topicAndLengths = fields;
-        delta = 0;
+
+        start += step;
+        offset = entry;
+        endOffset = entry + step;
+        head = newHead;
+        offsetAndQueue++;
+        shown.slideTo(start);
         return true;
     }
 
-    private boolean readDelta(final int entry, final long newHead)
+    private boolean isAlikeFull(final int entry)
     {
-        final long fields = DeltaEntry.read(base, address + entry, newHead);
-        if (!DeltaEntry.isReadable(base, address + entry, entry, newHead, fields))
+        final long next = address + entry;
+        return !BatchLayout.isDelta(head) &&
+            offsetAndQueue + 1 == Words.getLong(base, next + BatchLayout.QUEUE_OFFSET) &&
+            topicAndLengths == BatchLayout.topicAndLengths(base, next);
+    }
+
+    /** Each form has a branch of its own, in which the lengths of its fields are constants. */
+    private boolean moveTo(final int entry, final boolean mustFollow)
+    {
+        if (entry > recordLength - SHORT_HEADER_LENGTH)
         {
             return false;
         }
-        topicAndLengths = Words.pair(BatchLayout.topicId(base, address, entry - DeltaEntry.modelGap(fields), newHead),
-            DeltaEntry.keysLength(fields) | DeltaEntry.propertiesLength(fields) << Short.SIZE);
-        delta = fields;
+        final long newHead = word(entry);
+        if (BatchLayout.isDelta(newHead))
+        {
+            return moveToDelta(entry, newHead, mustFollow);
+        }
+
+        final boolean isShort = BatchLayout.isShort(newHead);
+        final int payload = entry + (isShort ? SHORT_HEADER_LENGTH : FULL_HEADER_LENGTH);
+        final int payloadLength = BatchLayout.payloadLength(newHead);
+        final int end = payload + BitUtil.align(payloadLength, RecordLayout.ALIGNMENT);
+        if (end > recordLength)
+        {
+            return false;
+        }
+        final long place = BatchLayout.offsetAndQueue(base, address, entry, newHead);
+        final long fields = isShort ?
+            word(RecordLayout.TERM_OFFSET) >>> Integer.SIZE : BatchLayout.topicAndLengths(base, address + entry);
+        if (mustFollow && !follows(place, fields) || BatchLayout.attributesLength(fields) > payloadLength)
+        {
+            return false;
+        }
+
+        delta = 0;
+        enter(entry, end, newHead, place, fields, payload, payloadLength);
         return true;
+    }
+
+    private boolean moveToDelta(final int entry, final long newHead, final boolean mustFollow)
+    {
+        final int end = entry + BatchLayout.entryLength(newHead);
+        if (end > recordLength)
+        {
+            return false;
+        }
+        final long place = BatchLayout.offsetAndQueue(base, address, entry, newHead);
+        final long newDelta = DeltaEntry.read(base, address + entry, newHead);
+        if (mustFollow && place != offsetAndQueue + 1 ||
+            !DeltaEntry.isReadable(base, address + entry, entry, newHead, newDelta))
+        {
+            return false;
+        }
+        final long fields = Words.pair(
+            BatchLayout.topicId(base, address, entry - DeltaEntry.modelGap(newDelta), newHead),
+            DeltaEntry.keysLength(newDelta) | DeltaEntry.propertiesLength(newDelta) << Short.SIZE);
+        if (mustFollow && !follows(place, fields))
+        {
+            return false;
+        }
+
+        delta = newDelta;
+        final int sharedLength = DeltaEntry.sharedLength(newDelta);
+        // The header and the model before the entry keep the start within the record.
+        enter(entry, end, newHead, place, fields, entry + BatchLayout.headerLength(newHead) - sharedLength,
+            BatchLayout.payloadLength(newHead) + sharedLength);
+        return true;
+    }
+
+    private boolean follows(final long place, final long fields)
+    {
+        return place == offsetAndQueue + 1 && (int)fields == topicId();
+    }
+
+    /** @param payload where the payload would start if the entry stored all of it before its body. */
+    private void enter(
+        final int entry,
+        final int end,
+        final long newHead,
+        final long place,
+        final long fields,
+        final int payload,
+        final int payloadLength)
+    {
+        offset = entry;
+        endOffset = end;
+        if (BatchLayout.bornOffsetMs(newHead) != BatchLayout.bornOffsetMs(head))
+        {
+            headerLength = headerLength(newHead);
+        }
+        head = newHead;
+        offsetAndQueue = place;
+        topicAndLengths = fields;
+        bodyOffset = headerLength + BatchLayout.attributesLength(fields);
+        contentLength = headerLength + payloadLength;
+        start = address + (payload - headerLength);
+    }
+
+    private int headerLength(final long entryHead)
+    {
+        return RecordLayout.HEADER_LENGTH +
+            BatchLayout.extensionLength(producerId, bornDelayMs - BatchLayout.bornOffsetMs(entryHead));
     }
 
     private long word(final int offsetInRecord)

@@ -59,7 +59,6 @@ class EntryReaderTest
     private EntryReader reader = new EntryReader();
     private final BatchExcerpt excerpt = new BatchExcerpt();
     private final UnsafeBuffer expanded = new UnsafeBuffer(ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH));
-    private int alikeCount;
     private int inQueueCount;
 
     @Test
@@ -70,8 +69,26 @@ class EntryReaderTest
             final TestBatch batch = batch(new SplittableRandom(seed));
             assertMessages(batch, batch.record(), 0, batch.messages().size(), seed);
         }
-        assertTrue(alikeCount > SEEDS, alikeCount + " were alike");
         assertTrue(inQueueCount > SEEDS, inQueueCount + " have followed in their queue");
+    }
+
+    @Test
+    void shouldShowEntriesOfOneLengthThatDifferInTopicQueueOffsetOrKeys()
+    {
+        for (int seed = 0; seed < SEEDS; seed++)
+        {
+            final SplittableRandom random = new SplittableRandom(seed);
+            final int[] offsets = new int[2];
+            final List<TestMessage> messages = IntStream.range(0, 40).mapToObj((i) ->
+            {
+                final int queueId = random.nextInt(10) / 9;
+                final int keysLength = 1 + random.nextInt(10) / 9;
+                return new TestMessage(TestBatch.TOPIC_ID + i / 30, queueId, offsets[queueId]++, i, -i, STORE_MS,
+                    "k".repeat(keysLength), "", Integer.toHexString(16 + i).repeat(9 - keysLength));
+            }).toList();
+            final TestBatch batch = new TestBatch(seed % 3, 0, STORE_MS, messages);
+            assertMessages(batch, batch.record(), 0, messages.size(), seed);
+        }
     }
 
     @Test
@@ -203,7 +220,8 @@ class EntryReaderTest
             assertEquals(0, target.getLong(length) | target.getLong(length + Long.BYTES), "round " + i);
 
             assertTrue(reader.wrap(record, 0, record.capacity(), POSITION));
-            for (int next = FIRST_ENTRY_OFFSET; reader.moveTo(next); next = reader.endOffset())
+            for (boolean hasEntry = reader.moveTo(FIRST_ENTRY_OFFSET); hasEntry;
+                hasEntry = reader.expandNext() || reader.moveTo(reader.endOffset()))
             {
                 final RecordView view = reader.expand();
                 final ByteBuffer body = bytes(view.buffer(), view.bodyOffset(), view.bodyLength());
@@ -224,7 +242,7 @@ class EntryReaderTest
             new TestMessage(TestBatch.TOPIC_ID, 0, 1, 0, 0, STORE_MS, "", "", "0304"))).record();
         assertTrue(reader.wrap(record, 0, record.capacity(), POSITION) && reader.moveTo(FIRST_ENTRY_OFFSET));
         reader.expand().wrap(record, 0);
-        assertTrue(reader.nextInQueue());
+        assertTrue(reader.expandNext());
 
         final RecordView view = reader.expand();
         assertEquals(3, view.buffer().getByte(view.bodyOffset()));
@@ -241,7 +259,7 @@ class EntryReaderTest
         assertTrue(reader.wrap(record, 0, record.capacity(), POSITION) && reader.moveTo(FIRST_ENTRY_OFFSET));
         final UnsafeBuffer wrapper = new UnsafeBuffer(reader.expand().buffer());
 
-        assertTrue(reader.nextInQueue());
+        assertTrue(reader.expandNext());
         assertEquals(3, wrapper.getByte(reader.expand().bodyOffset()));
         assertEquals(1, RecordLayout.queueOffset(wrapper, 0));
     }
@@ -258,29 +276,27 @@ class EntryReaderTest
         reader = new EntryReader();
         assertTrue(reader.wrap(record, 0, record.capacity(), POSITION));
         long position = POSITION + batch.distance(first);
+        final RecordView view = reader.moveTo(reader.firstOffset()) ? reader.expand() : null;
         for (int i = first; i < end; i++)
         {
-            if (i > first && reader.nextAlike())
-            {
-                alikeCount++;
-            }
-            else if (i > first && reader.nextInQueue())
+            if (i > first && reader.expandNext())
             {
                 assertTrue(isSameQueue(batch.messages().get(i - 1), batch.messages().get(i)), text);
                 inQueueCount++;
             }
-            else
+            else if (i > first)
             {
-                assertTrue(reader.moveTo(i == first ? reader.firstOffset() : reader.endOffset()), text);
+                assertFalse(isSameQueue(batch.messages().get(i - 1), batch.messages().get(i)), text);
+                assertTrue(reader.moveTo(reader.endOffset()), text);
+                reader.expand();
             }
             expanded.putBytes(0, batch.alone(i, position).byteArray());
             final RecordView alone = new RecordView().wrap(expanded, 0);
-            final RecordView view = reader.expand();
             Collections.shuffle(accessors, random);
             accessors.forEach((accessor) -> assertEquals(accessor.apply(alone), accessor.apply(view), text));
             position += reader.endOffset() - reader.offset();
         }
-        assertFalse(reader.nextAlike() || reader.nextInQueue() || reader.moveTo(reader.endOffset()), text);
+        assertFalse(reader.expandNext() || reader.moveTo(reader.endOffset()), text);
     }
 
     /** Returns the result or the exception of a method, and the contents of its targets. */

@@ -206,19 +206,8 @@ public final class HandlerInvoker
                 pull.onConsumed(length - keptLength);
             }
         }
-        while (mayContinue && pull.id() == pullId && showNext(entry));
+        while (mayContinue && pull.id() == pullId && entry.expandNext());
 
-        return true;
-    }
-
-    /** Let the view of a reader show the next entry, if that is the next message of its queue. */
-    private static boolean showNext(final EntryReader entry)
-    {
-        if (!entry.nextAlike() && !entry.nextInQueue())
-        {
-            return false;
-        }
-        entry.expand();
         return true;
     }
 

@@ -211,14 +211,15 @@ public final class LogStream extends PullStream<PullCursor>
     @Override
     FrameAction onEntries(final PullCursor queue, final EntryReader entry)
     {
+        final RecordView message = entry.expand();
         do
         {
-            if (!onMessage(entry.expand(), entry.position(), entry.term(), entry.expandedLength()))
+            if (!onMessage(message, entry.position(), entry.term(), entry.expandedLength()))
             {
                 return FrameAction.ABORT;
             }
         }
-        while (entry.nextAlike());
+        while (entry.expandNext());
 
         return FrameAction.CONTINUE;
     }
