@@ -126,6 +126,25 @@ class UnhandledErrorsTest extends ConsumerFixture
     }
 
     @Test
+    void shouldNameTheInputOfAHandlerThatIsStuckWithinARun()
+    {
+        final Publisher publisher = publisher(1);
+        for (int i = 0; i < 4; i++)
+        {
+            assertTrue(publisher.offer(body, 0, 8) > 0);
+        }
+        store(publisher);
+        final Subscriber subscriber = client.addSubscriber(new Subscription().topic("orders"));
+        final MessageHandler handler = (message) ->
+            cluster.await(() -> message.queueOffset() < 3 || !logged.isEmpty());
+        while (logged.isEmpty())
+        {
+            subscriber.poll(handler, 8);
+        }
+        assertOneLine("the handler for offset 3 of queue 1 of 'orders'", ErrorCode.LISTENER_SLOW.label());
+    }
+
+    @Test
     void shouldNameTheInputOfAStuckService()
     {
         store(publisher(1));

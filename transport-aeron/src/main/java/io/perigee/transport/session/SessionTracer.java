@@ -65,6 +65,12 @@ public final class SessionTracer
         sentNs = brokerSentNs;
     }
 
+    /** Whether a sample waits for its message. */
+    public boolean hasSample()
+    {
+        return NO_POSITION != position;
+    }
+
     /** The handler of a consumer has returned. */
     public void onHandled(final long messagePosition)
     {

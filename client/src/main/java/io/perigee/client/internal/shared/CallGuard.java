@@ -3,6 +3,8 @@ package io.perigee.client.internal.shared;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,18 +27,32 @@ public final class CallGuard
     private static final int SLOW_SECONDS = 10;
     private static final long SLOW_CHECKS = TimeUnit.SECONDS.toNanos(SLOW_SECONDS) / ClientMonitor.CHECK_INTERVAL_NS;
     private static final long NO_INPUT = -1;
+    /** An atomic object would cost each message a dependent load. */
+    private static final VarHandle PROGRESS;
+
+    static
+    {
+        try
+        {
+            PROGRESS = MethodHandles.lookup().findVarHandle(CallGuard.class, "progress", long.class);
+        }
+        catch (final ReflectiveOperationException ex)
+        {
+            throw new ExceptionInInitializerError(ex);
+        }
+    }
 
     private final ClientMonitor monitor;
     /** The id of the thread that is in a call. */
     private final AtomicLong user = new AtomicLong(FREE);
-    /** Changes with each outermost call and each callback, and publishes the fields that describe the callback. */
-    private final AtomicLong progress = new AtomicLong();
     private final AtomicBoolean isClaimed = new AtomicBoolean();
     private volatile Thread thread;
     private volatile FaultReporter reporter = FaultReporter.NONE;
     private volatile boolean isClosed;
     private boolean isClosedBeforeClient;
     private IntFunction<String> topics;
+    /** Changes with each outermost call and each callback, and publishes the fields that describe the callback. */
+    private long progress;
     private boolean isInCallback;
     private String callback;
     private int topicId;
@@ -136,9 +152,15 @@ public final class CallGuard
         }
         topicId = inputTopicId;
         queueId = inputQueueId;
-        queueOffset = inputOffset;
         isInCallback = true;
-        progress.setRelease(progress.getPlain() + 1);
+        onInput(inputOffset);
+    }
+
+    /** The same code runs next for another input of the same queue. */
+    public void onInput(final long inputOffset)
+    {
+        queueOffset = inputOffset;
+        PROGRESS.setRelease(this, progress + 1);
     }
 
     public void endCallback()
@@ -201,7 +223,7 @@ public final class CallGuard
 
     void check()
     {
-        final long current = progress.get();
+        final long current = (long)PROGRESS.getVolatile(this);
         stalledChecks = current == checkedProgress && FREE != user.get() ? stalledChecks + 1 : 0;
         checkedProgress = current;
         if (SLOW_CHECKS == stalledChecks && FaultReporter.NONE != reporter)
@@ -209,7 +231,7 @@ public final class CallGuard
             final String detail = describeCallback() + " has run for " + SLOW_SECONDS + " s";
             final Throwable stack = new Throwable("the stack of " + thread.getName());
             stack.setStackTrace(thread.getStackTrace());
-            if (current == progress.get())
+            if (current == (long)PROGRESS.getVolatile(this))
             {
                 reporter.log(ErrorCode.LISTENER_SLOW, detail, stack);
             }
@@ -223,7 +245,7 @@ public final class CallGuard
             changeThread(current);
         }
         isInCallback = false;
-        progress.setOpaque(progress.getPlain() + 1);
+        PROGRESS.setOpaque(this, progress + 1);
         mark(id);
         if (monitor.isClosed())
         {

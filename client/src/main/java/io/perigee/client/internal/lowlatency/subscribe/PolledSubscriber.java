@@ -5,8 +5,7 @@ import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.shared.CallGuard;
-import io.perigee.client.internal.shared.CompressedRecords;
-import io.perigee.journal.record.RecordView;
+import io.perigee.client.internal.shared.GuardedHandler;
 import io.perigee.protocol.ErrorCode;
 
 /**
@@ -17,20 +16,14 @@ public abstract class PolledSubscriber implements Subscriber
     final CallGuard guard;
     boolean isClosed;
 
-    private final MessageHandler onMessage = this::onMessage;
-    private final boolean decompresses;
-    /** Whether a compressed body would surprise the application. */
-    private boolean warnsOfCompression;
-    private MessageHandler handler;
+    private final GuardedHandler handler;
     private boolean isPolling;
 
     PolledSubscriber(final ClientContext context, final Subscription subscription)
     {
-        decompresses = subscription.decompressesOr(false);
-        warnsOfCompression =
-            !decompresses && subscription.decompressesOr(true) && context.get(ClientContext.LOGS_FAULTS);
         guard = new CallGuard(context.monitor());
         guard.topics(this::topic);
+        handler = new GuardedHandler(context, subscription, guard, this::topic);
     }
 
     public final CallGuard guard()
@@ -108,34 +101,14 @@ public abstract class PolledSubscriber implements Subscriber
     private int pollOpen(final MessageHandler messageHandler, final int limit)
     {
         guard.reporter().poll();
-        handler = messageHandler;
         isPolling = true;
         try
         {
-            return pollSessions(onMessage, limit);
+            return pollSessions(handler.wrap(messageHandler), limit);
         }
         finally
         {
             isPolling = false;
         }
-    }
-
-    private void onMessage(final RecordView message)
-    {
-        guard.beginCallback("the handler", message.topicId(), message.queueId(), message.queueOffset());
-        if (warnsOfCompression && CompressedRecords.isCompressed(message))
-        {
-            warnOfCompression(message);
-        }
-        handler.onMessage(decompresses ? CompressedRecords.restoreOrKeep(message, guard, true) : message);
-        guard.endCallback();
-    }
-
-    private void warnOfCompression(final RecordView message)
-    {
-        warnsOfCompression = false;
-        guard.reporter().warn("offset " + message.queueOffset() + " of queue " + message.queueId() + " of '" +
-            topic(message.topicId()) + "' is compressed, and the handler gets it as stored. Call decompress(true) " +
-            "on the subscription for the original body, or decompress(false) to keep it so.");
     }
 }

@@ -7,6 +7,7 @@ import io.perigee.client.internal.lowlatency.subscribe.queue.Pull;
 import io.perigee.client.internal.lowlatency.subscribe.queue.PullCursor;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueuePosition;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
+import io.perigee.client.internal.shared.GuardedHandler;
 import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordView;
 import io.perigee.transport.session.SessionTracer;
@@ -35,6 +36,8 @@ public final class HandlerInvoker
     private MessageHandler handler;
     private int limit;
     private int delivered;
+    /** Before this number of messages, the poll neither reaches its limit nor reads the clock. */
+    private int uncheckedLimit;
     private boolean isStopped;
     private Throwable failure;
     /** Null unless polls have a deadline. */
@@ -71,6 +74,7 @@ public final class HandlerInvoker
         handler = messageHandler;
         limit = messageLimit;
         delivered = 0;
+        uncheckedLimit = 0;
         isStopped = false;
     }
 
@@ -78,6 +82,7 @@ public final class HandlerInvoker
     public void stopPoll()
     {
         limit = Math.min(limit, delivered + 1);
+        uncheckedLimit = 0;
         isStopped = true;
     }
 
@@ -139,7 +144,16 @@ public final class HandlerInvoker
      */
     boolean onEntries(final PullCursor queue, final EntryReader entry)
     {
-        return onMessages(queue, entry.expand(), entry);
+        final RecordView message = entry.expand();
+        if (!keepsMessages && !timesEachCall && takesAll(queue) && handler instanceof final GuardedHandler guarded)
+        {
+            guarded.beginRun(message);
+            final boolean isDone = onRun(queue, message, entry, guarded);
+            guarded.endRun();
+            return isDone;
+        }
+
+        return onMessages(queue, message, entry);
     }
 
     /** The same for the last value of an added key, which lies before the position of its queue. */
@@ -165,6 +179,11 @@ public final class HandlerInvoker
         return true;
     }
 
+    private static boolean takesAll(final PullCursor queue)
+    {
+        return !queue.keys().isWatchList() && queue.selection().tags().acceptsAll();
+    }
+
     private static boolean isSelected(final PullCursor queue, final RecordView message)
     {
         return queue.selection().tags().accepts(message) && queue.keys().accepts(message);
@@ -176,7 +195,7 @@ public final class HandlerInvoker
         final Pull pull = queue.pull();
         final long pullId = pull.id();
         final QueuePosition queuePosition = queue.position();
-        final boolean takesAll = !queue.keys().isWatchList() && queue.selection().tags().acceptsAll();
+        final boolean takesAll = takesAll(queue);
         // A direct reader checks its credit after each message that is kept.
         final boolean mayContinue = null != entry && !keepsMessages;
         final long term = message.term();
@@ -211,6 +230,48 @@ public final class HandlerInvoker
         return true;
     }
 
+    /**
+     * The same steps if each message is selected, and none is kept or timed. Everything that the handler cannot observe
+     * is done once for the run.
+     */
+    private boolean onRun(
+        final PullCursor queue, final RecordView message, final EntryReader entry, final GuardedHandler guarded)
+    {
+        final Pull pull = queue.pull();
+        final long pullId = pull.id();
+        final QueuePosition queuePosition = queue.position();
+        final boolean isAccounted = commitsDelivered || tracer.hasSample();
+        int consumedLength = 0;
+        boolean isDone = true;
+        do
+        {
+            final long queueOffset = entry.queueOffset();
+            if (queueOffset >= queue.maxOffset())
+            {
+                queue.maxOffset(queueOffset + 1);
+            }
+            if (delivered >= uncheckedLimit && !mayCall() || !call(guarded, message, queueOffset))
+            {
+                isDone = false;
+                break;
+            }
+            if (isAccounted)
+            {
+                onHandled(queue, entry.queueOffset(), entry.position(), 0);
+            }
+            if (pull.id() != pullId)
+            {
+                break;
+            }
+            queuePosition.onRead(entry.queueOffset(), entry.term());
+            consumedLength += entry.expandedLength();
+        }
+        while (entry.expandNext());
+
+        pull.onConsumed(pull.id() == pullId ? consumedLength : 0);
+        return isDone;
+    }
+
     /** These count even if the handler has moved the queue. */
     private void onHandled(final PullCursor queue, final long queueOffset, final long position, final int keptLength)
     {
@@ -228,11 +289,7 @@ public final class HandlerInvoker
     /** Returns false if the poll takes no more messages, or the handler has thrown. */
     boolean invoke(final RecordView message)
     {
-        if (null != clock && isLate())
-        {
-            limit = delivered;
-        }
-        if (isAtLimit() || hasFailed())
+        if (!mayCall())
         {
             return false;
         }
@@ -244,9 +301,44 @@ public final class HandlerInvoker
         }
         catch (final Throwable thrown)
         {
-            failure = thrown;
+            return fail(thrown);
+        }
+    }
+
+    /** Returns false if the handler has thrown. */
+    private boolean call(final GuardedHandler guarded, final RecordView message, final long queueOffset)
+    {
+        try
+        {
+            guarded.onMessageOfRun(message, queueOffset);
+            delivered++;
+            return true;
+        }
+        catch (final Throwable thrown)
+        {
+            return fail(thrown);
+        }
+    }
+
+    private boolean fail(final Throwable thrown)
+    {
+        failure = thrown;
+        uncheckedLimit = 0;
+        return false;
+    }
+
+    private boolean mayCall()
+    {
+        if (null != clock && isLate())
+        {
+            limit = delivered;
+        }
+        if (isAtLimit() || hasFailed())
+        {
             return false;
         }
+        uncheckedLimit = (int)Math.min(limit, 2L * Integer.highestOneBit(delivered));
+        return true;
     }
 
     private boolean isLate()
