@@ -1,5 +1,6 @@
 package io.perigee.broker.simulation;
 
+import io.perigee.client.internal.shared.WindowCopies;
 import io.perigee.client.internal.shared.WindowMapper;
 import io.perigee.journal.record.WindowLayout;
 import io.perigee.journal.storage.SimulatedNode;
@@ -10,6 +11,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -18,6 +22,10 @@ import java.util.function.Supplier;
  */
 public final class SimulatedWindowMapper implements WindowMapper
 {
+    /** All readers of a storage share their copies, as if they were in one process. */
+    private static final Map<SimulatedStorageIo, WindowCopies> COPIES =
+        Collections.synchronizedMap(new WeakHashMap<>());
+
     private final Supplier<SimulatedStorageIo> storages;
     private SimulatedStorageIo storage;
     private Path path;
@@ -47,6 +55,12 @@ public final class SimulatedWindowMapper implements WindowMapper
         epoch = mapping.getLong(epochOffset());
 
         return mapping;
+    }
+
+    @Override
+    public WindowCopies copies()
+    {
+        return COPIES.computeIfAbsent(storage, (any) -> new WindowCopies());
     }
 
     @Override
