@@ -2,12 +2,21 @@ package io.perigee.broker.everything;
 
 import io.perigee.broker.everything.fault.FaultKind;
 import io.perigee.broker.everything.workload.Feature;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.PassFrames;
+import io.perigee.protocol.PassMarkDecoder;
+import io.perigee.protocol.RecordsDecoder;
+import io.perigee.protocol.RunAckDecoder;
+import io.perigee.protocol.ShortSendDecoder;
+import io.perigee.protocol.WindowReplyDecoder;
 import io.perigee.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -46,6 +55,27 @@ class EverythingSimulationTest
         run.run();
 
         assertTrue(run.pairs().contains(Coverage.pair(Feature.DIRECT, FaultKind.EXPIRY)), run.pairs()::toString);
+    }
+
+    @Test
+    void shouldReachTheFramesOfHeavyLoads()
+    {
+        final EverythingRun run = new EverythingRun(Plan.draw(1, Plan.parse("ONE_BROKER,PASS,DISCONNECT"), true), null);
+        final MessageHeaderDecoder header = new MessageHeaderDecoder();
+        final Set<Integer> missing = new HashSet<>(Set.of(ShortSendDecoder.TEMPLATE_ID, RunAckDecoder.TEMPLATE_ID,
+            WindowReplyDecoder.TEMPLATE_ID, PassMarkDecoder.TEMPLATE_ID, RecordsDecoder.TEMPLATE_ID));
+        run.world().network.tap((sender, receiver, buffer, offset, length) ->
+        {
+            if (RecordsDecoder.TEMPLATE_ID != header.wrap(buffer, offset).templateId() ||
+                PassFrames.PULL_ID == new RecordsDecoder().wrapAndApplyHeader(buffer, offset, header).pullId())
+            {
+                missing.remove(header.templateId());
+            }
+        });
+
+        run.run();
+
+        assertEquals(Set.of(), missing);
     }
 
     @Test

@@ -15,31 +15,37 @@ import java.util.function.Supplier;
 final class DirectSubscribing extends Subscribing
 {
     private final Map<String, Subscriber> subscribers = new TreeMap<>();
+    private final boolean isAskedFor;
 
-    DirectSubscribing(final World world)
+    /** @param isAskedFor false for a default subscription in shared memory, which waits for the broker's offer. */
+    DirectSubscribing(final World world, final boolean isAskedFor)
     {
         super(world, Selection.ALL, world.random.nextBoolean());
+        this.isAskedFor = isAskedFor;
     }
 
     static void readDirectly(final Workload reader, final Subscription subscription, final Supplier<Subscriber> opened)
     {
-        final SimulatedWindowMapper mapper = new SimulatedWindowMapper(() -> storageOf(reader.world, opened.get()));
         reader.process.readsDirectly = true;
         reader.world.network.makeLocal(reader.process.address);
         // A broker offers its window only to clients without credentials.
         reader.world.network.identify(reader.process.address, null);
-        reader.process.poll(() ->
-        {
-            mapper.followRestart();
-            return 0;
-        });
-        subscription.directRead(true).windowMapper(mapper);
+        subscription.directRead(true).windowMapper(mapper(reader, opened));
     }
 
     @Override
     Subscriber subscribe(final PerigeeClient client, final Subscription subscription)
     {
-        readDirectly(this, subscription, () -> subscribers.get(subscription.broker()));
+        final Supplier<Subscriber> opened = () -> subscribers.get(subscription.broker());
+        if (isAskedFor)
+        {
+            readDirectly(this, subscription, opened);
+        }
+        else
+        {
+            world.network.shareMemory(process.address);
+            subscription.windowMapper(mapper(this, opened));
+        }
         subscribers.put(subscription.broker(), process.subscribe(client, subscription));
         return subscribers.get(subscription.broker());
     }
@@ -48,6 +54,17 @@ final class DirectSubscribing extends Subscribing
     void onConsumed()
     {
         progress += subscribers.values().stream().anyMatch((each) -> each.directMessages() > 0) ? 1 : 0;
+    }
+
+    private static SimulatedWindowMapper mapper(final Workload reader, final Supplier<Subscriber> opened)
+    {
+        final SimulatedWindowMapper mapper = new SimulatedWindowMapper(() -> storageOf(reader.world, opened.get()));
+        reader.process.poll(() ->
+        {
+            mapper.followRestart();
+            return 0;
+        });
+        return mapper;
     }
 
     private static SimulatedStorageIo storageOf(final World world, final Subscriber subscriber)

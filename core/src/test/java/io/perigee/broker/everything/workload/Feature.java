@@ -1,5 +1,6 @@
 package io.perigee.broker.everything.workload;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.everything.world.World;
 import io.perigee.remoting.protocol.heartbeat.MessageModel;
 
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** The features that a seed draws from, each with its processes. */
@@ -48,7 +50,21 @@ public enum Feature
     SUBSCRIBE((world) -> List.of(new Subscribing(world, Selection.ALL, false))),
     TWO_TOPICS((world) -> List.of(new TwoTopicSubscribing(world), new Publishing(world, World.TRADES, true))),
     LOG_ORDER((world) -> List.of(new LogOrderSubscribing(world), new Publishing(world, World.TRADES, true))),
-    DIRECT((world) -> List.of(new DirectSubscribing(world))),
+    DIRECT((world) -> List.of(new DirectSubscribing(world, true))),
+    PASS((world) ->
+    {
+        // The loads are too light for a large share. Those of all readers are now large at random, and mostly so.
+        final RandomGenerator shares = world.simulation.random("shares");
+        world.cluster.addSettings(
+            (ctx) -> ctx.set(BrokerContext.LARGE_SHARE, (count) -> shares.nextInt(10) < 3 ? Long.MAX_VALUE : 0));
+        // Messages with one user flag travel as short sends.
+        world.checker.sends.areAlike = true;
+        final Subscribing reader = new Subscribing(world, Selection.ALL, false);
+        reader.topics.add(World.TRADES);
+        world.operator.requireTopic(World.TRADES, World.QUEUES);
+        return List.of(reader, new DirectSubscribing(world, false),
+            new Publishing(world, World.ORDERS, false), new Publishing(world, World.TRADES, true));
+    }),
     GROUP((world) -> members(world, () -> new Subscribing(world, Selection.ALL, true))),
     TAGS((world) -> List.of(new Subscribing(world, Selection.TAGS, world.random.nextBoolean()))),
     SQL((world) -> List.of(new Subscribing(world, Selection.SQL, world.random.nextBoolean()))),
