@@ -24,7 +24,7 @@ abstract class ConductorRunner
     /** For a shared driver in this process, which wakes the thread when it has news. */
     static ConductorRunner onThread(final DriverThreads driver)
     {
-        final ConductorRunner runner = new OnThread(WaitPlan.CONTROL.resting(WaitPlan.QUIET_NS, WaitPlan.LULL_NS));
+        final ConductorRunner runner = new OnThread(WaitPlan.CONTROL.resting(WaitPlan.REST_NS, WaitPlan.LULL_NS));
         driver.onEvent(runner::wake);
         return runner;
     }
