@@ -5,8 +5,10 @@ public final class PassFrames
 {
     /** The first schema version with PassRequest and PassMark. */
     public static final int SCHEMA_VERSION = 16;
-    /** The pull id in the Records frames of a pass. */
+    /** The pull id in the Records and RecordPart frames of a pass. */
     public static final long PULL_ID = -1;
+    /** The records that a pass sends together in RecordPart frames are at most so long. */
+    public static final int MAX_BLOCK_LENGTH = 16 * 1024;
     /** In DirectStart: the messages come in those frames. In PassMark: there is no sample. */
     public static final long NO_POSITION = -1;
 

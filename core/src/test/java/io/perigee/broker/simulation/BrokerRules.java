@@ -51,6 +51,7 @@ final class BrokerRules implements FrameTap
     private final OffsetReplyDecoder offsetReplyDecoder = new OffsetReplyDecoder();
     private final TopicReplyDecoder topicReplyDecoder = new TopicReplyDecoder();
     private final GroupReplyDecoder groupReplyDecoder = new GroupReplyDecoder();
+    private final JoinedBlocks joinedBlocks = new JoinedBlocks(this::onWholeFrame);
     private final BrokerPromises promises;
     private final GroupRules groupRules;
     private final LongPollTimeouts longPollTimeouts = new LongPollTimeouts();
@@ -87,6 +88,12 @@ final class BrokerRules implements FrameTap
 
     @Override
     public void onFrame(
+        final int actorId, final int receiverId, final DirectBuffer buffer, final int offset, final int length)
+    {
+        joinedBlocks.onFrame(actorId, receiverId, buffer, offset, length);
+    }
+
+    private void onWholeFrame(
         final int actorId, final int receiverId, final DirectBuffer buffer, final int offset, final int length)
     {
         headerDecoder.wrap(buffer, offset);

@@ -93,7 +93,7 @@ class PassTest extends SubscriberCluster
         other = publisher.addTopic(OTHER);
         publisher.awaitConnected(TIMEOUT);
         await(() -> publisher.poll() >= 0 && other.isResolved());
-        network.tap((sender, receiver, buffer, offset, length) -> onFrame(buffer, offset, length));
+        network.tap(new JoinedBlocks((sender, receiver, buffer, offset, length) -> onFrame(buffer, offset, length)));
     }
 
     @ParameterizedTest

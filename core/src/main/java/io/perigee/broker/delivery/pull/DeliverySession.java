@@ -37,6 +37,8 @@ public final class DeliverySession extends Session
     public int refusedFilterBytes;
 
     private final TopicTable topics;
+    /** Null until the pass has had more records at once than a frame holds. */
+    private PassBlock block;
     private long stoppedLag;
     private long stoppedReportNs;
 
@@ -45,6 +47,18 @@ public final class DeliverySession extends Session
         super(link);
         this.topics = topics;
         retryNs = nowNs;
+    }
+
+    /** Whether no part of a block is left, after those that the link has room for. */
+    boolean tryEndBlock()
+    {
+        return null == block || block.sendRest(this);
+    }
+
+    PassBlock block()
+    {
+        block = null == block ? new PassBlock() : block;
+        return block;
     }
 
     /** Check the right to a watch list, which costs time for each message of its topic. Audits a refusal. */

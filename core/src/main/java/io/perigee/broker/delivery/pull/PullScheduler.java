@@ -324,10 +324,13 @@ public final class PullScheduler
         }
 
         pull.source().beginTurn();
+        final DeliverySession session = pull.session();
+        final long claimedBytes = session.claimedBytes;
         int sent = 0;
-        while (sent < frameLimit && budget.isLeft() && send(pull, nowNs))
+        while (sent < frameLimit && budget.isLeft() && publisher.endBlock(session) && send(pull, nowNs))
         {
-            sent++;
+            // A block counts with all its frames.
+            sent = Math.max(sent + 1, (int)(session.claimedBytes - claimedBytes) / session.link().maxFrameLengthBytes());
             if (isLiveTurn && isLive(pull))
             {
                 budget.renew(ReadBudget.TURN_LENGTH);
@@ -336,12 +339,12 @@ public final class PullScheduler
         if (sent > 0)
         {
             pull.lastActivityNs = nowNs;
-            pull.session().lastSentNs = nowNs;
+            session.lastSentNs = nowNs;
         }
         enlist(pull);
 
         // To pass messages that the client does not want takes the time of a turn.
-        return PullSession.State.READY == pull.state() && !publisher.isBlocked(pull.session()) ? frameLimit : sent;
+        return PullSession.State.READY == pull.state() && !publisher.isBlocked(session) ? frameLimit : sent;
     }
 
     private boolean send(final PullSession pull, final long nowNs)

@@ -13,6 +13,7 @@ import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PullEndEncoder;
 import io.perigee.protocol.RecordPartEncoder;
 import io.perigee.protocol.RecordsEncoder;
@@ -66,6 +67,7 @@ public final class RecordPublisher
     /** Of the messages as records of their own. */
     private int expandedLength;
     private PullSession pull;
+    private int frameRoom;
     private int maxLength;
     private long credit;
     private long cycle;
@@ -99,11 +101,12 @@ public final class RecordPublisher
         return cycle == session.blockedCycle;
     }
 
-    /** Begin a frame without records. */
+    /** Begin a frame without records. That of a pass may grow into a {@link PassBlock}. */
     public void begin(final PullSession newPull)
     {
         pull = newPull;
-        maxLength = pull.session().link().maxFrameLengthBytes() - RECORDS_HEADER_LENGTH;
+        frameRoom = pull.session().link().maxFrameLengthBytes() - RECORDS_HEADER_LENGTH;
+        maxLength = PassFrames.PULL_ID == pull.id() ? PassFrames.MAX_BLOCK_LENGTH : frameRoom;
         credit = pull.creditLimit - pull.sentBytes;
         sliceCount = 0;
         recordCount = 0;
@@ -200,7 +203,17 @@ public final class RecordPublisher
         {
             return false;
         }
-        return isParted() ? sendPart(nextOffset, maxOffset) : sendRecords(nextOffset, maxOffset);
+        if (isParted())
+        {
+            return sendPart(nextOffset, maxOffset);
+        }
+        return totalLength > frameRoom ? startBlock() : sendRecords(nextOffset, maxOffset);
+    }
+
+    /** Send what is left of a block; false if the session has no room, and is blocked for this cycle. */
+    boolean endBlock(final DeliverySession session)
+    {
+        return session.tryEndBlock() || onBlocked(session);
     }
 
     /**
@@ -235,22 +248,44 @@ public final class RecordPublisher
             .recordCount(recordCount)
             .suggestedBrokerId(suggestion(nextOffset, maxOffset))
             .reserved(0);
-        int target = recordsEncoder.limit();
-        buffer.putInt(target, totalLength, LITTLE_ENDIAN);
-        target += RecordsEncoder.recordsHeaderLength();
-        for (int i = 0; i < sliceCount; i++)
+        buffer.putInt(recordsEncoder.limit(), totalLength, LITTLE_ENDIAN);
+        if (!copySlices(buffer, recordsEncoder.limit() + RecordsEncoder.recordsHeaderLength()))
         {
-            if (!copySlice(i, buffer, target))
-            {
-                return abort(link);
-            }
-            target += sliceLengths[i];
+            return abort(link);
         }
         link.commit();
 
         session.nextSendSequence++;
         pull.sentBytes += expandedLength;
         pull.isUnconfirmed = false;
+        return true;
+    }
+
+    private boolean startBlock()
+    {
+        final DeliverySession session = pull.session();
+        if (!endBlock(session) || !copySlices(session.block().records(), 0))
+        {
+            return false;
+        }
+        session.block().start(totalLength);
+        session.claimedBytes += totalLength;
+        pull.sentBytes += expandedLength;
+        endBlock(session);
+        return true;
+    }
+
+    private boolean copySlices(final MutableDirectBuffer buffer, final int begin)
+    {
+        int target = begin;
+        for (int i = 0; i < sliceCount; i++)
+        {
+            if (!copySlice(i, buffer, target))
+            {
+                return false;
+            }
+            target += sliceLengths[i];
+        }
         return true;
     }
 
@@ -456,14 +491,19 @@ public final class RecordPublisher
         return false;
     }
 
-    /** Claim a frame; false if the session has no room, and is blocked for this cycle. */
+    /** Claim a frame, after the end of a block; false if the session has no room, and is blocked for this cycle. */
     public boolean claim(final DeliverySession session, final int length)
     {
-        if (session.tryClaim(length))
+        if (session.tryEndBlock() && session.tryClaim(length))
         {
             session.claimedBytes += length;
             return true;
         }
+        return onBlocked(session);
+    }
+
+    private boolean onBlocked(final DeliverySession session)
+    {
         session.blockedCycle = cycle;
         session.retryNs = nowNs + RETRY_NS;
         return false;

@@ -25,7 +25,7 @@ import static io.perigee.journal.log.BatchCache.NOT_COPIED;
  * rights, so a frame holds only messages that the pulls could have sent themselves.
  * <p>
  * In every unusual case a pull leaves the pass, and continues with frames of its own: without credit, at a message that
- * is longer than a frame, and when the pass has left the {@link HotTail}. Part of delivery.
+ * is longer than a block, and when the pass has left the {@link HotTail}. Part of delivery.
  */
 public final class PassReader
 {

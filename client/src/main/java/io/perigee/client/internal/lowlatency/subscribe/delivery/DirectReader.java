@@ -11,6 +11,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PassMarkDecoder;
+import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.WindowReplyDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.session.BrokerSession;
@@ -117,6 +118,11 @@ public final class DirectReader
     FrameAction onRecords(final DirectBuffer buffer, final int begin, final int length)
     {
         return framePass.onRecords(buffer, begin, length);
+    }
+
+    FrameAction onPart(final RecordPartDecoder part, final int begin)
+    {
+        return framePass.onPart(part, begin);
     }
 
     /** Poll the session, hand out messages from the window as far as the poll allows, and send what is due. */

@@ -7,8 +7,11 @@ import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.PassFrames;
+import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads a pass that the broker makes. Its frames hold the next messages of many pulls, each within its credit. The
@@ -20,6 +23,9 @@ final class FramePass extends PassRecords
     /** Of the next record in an aborted frame. */
     private int resumeOffset;
     private boolean isBroken;
+    /** Null until records have come in parts. */
+    private UnsafeBuffer block;
+    private int receivedLength;
 
     FramePass(final QueueStream delivery, final SubscriberTopics topics)
     {
@@ -39,7 +45,33 @@ final class FramePass extends PassRecords
     {
         resumeOffset = 0;
         distance = 0;
+        receivedLength = 0;
         isBroken = false;
+    }
+
+    /** Assemble a block. Its last part stands for a frame with all its records, and may be aborted like that. */
+    FrameAction onPart(final RecordPartDecoder part, final int begin)
+    {
+        final int total = part.recordLengthBytes();
+        final int sliceLength = part.sliceLength();
+        if (part.recordOffset() != receivedLength || total > PassFrames.MAX_BLOCK_LENGTH || sliceLength <= 0 ||
+            total < receivedLength + sliceLength)
+        {
+            onInvalid();
+            return FrameAction.BREAK;
+        }
+
+        block = null == block ? new UnsafeBuffer(new byte[PassFrames.MAX_BLOCK_LENGTH]) : block;
+        block.putBytes(receivedLength, part.buffer(), begin, sliceLength);
+        if (receivedLength + sliceLength < total)
+        {
+            receivedLength += sliceLength;
+            return FrameAction.CONTINUE;
+        }
+
+        final FrameAction action = delivery.onPassRecords(block, 0, total);
+        receivedLength = FrameAction.ABORT == action ? receivedLength : 0;
+        return action;
     }
 
     /** Hand out the records of a frame. If the poll ends before the last one, the frame is aborted. */

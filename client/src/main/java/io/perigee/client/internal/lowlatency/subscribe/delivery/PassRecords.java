@@ -66,7 +66,7 @@ abstract class PassRecords
         return isDone;
     }
 
-    /** Hand out the entries of a batch record or an excerpt from the {@link #distance} on. Returns whether it is done. */
+    /** Hand out the entries of a batch record or an excerpt from the {@link #distance} on; true if it is done. */
     final boolean onBatch(final DirectBuffer buffer, final int record, final int length, final long position)
     {
         final EntryReader entry = delivery.entries();

@@ -165,7 +165,9 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
 
             case RecordPartDecoder.TEMPLATE_ID:
                 partDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-                return onRecordPart(buffer, partDecoder.limit() + RecordPartDecoder.sliceHeaderLength());
+                final int begin = partDecoder.limit() + RecordPartDecoder.sliceHeaderLength();
+                return PassFrames.PULL_ID == partDecoder.pullId() ?
+                    onPassPart(partDecoder, begin) : onRecordPart(buffer, begin);
 
             case PullEndDecoder.TEMPLATE_ID:
                 onEnd(endDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
@@ -204,6 +206,12 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
     FrameAction onPassRecords(final DirectBuffer buffer, final int begin, final int length)
     {
         return refuseFrame(RecordsDecoder.TEMPLATE_ID);
+    }
+
+    /** A part of a block with the messages of many pulls. */
+    FrameAction onPassPart(final RecordPartDecoder part, final int begin)
+    {
+        return refuseFrame(RecordPartDecoder.TEMPLATE_ID);
     }
 
     private FrameAction onRecords(final DirectBuffer buffer, final int begin)

@@ -12,6 +12,7 @@ import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.SnapshotMarkDecoder;
+import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.WatchMarkDecoder;
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
@@ -215,6 +216,12 @@ public final class QueueStream extends PullStream<QueueSubscription>
             return super.onPassRecords(buffer, begin, length);
         }
         return isDropping ? FrameAction.CONTINUE : direct.onRecords(buffer, begin, length);
+    }
+
+    @Override
+    FrameAction onPassPart(final RecordPartDecoder part, final int begin)
+    {
+        return null == direct ? super.onPassPart(part, begin) : direct.onPart(part, begin);
     }
 
     private FrameAction onWatchMark(final WatchMarkDecoder mark)
