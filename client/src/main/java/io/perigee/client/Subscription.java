@@ -408,7 +408,7 @@ public final class Subscription implements Cloneable
         return Boolean.TRUE.equals(directRead);
     }
 
-    /** Whether the subscriber may map the broker's log: true unless {@link #directRead(boolean)} has turned that off. */
+    /** Whether the subscriber may map the broker's log: true unless {@link #directRead(boolean)} forbids it. */
     @Internal
     public boolean allowsDirectRead()
     {

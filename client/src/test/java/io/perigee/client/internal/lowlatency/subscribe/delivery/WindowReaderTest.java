@@ -266,7 +266,7 @@ class WindowReaderTest
             final List<WindowReader> readers =
                 Stream.generate(() -> new WindowReader(window, LENGTH, EPOCH, shared)).limit(1 + seed % 6).toList();
             final List<Long> positions = new ArrayList<>();
-            for (long end = 0; end < 5 * LENGTH; )
+            for (long end = 0; end < 5 * LENGTH;)
             {
                 positions.add(end);
                 end = append(end, random);
