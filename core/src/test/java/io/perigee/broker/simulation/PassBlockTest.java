@@ -43,7 +43,8 @@ class PassBlockTest extends SubscriberCluster
     @BeforeEach
     void startPass()
     {
-        settings = (ctx) -> ctx.set(BrokerContext.MAX_MESSAGE_LENGTH, 2048);
+        settings = (ctx) -> ctx.set(BrokerContext.MAX_MESSAGE_LENGTH, 2048)
+            .set(BrokerContext.LARGE_SHARE, (count) -> 1);
         network.shareMemory("10.0.1.2");
         node = new Node("b1");
         node.administer((admin) -> admin.alterTopic(TOPIC, QUEUES, QUEUES, Permission.READ | Permission.WRITE));
@@ -127,14 +128,22 @@ class PassBlockTest extends SubscriberCluster
         assertTrue(member.events.stream().noneMatch((event) -> event.contains("INVALID")), member.events::toString);
     }
 
-    /** Fill the link of a subscriber that takes no messages. */
+    /** Fill the link of a subscriber that takes no messages, up to the middle of the last block. */
     private void stopInBlock()
     {
         member.limit = 0;
-        for (int i = 0; i < 100 && !blocks.isInBlock(); i++)
+        for (int i = 0; i < 1000 && !blocks.isInBlock(); i++)
         {
+            final int before = passedMessages;
             burst(1, 1500, 2000);
             passMs(1);
+            if (before == passedMessages && !blocks.isInBlock())
+            {
+                // The link became full between two blocks.
+                member.limit = 10;
+                await(() -> sent.size() == received.size());
+                member.limit = 0;
+            }
         }
         assertTrue(blocks.isInBlock());
     }
