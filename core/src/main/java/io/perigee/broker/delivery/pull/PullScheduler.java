@@ -330,7 +330,8 @@ public final class PullScheduler
         while (sent < frameLimit && budget.isLeft() && publisher.endBlock(session) && send(pull, nowNs))
         {
             // A block counts with all its frames.
-            sent = Math.max(sent + 1, (int)(session.claimedBytes - claimedBytes) / session.link().maxFrameLengthBytes());
+            final int length = (int)(session.claimedBytes - claimedBytes);
+            sent = Math.max(sent + 1, length / session.link().maxFrameLengthBytes());
             if (isLiveTurn && isLive(pull))
             {
                 budget.renew(ReadBudget.TURN_LENGTH);
