@@ -63,14 +63,15 @@ final class ScratchLoad implements AutoCloseable
         plain = client.addPublisher(ScratchServers.TOPIC, 0);
         idempotent = client.addIdempotentPublisher(ScratchServers.TOPIC, "", 0);
         subscriber = client.addSubscriber(new Subscription().topic(ScratchServers.TOPIC).allQueues().fromLatest());
-        puller =
-            client.addSubscriber(new Subscription().directRead(false).topic(ScratchServers.TOPIC).queue(0).fromLatest());
+        puller = client.addSubscriber(
+            new Subscription().directRead(false).topic(ScratchServers.TOPIC).queue(0).fromLatest());
     }
 
     /** Returns how many messages have arrived. */
     long run(final IntPredicate hasRound)
     {
-        await(() -> plain.isConnected() && idempotent.isConnected() && subscriber.isConnected() && puller.isConnected());
+        await(() -> plain.isConnected() && idempotent.isConnected() &&
+            subscriber.isConnected() && puller.isConnected());
         for (int round = 0; hasRound.test(round) && !isOver.getAsBoolean(); round++)
         {
             for (int i = 0; i < SPARSE_MESSAGES; i++)
