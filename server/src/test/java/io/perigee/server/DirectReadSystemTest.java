@@ -11,14 +11,18 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.storage.DirectoryLayout;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -50,13 +54,7 @@ class DirectReadSystemTest
     @Test
     void shouldReadEveryMessageOnceWhetherItKeepsUpOrIsOvertaken()
     {
-        try (PerigeeServer server = Servers.launch(new PerigeeServerContext()
-            .set(JournalContext.DIRECTORY, directory)
-            .set(PerigeeServerContext.PORT, 0)
-            .set(JournalContext.SEGMENT_LENGTH, SEGMENT_LENGTH)
-            .set(BrokerContext.FLUSH_MODE, FlushMode.ASYNC)
-            .set(BrokerContext.MAX_MESSAGE_LENGTH, 128 * 1024)
-            .topic(TOPIC, QUEUES)))
+        try (PerigeeServer server = launch())
         {
             try (PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(server.nameServer()));
                 Publisher publisher = client.addPublisher(TOPIC, 0);
@@ -79,20 +77,76 @@ class DirectReadSystemTest
         }
     }
 
+    @Test
+    void shouldReadOnByDefaultWhenTheFileOfTheWindowIsReplaced() throws IOException
+    {
+        try (PerigeeServer server = launch();
+            PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(server.nameServer()));
+            Publisher publisher = client.addPublisher(TOPIC, 0))
+        {
+            publisher.awaitConnected(TIMEOUT);
+            try (Subscriber subscriber = client.addSubscriber(new Subscription().topic(TOPIC)))
+            {
+                exchangeUntil(DirectReadState.ACTIVE, publisher, subscriber);
+                final Path window = directory.resolve(DirectoryLayout.WINDOW_FILE);
+                final byte[] zeros = new byte[(int)Files.size(window)];
+                Files.delete(window);
+                final long directCount = subscriber.directMessages() + MESSAGES;
+                while (subscriber.directMessages() < directCount)
+                {
+                    exchange(publisher, subscriber);
+                }
+                Files.write(window, zeros);
+            }
+
+            Arrays.fill(nextOffsets, 0);
+            try (Subscriber subscriber = client.addSubscriber(new Subscription().topic(TOPIC)))
+            {
+                exchangeUntil(DirectReadState.NO_ACCESS, publisher, subscriber);
+                exchange(publisher, subscriber);
+            }
+        }
+    }
+
+    private PerigeeServer launch()
+    {
+        return Servers.launch(new PerigeeServerContext()
+            .set(JournalContext.DIRECTORY, directory)
+            .set(PerigeeServerContext.PORT, 0)
+            .set(JournalContext.SEGMENT_LENGTH, SEGMENT_LENGTH)
+            .set(BrokerContext.FLUSH_MODE, FlushMode.ASYNC)
+            .set(BrokerContext.MAX_MESSAGE_LENGTH, 128 * 1024)
+            .topic(TOPIC, QUEUES));
+    }
+
+    private void exchangeUntil(final DirectReadState state, final Publisher publisher, final Subscriber subscriber)
+    {
+        while (state != subscriber.directReadState())
+        {
+            exchange(publisher, subscriber);
+        }
+    }
+
+    /** Send some messages, and read all. */
+    private void exchange(final Publisher publisher, final Subscriber subscriber)
+    {
+        send(publisher, 200);
+        while (nextOffsets[0] + nextOffsets[1] < sentCount)
+        {
+            if (0 == publisher.poll() + subscriber.poll(handler, 50))
+            {
+                giveWay();
+            }
+        }
+    }
+
     /** Until many messages were read directly, and all were read. */
     private void keepUp(final Publisher publisher, final Subscriber subscriber)
     {
         final long directCount = subscriber.directMessages() + MESSAGES;
         do
         {
-            send(publisher, 200);
-            while (nextOffsets[0] + nextOffsets[1] < sentCount)
-            {
-                if (0 == publisher.poll() + subscriber.poll(handler, 50))
-                {
-                    giveWay();
-                }
-            }
+            exchange(publisher, subscriber);
             assertTrue(subscriber.directReadState().isAvailable(), subscriber.directReadState().description());
         }
         while (subscriber.directMessages() < directCount || DirectReadState.ACTIVE != subscriber.directReadState());
