@@ -25,6 +25,7 @@ import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Principal;
 import io.perigee.protocol.access.Quotas;
 import io.perigee.protocol.access.SecurityMode;
+import io.perigee.transport.idle.WaitPlan;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -435,6 +436,22 @@ class PassTest extends SubscriberCluster
         final int before = markCount;
         passMs(50);
         assertEquals(before, markCount);
+    }
+
+    @Test
+    void shouldNotHoldAMarkBackForLongerThanAClientPolls()
+    {
+        subscribeInPass(Source.WINDOW, UnaryOperator.identity());
+        node.actor().idleMaxNs(WaitPlan.ANSWER_NS).wake();
+
+        for (int i = 0; i < 20; i++)
+        {
+            final long position = node.broker().commitPosition();
+            final int before = markCount;
+            assertTrue(publisher.offer(own(0, "m")) > 0);
+            await(() -> node.broker().commitPosition() > position);
+            assertTrue(simulation.runUntil(() -> markCount > before, WaitPlan.POLL_NS), "message " + i);
+        }
     }
 
     @ParameterizedTest

@@ -7,6 +7,7 @@ import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PassMarkEncoder;
 import io.perigee.transport.Link;
+import io.perigee.transport.idle.WaitPlan;
 
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -19,8 +20,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class PassMarks
 {
-    /** Least time between two marks with the ends of queues. */
+    /** Least time between two marks with the ends of queues, for a reader of frames. */
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** The same for a reader of the window. It polls for two such times after a message, and then needs a mark. */
+    private static final long WINDOW_INTERVAL_NS = WaitPlan.POLL_NS / 2;
     /** Fits the shortest frame. */
     private static final int MAX_ROWS = 48;
     private static final int HEADER_LENGTH =
@@ -78,8 +81,13 @@ final class PassMarks
             pass.markIndex = (pass.markIndex + examinedCount) % cursors.size();
             pass.unmarkedCount = unmarkedCount - examinedCount;
         }
-        pass.nextMarkNs = 0 == rowCount && cursors.size() <= MAX_ROWS ? nowNs : nowNs + INTERVAL_NS;
+        pass.nextMarkNs = 0 == rowCount && cursors.size() <= MAX_ROWS ? nowNs : nowNs + intervalNs(pass);
         Arrays.fill(rows, 0, rowCount, null);
+    }
+
+    private static long intervalNs(final Pass pass)
+    {
+        return pass.inWindow.isEmpty() ? INTERVAL_NS : WINDOW_INTERVAL_NS;
     }
 
     private boolean trySend(final DeliverySession session, final int rowCount)
