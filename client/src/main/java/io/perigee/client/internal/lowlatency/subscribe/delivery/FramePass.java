@@ -13,6 +13,8 @@ import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.nio.ByteBuffer;
+
 /**
  * Reads a pass that the broker makes. Its frames hold the next messages of many pulls, each within its credit. The
  * broker may also send frames of a single pull at any time, so no pull has to be returned.
@@ -23,7 +25,7 @@ final class FramePass extends PassRecords
     /** Of the next record in an aborted frame. */
     private int resumeOffset;
     private boolean isBroken;
-    /** Null until records have come in parts. */
+    /** Null until records have come in parts. Off the heap like a frame, because code that reads both is slower. */
     private UnsafeBuffer block;
     private int receivedLength;
 
@@ -61,7 +63,7 @@ final class FramePass extends PassRecords
             return FrameAction.BREAK;
         }
 
-        block = null == block ? new UnsafeBuffer(new byte[PassFrames.MAX_BLOCK_LENGTH]) : block;
+        block = null == block ? new UnsafeBuffer(ByteBuffer.allocateDirect(PassFrames.MAX_BLOCK_LENGTH)) : block;
         block.putBytes(receivedLength, part.buffer(), begin, sliceLength);
         if (receivedLength + sliceLength < total)
         {
