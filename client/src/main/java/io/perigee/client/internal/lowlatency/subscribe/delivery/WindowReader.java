@@ -10,11 +10,16 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 
 /**
  * Walks the visible records of a broker's mapped tail window. The broker may overwrite them at any moment, so the
  * reader copies a stretch, checks as {@link WindowLayout} describes, and shows only the copy. It shares such
  * {@link WindowCopies} with the other readers of its thread.
+ * <p>
+ * Another program may truncate the file. A read then yields any value, and the JVM throws an {@link InternalError} some
+ * time later. The epoch is at the end of the file, so every series of reads ends with {@link #hasEpoch()}, which
+ * collects that error. The records are then lost.
  */
 final class WindowReader
 {
@@ -44,6 +49,7 @@ final class WindowReader
     private long touchedPosition;
     private boolean mayBeEntry;
     private boolean isClosed;
+    private boolean hasFault;
 
     WindowReader(final UnsafeBuffer window, final int length, final long epoch)
     {
@@ -67,7 +73,20 @@ final class WindowReader
     /** Whether the window is that of the broker which has named the epoch. */
     boolean hasEpoch()
     {
-        return epoch == window.getLongAcquire(length + WindowLayout.EPOCH_OFFSET);
+        try
+        {
+            if (!hasFault && epoch == window.getLongAcquire(length + WindowLayout.EPOCH_OFFSET))
+            {
+                return true;
+            }
+            throwPendingFault();
+        }
+        catch (final InternalError ignore)
+        {
+            onFault();
+        }
+
+        return false;
     }
 
     /** Go on at a record, or at the batch record that has an entry at this position. */
@@ -107,7 +126,14 @@ final class WindowReader
             }
         }
 
-        return nextStretch();
+        try
+        {
+            return nextStretch();
+        }
+        catch (final InternalError ignore)
+        {
+            return onFault();
+        }
     }
 
     /**
@@ -130,8 +156,15 @@ final class WindowReader
             return 0;
         }
 
-        own.putBytes(0, window, offset(), recordLength);
-        return isIntact(copy.buffer().getLong(offset)) ? 0 : LOST;
+        try
+        {
+            own.putBytes(0, window, offset(), recordLength);
+            return isIntact(copy.buffer().getLong(offset)) ? 0 : LOST;
+        }
+        catch (final InternalError ignore)
+        {
+            return onFault();
+        }
     }
 
     /** Go to the record after the current one. */
@@ -154,7 +187,7 @@ final class WindowReader
 
     private int nextStretch()
     {
-        if (isClosed)
+        if (isClosed || hasFault)
         {
             return LOST;
         }
@@ -162,7 +195,7 @@ final class WindowReader
         if (position >= visiblePosition)
         {
             touchAhead();
-            return END;
+            return hasEpoch() ? END : LOST;
         }
         if (mayBeEntry && BatchLayout.isEntry(window, offset()))
         {
@@ -170,6 +203,11 @@ final class WindowReader
             position -= BatchLayout.distance(window, offset());
         }
         mayBeEntry = false;
+        if (!hasEpoch())
+        {
+            // A pending fault must not interrupt the exchange, as other readers share the copies.
+            return LOST;
+        }
 
         final WindowCopies.Copy next = copies.exchange(copy, epoch, position);
         if (next != copy)
@@ -210,7 +248,19 @@ final class WindowReader
         final long reservedPosition = window.getLongAcquire(length + WindowLayout.RESERVED_OFFSET);
         // A broker of version 0.2 keeps the epoch. It erases the window in ascending order.
         final boolean isErased = window.getLong(offset()) != firstWord;
-        return reservedPosition - position <= length && hasEpoch() && !isErased;
+        return hasEpoch() && reservedPosition - position <= length && !isErased;
+    }
+
+    private int onFault()
+    {
+        hasFault = true;
+        return LOST;
+    }
+
+    /** JDK 17 throws only after a call into its runtime. Every compiler makes one for an array of such dimensions. */
+    private void throwPendingFault()
+    {
+        Objects.requireNonNull(new byte[length & 1][0]);
     }
 
     private int show(final int record)
