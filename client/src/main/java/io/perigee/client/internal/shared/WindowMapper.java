@@ -22,4 +22,9 @@ public interface WindowMapper
 
     /** Release a result of {@link #map}. */
     void unmap(UnsafeBuffer mapping);
+
+    /** Free the mappings that were kept after their last {@link #unmap}. By default none is kept. */
+    default void freeUnused()
+    {
+    }
 }

@@ -73,6 +73,7 @@ final class DirectWindow
     /** A session starts. A broker of another host must not name a file of this one. */
     void begin(final boolean isAtSameHost)
     {
+        mapper.freeUnused();
         isSameHost = isAtSameHost;
         isPassRequestDue = true;
         isWindowRequestDue = isAskedFor;

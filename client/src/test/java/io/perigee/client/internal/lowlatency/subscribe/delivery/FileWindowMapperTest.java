@@ -2,9 +2,12 @@ package io.perigee.client.internal.lowlatency.subscribe.delivery;
 
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
@@ -56,6 +59,27 @@ class FileWindowMapperTest
 
         assertSame(mappers.get(0).copies(), mappers.get(1).copies());
         assertNotSame(mappers.get(0).copies(), mappers.get(2).copies());
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldFreeDeletedFileAfterItsLastUserWithoutGarbageCollection() throws IOException
+    {
+        final Path file = Files.write(directory.resolve("window"), new byte[] {1, 1}).toRealPath();
+        final FileWindowMapper first = new FileWindowMapper();
+        final FileWindowMapper second = new FileWindowMapper();
+        final UnsafeBuffer firstMapping = first.map(file.toString(), 2);
+        final UnsafeBuffer secondMapping = second.map(file.toString(), 2);
+        Files.delete(file);
+
+        first.unmap(firstMapping);
+        first.freeUnused();
+        assertEquals(1, secondMapping.getByte(0));
+
+        second.unmap(secondMapping);
+        second.freeUnused();
+        assertFalse(Files.readString(Path.of("/proc/self/maps")).contains(file.toString()));
+        Reference.reachabilityFence(secondMapping);
     }
 
     @Test
