@@ -119,6 +119,13 @@ public final class Checker
         return logs.values().stream().flatMap((log) -> log.topic(name).stream());
     }
 
+    /** Also those of deleted topics with this name, which a restore can bring back. */
+    Stream<Stored> allRecords(final String topic)
+    {
+        return logs.values().stream().flatMap((log) -> log.records.stream())
+            .filter((record) -> topic.equals(record.topic.name));
+    }
+
     /** The record that a reader has got. */
     Stored delivered(final String reader, final Sent sent, final Place place, final long offset)
     {

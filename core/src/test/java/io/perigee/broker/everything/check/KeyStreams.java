@@ -47,7 +47,7 @@ public final class KeyStreams
     {
         checker.note(() -> name + " watches " + key);
         changing = null;
-        passed.put(key, records().filter((record) -> !isFromStart && key.equals(record.sent.key))
+        passed.put(key, checker.allRecords(topic).filter((record) -> !isFromStart && key.equals(record.sent.key))
             .collect(Collectors.toCollection(HashSet::new)));
     }
 
