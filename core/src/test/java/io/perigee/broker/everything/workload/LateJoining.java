@@ -1,6 +1,7 @@
 package io.perigee.broker.everything.workload;
 
 import io.perigee.broker.everything.check.Reading;
+import io.perigee.broker.everything.world.Application;
 import io.perigee.broker.everything.world.World;
 import io.perigee.broker.simulation.RaftSet;
 import io.perigee.broker.simulation.SimulatedReplica;
@@ -48,6 +49,8 @@ final class LateJoining extends ConcurrentPushing implements AllocateMessageQueu
         {
             leavesQueues = false;
             process.exit();
+            // The end of a link may overtake the last frame, and the leases then last as those of a lost member.
+            world.takeoverNs = world.simulation.nowNs() + MILLISECONDS.toNanos(Application.SESSION_TIMEOUT_MS);
             hasInherited = progress > 0;
             super.start();
             if (!hasInherited)
