@@ -16,6 +16,7 @@ import io.perigee.perf.scenario.Disturbance;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.server.PerigeeServer;
 import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.RunException;
@@ -300,10 +301,11 @@ class PerigeeTarget extends LoadTarget
     {
         if (result < 0 && Publisher.BACK_PRESSURED != result)
         {
+            final ErrorCode cause = ErrorCode.OK == publisher.fault() ? publisher.lastSessionEnd() : publisher.fault();
             throw new RunException(Publisher.MESSAGE_TOO_LARGE == result ?
                 "a message is too long: the broker takes " + publisher.maxMessageLengthBytes() + " bytes" :
-                "the broker has ended, is not reached, or has lost the topic: " + publisher.fault().label() + " " +
-                publisher.fault().sentence());
+                "the broker has ended, is not reached, or has lost the topic: " + cause.label() + " " +
+                cause.sentence());
         }
         return result > 0;
     }
