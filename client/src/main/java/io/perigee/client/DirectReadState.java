@@ -11,7 +11,7 @@ public enum DirectReadState
     ACTIVE("messages are read from the broker's window"),
     READY("the broker sends the next message, and those that follow it are read from its window"),
     BEHIND("the broker sends the messages of a queue until the subscriber has caught up"),
-    OTHER_HOST("the broker runs on another host"),
+    OTHER_HOST("the broker runs on another host, or the link has TLS"),
     OLD_BROKER("the broker is older than version 0.3: upgrade it"),
     NEWER_RECORDS("the broker may write records that this client cannot read: upgrade the client"),
     NO_ACCESS("the file 'window' in the broker's data directory cannot be mapped: run the subscriber as the broker's " +
