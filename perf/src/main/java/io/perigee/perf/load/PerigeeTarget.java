@@ -302,6 +302,11 @@ class PerigeeTarget extends LoadTarget
         if (result < 0 && Publisher.BACK_PRESSURED != result)
         {
             final ErrorCode cause = ErrorCode.OK == publisher.fault() ? publisher.lastSessionEnd() : publisher.fault();
+            if (Publisher.NOT_CONNECTED == result && ErrorCode.OK == cause)
+            {
+                // After a long wait for its turn, Aeron needs a status message first. The session lasts.
+                return false;
+            }
             throw new RunException(Publisher.MESSAGE_TOO_LARGE == result ?
                 "a message is too long: the broker takes " + publisher.maxMessageLengthBytes() + " bytes" :
                 "the broker has ended, is not reached, or has lost the topic: " + cause.label() + " " +
