@@ -78,6 +78,22 @@ class PassBlockTest extends SubscriberCluster
     }
 
     @Test
+    void shouldRepeatAFrameThatFoundNoRoom()
+    {
+        member.limit = 0;
+        for (int count = 0; count == passedMessages; count++)
+        {
+            burst(1, 900, 1000);
+            passMs(1);
+        }
+
+        member.limit = 10;
+
+        assertReceived(sent);
+        assertEquals(List.of(), member.events);
+    }
+
+    @Test
     void shouldEndABlockWithoutAnotherMessage()
     {
         stopInBlock();
@@ -104,6 +120,23 @@ class PassBlockTest extends SubscriberCluster
         member.limit = 10;
 
         assertReceived(sent);
+        assertEquals(List.of(), member.events);
+    }
+
+    @Test
+    void shouldIgnoreBlocksOfAQueueThatWasMovedBack()
+    {
+        member.limit = 0;
+        burst(8, 300, 400);
+        passMs(1);
+        final long end = nextOffsets[0] + 2;
+        nextOffsets[0] -= 10;
+
+        member.subscribers.get(0).seek(member.subscribers.get(0).topicId(TOPIC), 0, nextOffsets[0]);
+        member.limit = 10;
+
+        await(() -> end == nextOffsets[0]);
+        assertEquals(List.of(), member.events);
     }
 
     @Test
