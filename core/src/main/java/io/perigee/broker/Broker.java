@@ -117,7 +117,7 @@ public final class Broker implements AutoCloseable
         scheduler = new AgentScheduler(
             ctx.get(THREADING), ctx.get(BrokerContext.THREAD_FACTORY), failStop());
         consumeQueues = ConsumeQueueStore.open(journal);
-        consumeQueues.packWhen(ctx.versions()::hasPackedRecords);
+        consumeQueues.packWhen(ctx.versions()::allowsPacking);
         consumeQueues.onRequest(ctx.signals()::wakeHousekeeping);
         final int segmentLength = journal.get(JournalContext.SEGMENT_LENGTH);
         final double share = ctx.get(BrokerContext.PRODUCERS_SHARE);

@@ -40,7 +40,13 @@ public final class RecordVersions implements ReplicatedTable
         return committed;
     }
 
-    /** Whether a packed batch record was dispatched since the start. Blocks of consume queues are then packed too. */
+    /** Whether every version that opens the log reads packed blocks of consume queues. */
+    public boolean allowsPacking()
+    {
+        return committed >= RecordFormat.PACKED_VERSION;
+    }
+
+    /** Whether a packed batch record was dispatched since the start. */
     public boolean hasPackedRecords()
     {
         return hasPackedRecords;

@@ -40,6 +40,7 @@ import java.util.stream.IntStream;
 
 import static io.perigee.journal.storage.StoragePages.PAGE_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Messages that share their properties in a record take less space, and read as they were sent. */
@@ -107,6 +108,24 @@ class PackedBatchTest extends SubscriberCluster
         node.kill();
         node.restart();
         assertRead(last, read(new Subscription().topic(TOPIC).conflate()));
+    }
+
+    @Test
+    void shouldPackQueuesOfANewLogWithoutProperties()
+    {
+        foundingVersion = RecordFormat.PACKED_VERSION;
+        start(0);
+        final int count = 10 * COUNT;
+        final IntFunction<OutgoingMessage> messages = (i) -> withKey(message(0, "m".repeat(i % 50)), "k" + i);
+        final List<String> sent = IntStream.range(0, count).mapToObj((i) -> describe(messages.apply(i))).toList();
+
+        send(TOPIC, count, messages);
+
+        assertFalse(node.context().versions().hasPackedRecords());
+        node.stop();
+        assertTrue(diskLength(DirectoryLayout.CONSUME_QUEUES) < 10 * count);
+        node.restart();
+        assertRead(sent, read(queueZero()));
     }
 
     @Test
