@@ -115,7 +115,8 @@ public final class RecordLayout
     public static long nextPosition(final long position, final int segmentLength)
     {
         final long rest = segmentLength - (position & segmentLength - 1);
-        return rest < HEADER_LENGTH ? position + rest : position;
+        // Without a branch: one that is taken so rarely would have every reader of the log compiled again.
+        return position + (rest & rest - HEADER_LENGTH >> Long.SIZE - 1);
     }
 
     /**
