@@ -1,7 +1,5 @@
 package io.perigee.perf.turn;
 
-import io.perigee.perf.scenario.LoadResult;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -30,11 +28,11 @@ final class Steadiness
         totals.add(new Total(last.timeNs + elapsedNs, last.messages + messages, last.compilerNs + compilerNs));
     }
 
-    boolean isSteady()
+    boolean isSteady(final double maxCompilerCores)
     {
         final Total all = totals.get(totals.size() - 1);
         return (all.messages >= MIN_MESSAGES || all.timeNs >= ENOUGH_NS) &&
-            compilerCores() <= LoadResult.MAX_COMPILER_CORES && Math.abs(rateChange()) <= MAX_RATE_CHANGE;
+            compilerCores() <= maxCompilerCores && Math.abs(rateChange()) <= MAX_RATE_CHANGE;
     }
 
     /** In the last window, or in the last part of the load if that is more; NaN without a turn. */

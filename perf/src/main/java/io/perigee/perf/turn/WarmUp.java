@@ -36,6 +36,11 @@ public final class WarmUp
     private static final long FAST_BYTES_PER_SECOND = 64 << 20;
     /** A side that cannot keep the faster rate must not need long to drain. */
     private static final int FAST_WINDOW = 256;
+    /**
+     * On few cores, compilers delay as large a part of the messages as they take of a core, so a tenth decides the p90.
+     * Some never get this quiet, so a fixed rate waits for that only in the first half of the limit.
+     */
+    private static final double QUIET_COMPILER_CORES = 0.02;
 
     private final List<Long> drainsNs = new ArrayList<>();
     private final LoadSettings step;
@@ -95,7 +100,8 @@ public final class WarmUp
         final long timeNs = Math.max(elapsedNs, plannedNs);
         spentNs += timeNs;
         steadiness.add(timeNs, messages, compilerNs);
-        if (load != step && spentNs < limitNs && (steadiness.isSteady() || spentNs >= limitNs / 3 * 2))
+        if (load != step && spentNs < limitNs &&
+            (steadiness.isSteady(LoadResult.MAX_COMPILER_CORES) || spentNs >= limitNs / 3 * 2))
         {
             load = step;
             steadiness = new Steadiness();
@@ -119,7 +125,8 @@ public final class WarmUp
 
     private boolean isSteady()
     {
-        return load == step && steadiness.isSteady();
+        final boolean isStrict = step.isOpenLoop() && spentNs < limitNs / 2;
+        return load == step && steadiness.isSteady(isStrict ? QUIET_COMPILER_CORES : LoadResult.MAX_COMPILER_CORES);
     }
 
     /** Apache's client is compiled only by full load. For the others a schedule keeps the batches small. */

@@ -7,6 +7,8 @@ import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.WarmUpTime;
 import io.perigee.perf.scenario.Workload;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -72,6 +74,17 @@ class WarmUpTest
 
         assertEquals(20_000, turns.get(0).step().get(LoadKey.RATE));
         assertTrue(turns.stream().filter((turn) -> step == turn.step()).count() * 1.2 >= 15);
+        assertFalse(result.isUnsteady());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"25, 29", "1000, 60"})
+    void shouldWaitForQuietCompilersAtAFixedRateWithinHalfOfTheLimit(final int quietSecond, final int endSecond)
+    {
+        step.with(LoadKey.RATE, 10_000L);
+        run("auto", (time) -> 0, (time) -> time < quietSecond ? 0.08 : 0.005);
+
+        assertEquals(endSecond, seconds, 1.5);
         assertFalse(result.isUnsteady());
     }
 
