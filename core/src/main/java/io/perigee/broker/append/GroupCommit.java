@@ -1,5 +1,6 @@
 package io.perigee.broker.append;
 
+import io.perigee.journal.record.BatchLayout;
 import io.perigee.transport.Transitions;
 
 import java.util.concurrent.TimeUnit;
@@ -10,11 +11,16 @@ import java.util.concurrent.TimeUnit;
  * become one group if a force waits for as many sends as the last one has acknowledged.
  * <p>
  * A single producer with one send at a time never waits. Others wait for at most half of a short force, and seldom if
- * those sends do not arrive in time. Part of the sequencer.
+ * those sends do not arrive in time.
+ * <p>
+ * A force costs processor time. So while the sequencer is behind its producers, and appends a long run in every duty
+ * cycle, short forces start at most once in {@link #MAX_WAIT_NS}. Part of the sequencer.
  */
 public final class GroupCommit
 {
     static final long MAX_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** A duty cycle that appends this much has found a backlog of sends. */
+    static final int BACKLOG_LENGTH = BatchLayout.MAX_LENGTH / 2;
     /** Most forces between two attempts. */
     static final int MAX_PAUSE = 256;
     /** Factor on the pause after a wait in vain. A useful wait halves it, so more than two in three must be useful. */
@@ -46,6 +52,9 @@ public final class GroupCommit
     private long dueCount;
     /** End of the current force; the last durable position while the flusher is free. */
     private long position;
+    private long lastAppendPosition;
+    private long forceStartNs;
+    /** When the last force has ended. */
     private long sinceNs;
     private long shortForceNs = 2 * MAX_WAIT_NS;
     private boolean hasWaited;
@@ -74,15 +83,19 @@ public final class GroupCommit
     /** Start the next force if it is due. To be called in each duty cycle, after the appends. */
     public void update(final long appendPosition, final long durablePosition, final long nowNs)
     {
+        final boolean isPaced = appendPosition - lastAppendPosition >= BACKLOG_LENGTH && shortForceNs < MAX_WAIT_NS / 2;
+        lastAppendPosition = appendPosition;
         if (State.FREE == state)
         {
+            forcesToPass = isPaced ? 0 : forcesToPass;
             pass(appendPosition, durablePosition, nowNs);
         }
         else if (State.FORCING == state && durablePosition >= position)
         {
             onForced(appendPosition <= durablePosition ? sendCount : forcingCount, nowNs);
         }
-        if (State.GATHERING == state && appendPosition > durablePosition)
+        if (State.GATHERING == state && appendPosition > durablePosition &&
+            (!isPaced || nowNs - forceStartNs >= MAX_WAIT_NS))
         {
             gather(appendPosition, nowNs);
         }
@@ -114,7 +127,7 @@ public final class GroupCommit
 
     private void onForced(final long newDurableCount, final long nowNs)
     {
-        shortForceNs = Math.min(nowNs - sinceNs, shortForceNs + shortForceNs / ESTIMATE_DIVISOR + 1);
+        shortForceNs = Math.min(nowNs - forceStartNs, shortForceNs + shortForceNs / ESTIMATE_DIVISOR + 1);
         dueCount = sendCount + newDurableCount - durableCount;
         durableCount = newDurableCount;
         sinceNs = nowNs;
@@ -149,7 +162,7 @@ public final class GroupCommit
     {
         forcingCount = sendCount;
         position = appendPosition;
-        sinceNs = nowNs;
+        forceStartNs = nowNs;
         transition(State.FORCING);
         gate.holdAfter(appendPosition);
     }

@@ -4,17 +4,19 @@ import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayDeque;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** A model of a sequencer and a disk, in steps of a microsecond. Each send takes one byte of the log. */
+/** A model of a sequencer and a disk, in steps of a microsecond. Positions count sends. */
 class GroupCommitTest
 {
     private static final int FORCE_US = 300;
@@ -24,6 +26,8 @@ class GroupCommitTest
     private final GroupCommit groupCommit = new GroupCommit(gate);
     private final PriorityQueue<Long> arrivalsUs = new PriorityQueue<>();
     private final ArrayDeque<Long> waitingSinceUs = new ArrayDeque<>();
+    private int sendLength = 1;
+    private int forceUs = FORCE_US;
     private long nowUs;
     private long append;
     private long durable;
@@ -81,6 +85,31 @@ class GroupCommitTest
         assertTrue(longestUs <= 2.5 * FORCE_US + 2, "the longest send took " + longestUs + " us");
     }
 
+    @ParameterizedTest
+    @CsvSource({"50, 100", "300, 100", "800, 125", "2000, 50"})
+    void shouldPaceOnlyShortForcesDuringABacklog(final int lengthUs, final int expectedForces)
+    {
+        sendLength = GroupCommit.BACKLOG_LENGTH;
+        forceUs = lengthUs;
+        LongStream.range(0, 100_000).forEach(arrivalsUs::add);
+
+        run(100_000, NEVER);
+
+        assertEquals(expectedForces, forces, 3);
+    }
+
+    @Test
+    void shouldForceAtOnceAfterABacklog()
+    {
+        sendLength = GroupCommit.BACKLOG_LENGTH;
+        forceUs = 50;
+        LongStream.range(0, 5_200).forEach(arrivalsUs::add);
+
+        run(5_200 + forceUs + 2, NEVER);
+
+        assertEquals(5_200, durable);
+    }
+
     @Test
     void shouldReleaseFlusherWhenStopped()
     {
@@ -112,12 +141,12 @@ class GroupCommitTest
                 waitingSinceUs.add(arrivalsUs.remove());
                 groupCommit.onSends(1);
             }
-            groupCommit.update(append, durable, nowUs * 1_000);
+            groupCommit.update(append * sendLength, durable * sendLength, nowUs * 1_000);
             if (forcing == durable && append > durable)
             {
-                heldUs += gate.isHeld(durable) ? 1 : 0;
-                forcing = gate.isHeld(durable) ? forcing : append;
-                forceEndUs = nowUs + FORCE_US;
+                heldUs += gate.isHeld(durable * sendLength) ? 1 : 0;
+                forcing = gate.isHeld(durable * sendLength) ? forcing : append;
+                forceEndUs = nowUs + forceUs;
             }
         }
     }
