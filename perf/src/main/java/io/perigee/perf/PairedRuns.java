@@ -6,6 +6,7 @@ import io.perigee.perf.compare.Row;
 import io.perigee.perf.compare.Side;
 import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.PeerJars;
+import io.perigee.perf.process.TextFiles;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
@@ -117,6 +118,10 @@ final class PairedRuns
         }
         final Comparison comparison = measure(table, ready, tableFile, baseline);
 
+        if (null != outDirectory)
+        {
+            TextFiles.replace(outDirectory.resolve(tableFile.replace(".md", ".json")), comparison.json(environment()));
+        }
         final PrintWriter out = spec.commandLine().getOut();
         out.println(comparison.markdown());
         out.println(machine());

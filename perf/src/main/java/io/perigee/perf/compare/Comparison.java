@@ -4,6 +4,7 @@ import io.perigee.perf.process.TextFiles;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
+import tools.jackson.databind.JsonNode;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -102,6 +103,12 @@ public final class Comparison
     public String markdown()
     {
         return ComparisonTable.markdown(results());
+    }
+
+    /** The content of the table for programs, with the machine on which it was measured. */
+    public String json(final JsonNode environment)
+    {
+        return ComparisonJson.of(results(), environment).toPrettyString() + "\n";
     }
 
     /** All rows that have pairs or have failed. */

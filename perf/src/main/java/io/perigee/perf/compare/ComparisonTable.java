@@ -36,7 +36,7 @@ public final class ComparisonTable
             "|---|---|---|---:|---|---:|---:|---|"));
         results.forEach((result) -> lines.add(line(result)));
         lines.add("");
-        lines.addAll(methods(results.stream().filter((result) -> result.pairCount() > 0).toList()));
+        lines.addAll(methods(results));
         return String.join("\n", lines) + "\n";
     }
 
@@ -56,7 +56,7 @@ public final class ComparisonTable
             verdict(result));
     }
 
-    private static String verdict(final RowResult result)
+    static String verdict(final RowResult result)
     {
         if (result.isFailed())
         {
@@ -67,8 +67,9 @@ public final class ComparisonTable
     }
 
     /** One sentence, or one for each method with its rows. */
-    private static List<String> methods(final List<RowResult> results)
+    static List<String> methods(final List<RowResult> all)
     {
+        final List<RowResult> results = all.stream().filter((result) -> result.pairCount() > 0).toList();
         final Map<String, Set<String>> namesByMethod = new LinkedHashMap<>();
         for (final RowResult result : results)
         {

@@ -10,6 +10,8 @@ import io.perigee.perf.scenario.WarmUpTime;
 import io.perigee.testkit.process.RunException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import org.w3c.dom.Document;
 
 import java.io.IOException;
@@ -50,6 +52,24 @@ class ComparisonTest
         assertHas(markdown, "| throughput | window 4,096 | million messages/s | 5.00 (1.00-9.00) | Archive | 2.00 | " +
             "2.50 (0.500-4.50) | no clear difference |");
         assertHas(markdown, "5 runs of each side, 1.5 s after 20 s of warm-up.");
+    }
+
+    @Test
+    void shouldGiveProgramsTheContentOfTheTable()
+    {
+        measure(METHOD, 5, "throughput");
+        final JsonMapper mapper = JsonMapper.shared();
+        final JsonNode json = mapper.readTree(measure(METHOD, 2, "forces").json(mapper.readTree("{\"cores\": 2}")));
+
+        assertEquals(2, json.at("/environment/cores").asInt());
+        assertEquals(mapper.readTree("""
+            {"row": "throughput", "load": "window 4,096", "rate": 0, "figure": "throughput", "pairs": 5,
+            "method": "separate", "result": "no clear difference", "perigee": {"median": 5.0, "min": 1.0, "max": 9.0},
+            "peer": {"name": "Archive", "median": 2.0, "min": 2.0, "max": 2.0},
+            "ratio": {"median": 2.5, "low": 0.5, "high": 4.5}}"""), json.at("/rows/0"));
+        assertEquals("forces", json.at("/rows/1/row").asString());
+        assertFalse(json.at("/rows/1/ratio").has("low"));
+        assertHas(json.at("/notes/0").asString(), "5 runs of each side");
     }
 
     @Test
