@@ -95,7 +95,8 @@ final class LoadLauncher
             // The length depends on the other side, and each turn has a limit of its own.
             return TimeUnit.DAYS.toNanos(365);
         }
-        final long messagesNs = (settings.get(LoadKey.MESSAGES) + 2L * settings.get(LoadKey.BACKLOG)) *
+        final long backlogPasses = 2L + settings.get(LoadKey.WARMUP_REPLAYS);
+        final long messagesNs = (settings.get(LoadKey.MESSAGES) + backlogPasses * settings.get(LoadKey.BACKLOG)) *
             (TimeUnit.SECONDS.toNanos(1) / MIN_THROUGHPUT);
         final int steps = LoadStep.maxCount(settings);
         // A closed or late loop may exceed its duration; only a hanging one is ended.

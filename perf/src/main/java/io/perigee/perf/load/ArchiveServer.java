@@ -57,7 +57,7 @@ final class ArchiveServer implements AutoCloseable
             archive = Archive.launch(changes.apply(new Archive.Context()
                 .aeronDirectoryName(driver.aeronDirectoryName())
                 .mediaDriverAgentInvoker(ThreadingMode.INVOKER == driverThreading ? driver.sharedAgentInvoker() : null)
-                .maxConcurrentReplays(settings.get(LoadKey.SUBSCRIBERS))
+                .maxConcurrentReplays(settings.get(LoadKey.SUBSCRIBERS) + settings.get(LoadKey.WARMUP_REPLAYS))
                 .archiveDir(settings.get(LoadKey.DATA_DIRECTORY).toFile())
                 .segmentFileLength(new JournalContext().get(JournalContext.SEGMENT_LENGTH))
                 .fileSyncLevel(syncLevel)

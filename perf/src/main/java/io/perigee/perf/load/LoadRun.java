@@ -248,6 +248,10 @@ final class LoadRun
     {
         load(Phase.WARMUP);
         control.phase(Phase.PAUSE);
+        for (int i = 0; i < settings.get(LoadKey.WARMUP_REPLAYS); i++)
+        {
+            replayOnce(settings.get(LoadKey.SUBSCRIBERS) + i);
+        }
         if (settings.get(LoadKey.SILENCE_NS) > 0)
         {
             // In the first half the broker may still compile, or write what the warm-up has left.
@@ -260,6 +264,23 @@ final class LoadRun
             result.json().put("idleCpuPercent", round(100.0 * cpuNs / (System.nanoTime() - beginNs), 2));
         }
         awaitBrokerAllocation();
+    }
+
+    /** Read the backlog with a subscription that is closed afterwards. */
+    private void replayOnce(final int index)
+    {
+        final SubscriberLoop loop = new SubscriberLoop(new int[] {index}, settings, target, control, this::record);
+        final Progress progress = loop.progress();
+        final LongSupplier lag = () -> control.ofPublishers(Count.WANTED) - progress.get(Count.RECEIVED);
+        final Thread thread = start(loop, SubscriberLoop.THREAD_NAME);
+        awaitConnected(() -> 1 == progress.get(Count.CONNECTED), "subscribers");
+        awaitArrival(lag);
+        loop.stop();
+        awaitCondition(() -> !thread.isAlive());
+        if (0 != lag.getAsLong() + progress.get(Count.DUPLICATES) + progress.get(Count.MALFORMED))
+        {
+            throw new RunException("a replay of the warm-up did not get each message once and unchanged");
+        }
     }
 
     /**
@@ -493,11 +514,12 @@ final class LoadRun
         measurement.sample();
     }
 
-    private void start(final Runnable loop, final String name)
+    private Thread start(final Runnable loop, final String name)
     {
         final Thread thread = new Thread(loop, name);
         thread.setDaemon(true);
         thread.start();
         threads.add(thread);
+        return thread;
     }
 }

@@ -36,6 +36,7 @@ final class SubscriberLoop implements Runnable
 
     private long backlog;
     private volatile long catchUpNs;
+    private volatile boolean isStopped;
     private double directShare;
 
     /**
@@ -81,7 +82,7 @@ final class SubscriberLoop implements Runnable
                 HotThread.place();
             }
             progress.set(Count.CONNECTED, 1);
-            while (control.isRunning())
+            while (control.isRunning() && !isStopped)
             {
                 idleStrategy.idle(pollFirst(subscribers.length));
             }
@@ -102,6 +103,12 @@ final class SubscriberLoop implements Runnable
     Progress progress()
     {
         return progress;
+    }
+
+    /** End the thread before the run ends. */
+    void stop()
+    {
+        isStopped = true;
     }
 
     /** Set the messages that are already stored, before the thread starts. */

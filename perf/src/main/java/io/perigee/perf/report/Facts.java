@@ -28,6 +28,7 @@ final class Facts
         entry("threads", "Threads of the producers"), entry("payloads", "Different payloads"),
         entry("randomPercent", "Random part of a payload, %"), entry("burstSize", "Messages per burst"),
         entry("lateSubscribers", "Late subscriptions"), entry("backlog", "Backlog, messages"),
+        entry("warmupReplays", "Replays in the warm-up"),
         entry("maxLag", "Most messages not yet received"), entry("messages", "Measured messages"),
         entry("window", "Most messages in flight"), entry("flush", "Flush mode"),
         entry("durationSeconds", "Measurement, s"), entry("warmupSeconds", "Warm-up, s"), entry("warmup", "Warm-up"),

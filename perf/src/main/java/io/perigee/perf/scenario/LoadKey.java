@@ -76,6 +76,8 @@ public final class LoadKey<T>
     public static final LoadKey<Integer> MAX_LAG = count("MAX_LAG", 0);
     /** Messages that are stored for the late subscriptions after the warm-up. */
     public static final LoadKey<Integer> BACKLOG = count("BACKLOG", 0);
+    /** How often other subscriptions read the backlog before the measurement. */
+    public static final LoadKey<Integer> WARMUP_REPLAYS = count("WARMUP_REPLAYS", 0);
     public static final LoadKey<Long> DURATION_NS = number("duration");
     /** Number of measured messages; 0 if the duration decides. */
     public static final LoadKey<Long> MESSAGES = number("messages");

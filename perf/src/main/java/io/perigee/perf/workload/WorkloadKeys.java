@@ -49,6 +49,7 @@ public final class WorkloadKeys
     private static final long MAX_LINK_QUEUE_BYTES = 16 << 20;
     /** The key distributor of the OpenMessaging Benchmark has so many. */
     private static final int ROUND_ROBIN_KEYS = 10_000;
+    private static final int MAX_WARMUP_REPLAYS = 100;
     /** Keys that say the same in two ways. */
     private static final Map<String, String> TWINS = Map.of("testDurationMinutes", "duration",
         "warmupDurationMinutes", "warmup", "keyDistributor", "keys", "consumerBacklogSizeGB", "backlog");
@@ -152,6 +153,7 @@ public final class WorkloadKeys
         add("consumerBacklogSizeGB", (settings, text) -> settings.with(LoadKey.BACKLOG,
             (int)Math.min(Integer.MAX_VALUE, decimal(text, 1e6) * (1L << 30) / settings.get(LoadKey.SIZE_BYTES))));
         addCount("backlog", LoadKey.BACKLOG, 0, Integer.MAX_VALUE);
+        addCount("warmupReplays", LoadKey.WARMUP_REPLAYS, 0, MAX_WARMUP_REPLAYS);
         // Every message is checked, so a run always reads the whole backlog.
         add("backlogDrainRatio", (settings, text) -> decimal(text, 1));
         addCount("lateSubscriptions", LoadKey.LATE_SUBSCRIBERS, 0, MAX_CLIENTS);

@@ -98,6 +98,7 @@ final class WorkloadRules
         final int late = load.get(LATE_SUBSCRIBERS);
         require(late <= load.subscriptions() && (0 == load.get(BACKLOG) || late > 0),
             "needs 1 to subscriptionsPerTopic lateSubscriptions for its backlog");
+        require(0 == load.get(LoadKey.WARMUP_REPLAYS) || load.get(BACKLOG) > 0, "needs a backlog for warmupReplays");
     }
 
     private void checkUseCase()

@@ -174,6 +174,8 @@ class LoadTargetSystemTest
         keys=50,watchedKeys=7,consumerPerSubscription=2,partitionsPerTopic=3,messageSize=16-99;2k:1
         subscriptionsPerTopic=2,lateSubscriptions=1,backlog=2k,partitionsPerTopic=4,keys=unique,transport=udp
         target=classic,topics=2,partitionsPerTopic=3,consumerPerSubscription=2,keys=9,backlog=500
+        backlog=2k,warmupReplays=2,partitionsPerTopic=2
+        target=classic,backlog=500,warmupReplays=1
         target=classic,producersPerTopic=3,synchronous=true,randomBytesRatio=0.5
         """)
     void shouldCarryAWorkloadAndLeaveNothingAtARunningBroker(final String keys)
