@@ -30,10 +30,20 @@ transport: udp
 network: ethernet
 producerRate: 1k
 warmup: auto/2m
+against: {target: rocketmq, warmup: auto/2m, window: 4096}
 ---
 name: async-latency
 flush: async
 producerRate: 10k
+figures: [p90, cores]
+against: {target: archive}
+---
+name: placed-latency
+description: placed threads
+flush: async
+placed: true
+producerRate: 10k
+figures: [p90, cores]
 against: {target: archive}
 ---
 name: async-latency-udp
@@ -81,6 +91,16 @@ network: ethernet
 partitionsPerTopic: 16
 keys: 10k
 warmup: auto/2m
+against: {target: rocketmq, warmup: auto/2m, linger: 10ms}
+---
+# Archive has no retention, and keeps all that it writes.
+name: durable-lasting
+description: sync, 16 queues, keys, for 60 s, retention of 4 GiB
+partitionsPerTopic: 16
+keys: 10k
+retention: 4GiB
+duration: 60s
+against: {target: archive, retention: 0}
 ---
 name: topics
 description: sync, 100 topics
@@ -95,6 +115,15 @@ against:
   - {target: kafka, warmup: auto/2m, window: 65536, linger: 100ms}
   - {target: rocketmq, warmup: auto/2m, linger: 10ms}
   - {target: nats, warmup: auto/2m, window: 4096}
+---
+name: topics-classic
+description: classic API, sync, 100 topics with 3 groups each, 1 KiB
+target: classic
+topics: 100
+subscriptionsPerTopic: 3
+messageSize: 1k
+randomBytesRatio: 0.5
+warmup: auto/2m
 ---
 name: fan-out
 description: 50 subscriptions, keys
@@ -133,6 +162,16 @@ description: a late subscription
 flush: async
 backlog: 10m
 warmup: 0
+producerRate: 1k
+figures: [catch-up]
+against: {target: archive}
+---
+name: replay-warm
+description: a late subscription, after three others
+flush: async
+backlog: 10m
+warmup: 0
+warmupReplays: 3
 producerRate: 1k
 figures: [catch-up]
 against: {target: archive}
