@@ -1,0 +1,92 @@
+package io.perigee.perf.results;
+
+import io.perigee.perf.compare.ComparisonTable;
+import io.perigee.perf.compare.Figure;
+import io.perigee.perf.scenario.MedianInterval;
+import io.perigee.perf.scenario.Spread;
+import tools.jackson.databind.JsonNode;
+
+import java.util.Locale;
+
+/** One figure of Perigee beside one peer, as {@code peers.json} has it. */
+record Line(JsonNode json)
+{
+    private static final double THOUSAND = 1_000;
+
+    String row()
+    {
+        return json.required("row").asString();
+    }
+
+    Figure figure()
+    {
+        return Figure.valueOf(json.required("figure").asString().toUpperCase(Locale.ROOT));
+    }
+
+    String peerName()
+    {
+        final String name = json.at("/peer/name").asString();
+        return "Archive".equals(name) || "Cluster".equals(name) ? "Aeron " + name : name;
+    }
+
+    Spread perigee()
+    {
+        return spread("perigee");
+    }
+
+    Spread peer()
+    {
+        return spread("peer");
+    }
+
+    MedianInterval ratio()
+    {
+        return new MedianInterval(number("/ratio/median"), number("/ratio/low"), number("/ratio/high"));
+    }
+
+    int pairs()
+    {
+        return json.required("pairs").asInt();
+    }
+
+    String result()
+    {
+        return json.required("result").asString();
+    }
+
+    boolean isRate()
+    {
+        return Figure.THOUSANDS == figure() || Figure.CATCH_UP == figure();
+    }
+
+    /** Higher for a stronger peer. */
+    double peerStrength()
+    {
+        return isRate() ? peer().median() : -peer().median();
+    }
+
+    String unit()
+    {
+        return isRate() ? "thousand/s" : Figure.CORES == figure() ? "cores" : "us";
+    }
+
+    /** A value of this figure in the largest unit that fits it. */
+    String text(final double value)
+    {
+        final boolean isLarge = Math.round(value) >= THOUSAND;
+        final String number = ComparisonTable.number(isLarge ? value / THOUSAND : value);
+        return number + " " + (!isLarge ? unit() : isRate() ? "million/s" : "ms");
+    }
+
+    private Spread spread(final String side)
+    {
+        final double scale = Figure.CATCH_UP == figure() ? THOUSAND : 1;
+        return new Spread(number("/" + side + "/median") / scale, number("/" + side + "/min") / scale,
+            number("/" + side + "/max") / scale);
+    }
+
+    private double number(final String pointer)
+    {
+        return json.at(pointer).asDouble(Double.NaN);
+    }
+}

@@ -1,0 +1,94 @@
+package io.perigee.perf.results;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class ResultPagesTest
+{
+    private static final Path ROOT = Path.of("..");
+    private static final String END = "<!-- end of results -->";
+
+    private final ObjectNode json = JsonMapper.shared().createObjectNode();
+    private final Campaign campaign = new Campaign(json);
+
+    @Test
+    @EnabledIfSystemProperty(named = "results.write", matches = "true")
+    void shouldWriteThePages() throws IOException
+    {
+        final Campaign published = new Campaign(JsonMapper.shared().readTree(ROOT.resolve("docs/results.json")));
+        for (final Path page : List.of(ROOT.resolve("README.md"), ROOT.resolve("docs/performance.md")))
+        {
+            Files.writeString(page, ResultTables.fill(Files.readString(page), published));
+            assertTrue(Files.readString(page).contains(END), page + " has no part for results");
+        }
+        Files.writeString(ROOT.resolve("docs/images/results.svg"), ResultPicture.draw(published));
+    }
+
+    @Test
+    void shouldShowTheBestPeerOfEachHeadline()
+    {
+        add("placed-latency", "p50", "Archive", 5.5, 7.5, "Perigee is ahead");
+        add("placed-latency", "p99", "Archive", 46, 2520, "Perigee is ahead");
+        add("durable", "thousands", "Archive", 1900, 2400, "Archive is ahead");
+        add("durable-udp", "thousands", "RocketMQ", 800, 40, "Perigee is ahead");
+        add("durable-udp", "thousands", "Kafka", 790, 780, "no clear difference");
+        add("fan-out", "thousands", "Archive", 500, 450, "Perigee is ahead");
+        add("raft", "thousands", "Cluster", 300, 200, "Perigee is ahead");
+
+        final String page = ResultTables.fill("a\n<!-- results: headlines -->\nold\n" + END + "\nb\n", campaign);
+
+        assertTrue(page.contains("p99 | 46.0 us | Aeron Archive | 2.52 ms | Perigee |"), page);
+        assertTrue(page.contains("memory | 1.90 million/s | Aeron Archive | 2.40 million/s | Archive |"), page);
+        assertTrue(page.contains("network | 790 thousand/s | Kafka | 780 thousand/s | no clear difference |"), page);
+        assertEquals(page, ResultTables.fill(page, campaign));
+        assertTrue(ResultPicture.draw(campaign).contains(">780 thousand/s</text>"));
+    }
+
+    @Test
+    void shouldShowSpreadAndRatioOfARow()
+    {
+        add("replay", "catch_up", "Archive", 2e6, 8e6, "Archive is ahead");
+
+        assertEquals("""
+            <!-- results: replay -->
+
+            | row | figure | Perigee | peer | its figure | ratio | pairs | ahead |
+            |---|---|---:|---|---:|---:|---:|---|
+            | `replay` | rate, thousand/s | 2,000 (1,000-4,000) | Aeron Archive | 8,000 | 0.250 (0.125-0.500) | 3 | \
+            Archive |
+
+            """ + END, ResultTables.fill("<!-- results: replay -->\n" + END, campaign));
+    }
+
+    @Test
+    void shouldNotPublishARowWithoutAnInterval()
+    {
+        add("replay", "catch_up", "Archive", 2e6, 8e6, "too few runs").withObject("/ratio").remove("low");
+
+        assertThrows(IllegalStateException.class, () -> campaign.lines("replay"));
+        assertThrows(IllegalStateException.class, () -> campaign.lines("raft"));
+    }
+
+    private ObjectNode add(
+        final String row, final String figure, final String peer, final double own, final double other,
+        final String result)
+    {
+        final ObjectNode line = json.withArray("/rows").addObject()
+            .put("row", row).put("figure", figure).put("pairs", 3).put("result", result);
+        line.putObject("perigee").put("median", own).put("min", own / 2).put("max", 2 * own);
+        line.putObject("peer").put("name", peer).put("median", other).put("min", other).put("max", other);
+        line.putObject("ratio").put("median", own / other).put("low", own / other / 2).put("high", 2 * own / other);
+        return line;
+    }
+}

@@ -1,0 +1,82 @@
+package io.perigee.perf.results;
+
+import io.perigee.perf.compare.ComparisonTable;
+import io.perigee.perf.compare.Figure;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Fills the parts of a page between the comments {@code results: WORDS} and {@code end of results}. The words are
+ * {@code headlines}, {@code machine}, or names of rows.
+ */
+final class ResultTables
+{
+    private static final Pattern PART =
+        Pattern.compile("(<!-- results: (.+?) -->\n).*?(<!-- end of results -->)", Pattern.DOTALL);
+    private static final List<Figure> FIGURES = List.of(
+        Figure.P50, Figure.P90, Figure.P99, Figure.P999, Figure.CORES, Figure.THOUSANDS, Figure.CATCH_UP);
+    private static final List<String> TITLES = List.of("p50", "p90", "p99", "p99.9", "servers", "rate", "rate");
+
+    private ResultTables()
+    {
+    }
+
+    static String fill(final String page, final Campaign campaign)
+    {
+        return PART.matcher(page).replaceAll((part) -> Matcher.quoteReplacement(
+            part.group(1) + "\n" + String.join("\n", text(part.group(2), campaign)) + "\n\n" + part.group(3)));
+    }
+
+    private static List<String> text(final String words, final Campaign campaign)
+    {
+        return switch (words)
+        {
+            case "headlines" -> headlines(campaign);
+            case "machine" -> List.of(campaign.machine().split("(?<=\\.) (?=Machine|Software)"));
+            default -> details(words.split(" "), campaign);
+        };
+    }
+
+    private static List<String> headlines(final Campaign campaign)
+    {
+        final List<String> table =
+            new ArrayList<>(List.of("| | Perigee | best peer | its figure | ahead |", "|---|---:|---|---:|---|"));
+        for (final Campaign.Headline headline : campaign.headlines())
+        {
+            final Line line = headline.line();
+            table.add(cells(headline.title(), line.text(line.perigee().median()), line.peerName(),
+                line.text(line.peer().median()), ahead(line)));
+        }
+        return table;
+    }
+
+    private static List<String> details(final String[] rows, final Campaign campaign)
+    {
+        final List<String> table = new ArrayList<>(List.of(
+            "| row | figure | Perigee | peer | its figure | ratio | pairs | ahead |",
+            "|---|---|---:|---|---:|---:|---:|---|"));
+        Stream.of(rows)
+            .flatMap((row) -> campaign.lines(row).stream()
+                .sorted(Comparator.comparing(Line::peerName).thenComparing((line) -> FIGURES.indexOf(line.figure()))))
+            .forEach((line) -> table.add(cells("`" + line.row() + "`",
+                TITLES.get(FIGURES.indexOf(line.figure())) + ", " + line.unit(),
+                ComparisonTable.spread(line.perigee()), line.peerName(), ComparisonTable.spread(line.peer()),
+                ComparisonTable.ratio(line.ratio()), Integer.toString(line.pairs()), ahead(line))));
+        return table;
+    }
+
+    private static String ahead(final Line line)
+    {
+        return line.result().replace(" is ahead", "");
+    }
+
+    private static String cells(final String... cells)
+    {
+        return "| " + String.join(" | ", cells) + " |";
+    }
+}
