@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 public final class GroupCommit
 {
     static final long MAX_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** A duty cycle that appends this much has found a backlog of sends. */
+    /** Consecutive duty cycles that append this much have a backlog. A single one may have only a long message. */
     static final int BACKLOG_LENGTH = BatchLayout.MAX_LENGTH / 2;
     /** Most forces between two attempts. */
     static final int MAX_PAUSE = 256;
@@ -57,6 +57,7 @@ public final class GroupCommit
     /** When the last force has ended. */
     private long sinceNs;
     private long shortForceNs = 2 * MAX_WAIT_NS;
+    private boolean wasLong;
     private boolean hasWaited;
     private int pause = 1;
     private int forcesToPass;
@@ -83,7 +84,9 @@ public final class GroupCommit
     /** Start the next force if it is due. To be called in each duty cycle, after the appends. */
     public void update(final long appendPosition, final long durablePosition, final long nowNs)
     {
-        final boolean isPaced = appendPosition - lastAppendPosition >= BACKLOG_LENGTH && shortForceNs < MAX_WAIT_NS / 2;
+        final boolean isLong = appendPosition - lastAppendPosition >= BACKLOG_LENGTH;
+        final boolean isPaced = isLong && wasLong && shortForceNs < MAX_WAIT_NS / 2;
+        wasLong = isLong;
         lastAppendPosition = appendPosition;
         if (State.FREE == state)
         {

@@ -56,9 +56,10 @@ class GroupCommitTest
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 50, 5_000})
-    void shouldNeverHoldLoneProducer(final int turnaroundUs)
+    @CsvSource({"1, 1", "50, 1", "5000, 1", "1, 65536", "50, 65536"})
+    void shouldNeverHoldLoneProducer(final int turnaroundUs, final int length)
     {
+        sendLength = length;
         arrivalsUs.add(0L);
 
         run(50 * (FORCE_US + turnaroundUs), turnaroundUs);
@@ -68,9 +69,10 @@ class GroupCommitTest
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {10, 100, 300, 1_000})
-    void shouldSeldomHoldSendsThatArriveAtRandom(final int meanGapUs)
+    @CsvSource({"10, 1", "100, 1", "300, 1", "1000, 1", "300, 65536", "1000, 65536"})
+    void shouldSeldomHoldSendsThatArriveAtRandom(final int meanGapUs, final int length)
     {
+        sendLength = length;
         final SplittableRandom random = new SplittableRandom(meanGapUs);
         final long durationUs = 2_000L * FORCE_US;
         for (long timeUs = 0; timeUs < durationUs; timeUs += (long)(meanGapUs * random.nextExponential()))
