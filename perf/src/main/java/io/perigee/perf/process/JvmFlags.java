@@ -1,5 +1,6 @@
 package io.perigee.perf.process;
 
+import io.perigee.server.input.TextFile;
 import io.perigee.testkit.process.JavaCommand;
 
 import java.io.File;
@@ -22,6 +23,7 @@ public final class JvmFlags
         "-XX:+ExitOnOutOfMemoryError",
         "-XX:+AlwaysPreTouch",
         "-XX:+UnlockDiagnosticVMOptions", "-XX:GuaranteedSafepointInterval=0");
+    private static final int MAX_LAUNCHER_LENGTH = 1024 * 1024;
     private static final List<String> SERIAL = List.of("-XX:+UseSerialGC");
     private static final List<String> EPSILON = List.of("-XX:+UnlockExperimentalVMOptions", "-XX:+UseEpsilonGC");
 
@@ -29,12 +31,12 @@ public final class JvmFlags
     private final String classPath;
     private final List<String> launcher;
     private final boolean isOwnBuild;
-    /** For the servers of another build. */
-    private final List<String> otherStartFlags;
+    /** The directory with the launcher of another build; null if its servers get no flags from it. */
+    private final Path otherBin;
 
     public JvmFlags(final String userFlags)
     {
-        this(split(userFlags), System.getProperty("java.class.path"), List.of(), true, List.of());
+        this(split(userFlags), System.getProperty("java.class.path"), List.of(), true, null);
     }
 
     /**
@@ -44,7 +46,7 @@ public final class JvmFlags
      */
     public JvmFlags(final String userFlags, final String classPath, final List<String> launcher)
     {
-        this(split(userFlags), classPath, launcher, false, List.of());
+        this(split(userFlags), classPath, launcher, false, null);
     }
 
     private JvmFlags(
@@ -52,9 +54,9 @@ public final class JvmFlags
         final String classPath,
         final List<String> launcher,
         final boolean isOwnBuild,
-        final List<String> otherStartFlags)
+        final Path otherBin)
     {
-        this.otherStartFlags = otherStartFlags;
+        this.otherBin = otherBin;
         this.isOwnBuild = isOwnBuild;
         this.classPath = classPath;
         this.launcher = launcher;
@@ -70,28 +72,38 @@ public final class JvmFlags
     public JvmFlags within(final List<String> prefix, final List<String> flags)
     {
         return new JvmFlags(Stream.concat(flags.stream(), userFlags.stream()).toList(), classPath,
-            Stream.concat(prefix.stream(), launcher.stream()).toList(), isOwnBuild, otherStartFlags);
+            Stream.concat(prefix.stream(), launcher.stream()).toList(), isOwnBuild, otherBin);
     }
 
     /** The same with jars that hide those of this build. */
     public JvmFlags after(final String jars)
     {
-        return new JvmFlags(userFlags, jars + File.pathSeparator + classPath, launcher, false, List.of());
+        return new JvmFlags(userFlags, jars + File.pathSeparator + classPath, launcher, false, null);
     }
 
-    /** The same with the compiler commands of a distribution for its servers, if it has any. */
+    /** The same with the compiler commands and flags that the launcher of a distribution gives its servers. */
     public JvmFlags compilingAs(final Path home)
     {
-        final Path commands = home.resolve("bin/compiler-commands").toAbsolutePath();
-        return new JvmFlags(userFlags, classPath, launcher, isOwnBuild,
-            Files.exists(commands) ? List.of("-XX:CompileCommandFile=" + commands) : List.of());
+        return new JvmFlags(userFlags, classPath, launcher, isOwnBuild, home.resolve("bin").toAbsolutePath());
     }
 
-    /** What the launcher adds for a server of this build: its archive of classes, and commands for the compiler. */
+    /** What the launcher adds for a server: its archive of classes, and commands and flags for the compiler. */
     private List<String> startFlags(final boolean isMember)
     {
-        return !isOwnBuild ? otherStartFlags : Stream.concat(System.getProperty("perf.server.flags", "").lines(),
+        final List<String> own = Stream.concat(System.getProperty("perf.server.flags", "").lines(),
             isMember ? System.getProperty("perf.member.flags", "").lines() : Stream.empty()).toList();
+        return isOwnBuild ? own : null == otherBin ? List.of() : flagsOf(otherBin, own);
+    }
+
+    /** The compiler commands beside another launcher, and those of this build's flags that it names too. */
+    static List<String> flagsOf(final Path bin, final List<String> own)
+    {
+        final Path commands = bin.resolve("compiler-commands");
+        final Path script = bin.resolve("perigee");
+        final List<String> words = !Files.exists(script) ? List.of() :
+            List.of(TextFile.read(script, MAX_LAUNCHER_LENGTH).text().split("[\\s()]+"));
+        return Stream.concat(Files.exists(commands) ? Stream.of("-XX:CompileCommandFile=" + commands) : Stream.empty(),
+            own.stream().filter(words::contains)).toList();
     }
 
     /** Command line of a Perigee server. It warms up as this process is set to. */
