@@ -269,7 +269,7 @@ final class LoadRun
     /** Read the backlog with a subscription that is closed afterwards. */
     private void replayOnce(final int index)
     {
-        final SubscriberLoop loop = new SubscriberLoop(new int[] {index}, settings, target, control, this::record);
+        final SubscriberLoop loop = new SubscriberLoop(new int[] {index}, settings, target, control, (timeNs) -> {});
         final Progress progress = loop.progress();
         final LongSupplier lag = () -> control.ofPublishers(Count.WANTED) - progress.get(Count.RECEIVED);
         final Thread thread = start(loop, SubscriberLoop.THREAD_NAME);

@@ -6,6 +6,7 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.PushSubscribeOptions;
+import io.nats.client.Subscription;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StorageType;
@@ -116,11 +117,12 @@ final class NatsTarget extends LoadTarget
             final ConsumerConfiguration.Builder config =
                 ConsumerConfiguration.builder().ackPolicy(AckPolicy.None).memStorage(true);
             final String token = "." + name(stream) + ".";
-            receiver.jetStream().subscribe(isMarket ? Market.prefixOf(stream) : subjects[stream], dispatcher,
+            final Subscription subscription = receiver.jetStream().subscribe(
+                isMarket ? Market.prefixOf(stream) : subjects[stream], dispatcher,
                 (message) -> subscriber.deliver(stream, offsetOf(message.getReplyTo(), token), message.getData()),
                 false, PushSubscribeOptions.builder().stream(name(stream))
                     .configuration((isLate ? config.flowControl(HEARTBEAT) : config).build()).build());
-            return null;
+            return () -> dispatcher.unsubscribe(subscription);
         });
     }
 
