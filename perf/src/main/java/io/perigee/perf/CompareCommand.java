@@ -104,6 +104,10 @@ final class CompareCommand implements Callable<Integer>
         {
             return PeerRig.hasSyncingNats() ? "" : PeerRig.NATS_SERVER + " 2.10 or later on the PATH for NATS";
         }
+        if (isPeers && null == names && row.isPlaced() && Runtime.getRuntime().availableProcessors() < 2)
+        {
+            return "two cores";
+        }
         return null == names && row.subject().settings().isImpaired() && !Shell.isRoot() ? "root" : "";
     }
 }
