@@ -37,7 +37,7 @@ public final class WarmUp
     /** A side that cannot keep the faster rate must not need long to drain. */
     private static final int FAST_WINDOW = 256;
     /**
-     * On few cores, compilers delay as large a part of the messages as they take of a core, so a tenth decides the p90.
+     * On few cores, compilers that use 0.1 cores delay about a tenth of the messages, and would decide the p90.
      * Some never get this quiet, so a fixed rate waits for that only in the first half of the limit.
      */
     private static final double QUIET_COMPILER_CORES = 0.02;
