@@ -1,8 +1,10 @@
 package io.perigee.broker;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.journal.queue.ConsumeQueueEntry;
+import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.PullEndDecoder;
@@ -35,7 +37,9 @@ class DamagedQueueTest
     private static final Path FILE = Path.of("/data/consumequeue/orders/0/00000000000000000000");
 
     private final List<String> notices = new ArrayList<>();
-    private final BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC, (ctx) -> ctx.noticeHandler(notices::add));
+    /** Its blocks are not packed, so each entry has a known place. */
+    private final BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC,
+        (ctx) -> ctx.set(BrokerContext.FOUNDING_VERSION, RecordFormat.PACKED_VERSION - 1).noticeHandler(notices::add));
     private TestClient consumer;
 
     @BeforeEach

@@ -84,7 +84,8 @@ class DerivedFilesInspectionTest
     {
         fillAndStop();
         fixture.storage.content(DATA.resolve(QUEUE), Arrays.copyOf(fixture.storage.content(DATA.resolve(QUEUE)), 8020));
-        assertEquals(List.of(QUEUE + " 8000"), defects(false));
+        // The second block is packed, and so lay after the space of all blocks.
+        assertEquals(List.of(QUEUE + " 6385920", QUEUE + " 8000"), defects(false));
 
         fixture.storage.delete(DATA.resolve(QUEUE));
         assertEquals(List.of(QUEUE + " 0"), defects(false));
