@@ -44,8 +44,22 @@ final class OffsetCheck
         return (2 * sequence + 1) * ((offset << STREAM_BITS) + stream + 1);
     }
 
-    /** The part of the producers' sum for consecutive messages of one queue. Any thread. */
+    /** The part of the producers' sum for consecutive messages with one queue id, of any topics. Any thread. */
     long ofAcknowledged(final long sequence, final int count, final int queue, final long offset)
+    {
+        if (1 == traffic.topics())
+        {
+            return ofOneTopic(sequence, count, queue, offset);
+        }
+        long sum = 0;
+        for (int i = 0; i < count; i++)
+        {
+            sum += ofOneTopic(sequence + i, 1, queue, offset + i);
+        }
+        return sum;
+    }
+
+    private long ofOneTopic(final long sequence, final int count, final int queue, final long offset)
     {
         final int stream = traffic.topic(sequence) * traffic.queues() + queue;
         if (null != counts)

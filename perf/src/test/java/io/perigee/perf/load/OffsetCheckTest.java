@@ -49,6 +49,22 @@ class OffsetCheckTest
             List.of(result.isFailed(), result.json().has("offsetsChecked")));
     }
 
+    @ParameterizedTest
+    @CsvSource({ "E2E", "ACK" })
+    void shouldAcceptAnAcknowledgementThatSpansTopics(final Workload workload)
+    {
+        final LoadSettings settings = new LoadSettings().with(LoadKey.WORKLOAD, workload).with(LoadKey.TOPICS, 2);
+        final OffsetCheck check = new OffsetCheck(settings, new Traffic(settings));
+        final long read = OffsetCheck.term(0, 0, 0) + OffsetCheck.term(1, 1, 0) + OffsetCheck.term(2, 0, 1) +
+            OffsetCheck.term(3, 1, 1);
+
+        // Offset 0 of the second topic is followed by offset 1 of the first.
+        final long acknowledged = check.ofAcknowledged(0, 1, 0, 0) + check.ofAcknowledged(1, 2, 0, 0) +
+            check.ofAcknowledged(3, 1, 0, 1);
+
+        assertEquals(Workload.E2E == workload ? read : 0, acknowledged);
+    }
+
     /** Delivers every message rightly, but adds errors to one acknowledgement. */
     private static final class WrongTarget extends LoadTarget
     {
