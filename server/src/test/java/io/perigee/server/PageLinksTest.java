@@ -82,16 +82,6 @@ class PageLinksTest
         assertEquals(List.of(), broken);
     }
 
-    @Test
-    void shouldRepeatTheMainTableOfResultsInTheReadme() throws IOException
-    {
-        final String results = prose(ROOT.resolve("docs/performance.md"));
-        final String table = results.substring(results.indexOf("\n|"), results.indexOf("|\n\n") + 3);
-
-        assertTrue(table.contains("Kafka"), table);
-        assertTrue(prose(ROOT.resolve("README.md")).contains(table), table);
-    }
-
     private static List<Path> sources()
     {
         final Stream<Path> ofModules = Stream.of(ROOT.toFile().list()).flatMap(

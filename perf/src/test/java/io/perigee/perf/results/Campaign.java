@@ -11,19 +11,26 @@ import java.util.List;
 record Campaign(JsonNode json)
 {
     /** A line of the README, beside the best peer of its row. */
-    record Headline(String title, Line line)
+    record Headline(String title, String conditions, Line line)
     {
     }
 
     List<Headline> headlines()
     {
+        final String placed = "shared memory, pinned threads, no fsync";
         return List.of(
-            new Headline("Latency with placed threads, median", best("placed-latency", Figure.P50)),
-            new Headline("Latency with placed threads, p99", best("placed-latency", Figure.P99)),
-            new Headline("Messages with fsync, shared memory", best("durable", Figure.THOUSANDS)),
-            new Headline("Messages with fsync, network", best("durable-udp", Figure.THOUSANDS)),
-            new Headline("Messages to each of 50 subscribers", best("fan-out", Figure.THOUSANDS)),
-            new Headline("Messages with fsync, Raft group of three", best("raft", Figure.THOUSANDS)));
+            new Headline("Median latency", placed, best("placed-latency", Figure.P50)),
+            new Headline("p99 latency", placed, best("placed-latency", Figure.P99)),
+            new Headline("Durable throughput", "shared memory, fsync", best("durable", Figure.THOUSANDS)),
+            new Headline("Durable throughput", "network, fsync", best("durable-udp", Figure.THOUSANDS)),
+            new Headline("Fan-out to 50 subscribers", "shared memory, no fsync", best("fan-out", Figure.THOUSANDS)),
+            new Headline("Throughput of a Raft group", "network, fsync, 3 members", best("raft", Figure.THOUSANDS)));
+    }
+
+    /** The names of all rows, sorted. */
+    List<String> rows()
+    {
+        return json.required("rows").valueStream().map(Line::new).map(Line::row).distinct().sorted().toList();
     }
 
     /** A row that is missing or has failed cannot be published. */

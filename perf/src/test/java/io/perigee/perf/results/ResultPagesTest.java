@@ -1,7 +1,6 @@
 package io.perigee.perf.results;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -17,22 +16,31 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ResultPagesTest
 {
     private static final Path ROOT = Path.of("..");
+    private static final Path PERFORMANCE = ROOT.resolve("docs/performance.md");
     private static final String END = "<!-- end of results -->";
 
     private final ObjectNode json = JsonMapper.shared().createObjectNode();
     private final Campaign campaign = new Campaign(json);
 
     @Test
-    @EnabledIfSystemProperty(named = "results.write", matches = "true")
-    void shouldWriteThePages() throws IOException
+    void shouldHoldThePagesAndThePictureToTheResultFile() throws IOException
     {
-        final Campaign published = new Campaign(JsonMapper.shared().readTree(ROOT.resolve("docs/results.json")));
-        for (final Path page : List.of(ROOT.resolve("README.md"), ROOT.resolve("docs/performance.md")))
+        final Campaign published = published();
+        for (final Path page : List.of(ROOT.resolve("README.md"), PERFORMANCE))
         {
-            Files.writeString(page, ResultTables.fill(Files.readString(page), published));
-            assertTrue(Files.readString(page).contains(END), page + " has no part for results");
+            final String text = Files.readString(page);
+            assertTrue(text.contains(END), page + " has no part for results");
+            hold(page, ResultTables.fill(text, published));
         }
-        Files.writeString(ROOT.resolve("docs/images/results.svg"), ResultPicture.draw(published));
+        hold(ROOT.resolve("docs/images/results.svg"), ResultPicture.draw(published));
+    }
+
+    @Test
+    void shouldLeaveOutNoMeasuredRow() throws IOException
+    {
+        final List<String> shown = ResultTables.rows(Files.readString(PERFORMANCE));
+
+        assertEquals(published().rows(), shown.stream().sorted().toList());
     }
 
     @Test
@@ -48,9 +56,9 @@ class ResultPagesTest
 
         final String page = ResultTables.fill("a\n<!-- results: headlines -->\nold\n" + END + "\nb\n", campaign);
 
-        assertTrue(page.contains("p99 | 46.0 us | Aeron Archive | 2.52 ms | Perigee |"), page);
-        assertTrue(page.contains("memory | 1.90 million/s | Aeron Archive | 2.40 million/s | Archive |"), page);
-        assertTrue(page.contains("network | 790 thousand/s | Kafka | 780 thousand/s | no clear difference |"), page);
+        assertTrue(page.contains("no fsync | 46.0 us | Aeron Archive | 2.52 ms | Perigee |"), page);
+        assertTrue(page.contains("fsync | 1.90 million/s | Aeron Archive | 2.40 million/s | Archive |"), page);
+        assertTrue(page.contains("fsync | 790 thousand/s | Kafka | 780 thousand/s | no clear difference |"), page);
         assertEquals(page, ResultTables.fill(page, campaign));
         assertTrue(ResultPicture.draw(campaign).contains(">780 thousand/s</text>"));
     }
@@ -78,6 +86,20 @@ class ResultPagesTest
 
         assertThrows(IllegalStateException.class, () -> campaign.lines("replay"));
         assertThrows(IllegalStateException.class, () -> campaign.lines("raft"));
+    }
+
+    private static Campaign published()
+    {
+        return new Campaign(JsonMapper.shared().readTree(ROOT.resolve("docs/results.json")));
+    }
+
+    private static void hold(final Path file, final String expected) throws IOException
+    {
+        if (Boolean.getBoolean("results.write"))
+        {
+            Files.writeString(file, expected);
+        }
+        assertEquals(expected, Files.readString(file), file + " differs from the results: run scripts/results pages");
     }
 
     private ObjectNode add(

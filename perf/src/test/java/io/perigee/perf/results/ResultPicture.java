@@ -13,7 +13,7 @@ final class ResultPicture
     private static final int PANEL_WIDTH = 440;
     private static final int PANEL_HEIGHT = 104;
     private static final int MARGIN = 16;
-    private static final int NAME_WIDTH = 100;
+    private static final int NAME_WIDTH = 108;
     private static final int BAR_WIDTH = 190;
     private static final int BAR_HEIGHT = 20;
     private static final String PERIGEE_COLOUR = "#0072b2";
@@ -49,7 +49,8 @@ final class ResultPicture
         final double scale = BAR_WIDTH / Math.max(line.perigee().max(), line.peer().max());
         add("<g transform='translate(%d %d)'>", x, y);
         add("<text y='14' font-weight='bold'>%s</text>", Plot.escape(headline.title()));
-        add("<text y='31' font-size='12' fill='#555555'>%s is better</text>", line.isRate() ? "longer" : "shorter");
+        add("<text y='31' font-size='12' fill='#555555'>%s; %s is better</text>",
+            Plot.escape(headline.conditions()), line.isRate() ? "longer" : "shorter");
         bar(38, "Perigee", PERIGEE_COLOUR, line, line.perigee(), scale);
         bar(38 + BAR_HEIGHT + 4, line.peerName(), PEER_COLOUR, line, line.peer(), scale);
         add("</g>");

@@ -32,6 +32,13 @@ final class ResultTables
             part.group(1) + "\n" + String.join("\n", text(part.group(2), campaign)) + "\n\n" + part.group(3)));
     }
 
+    /** The names of the rows whose tables the page has. */
+    static List<String> rows(final String page)
+    {
+        return PART.matcher(page).results().flatMap((part) -> Stream.of(part.group(2).split(" ")))
+            .filter((word) -> !"headlines".equals(word) && !"machine".equals(word)).toList();
+    }
+
     private static List<String> text(final String words, final Campaign campaign)
     {
         return switch (words)
@@ -44,12 +51,12 @@ final class ResultTables
 
     private static List<String> headlines(final Campaign campaign)
     {
-        final List<String> table =
-            new ArrayList<>(List.of("| | Perigee | best peer | its figure | ahead |", "|---|---:|---|---:|---|"));
+        final List<String> table = new ArrayList<>(List.of(
+            "| figure | conditions | Perigee | best peer | its figure | ahead |", "|---|---|---:|---|---:|---|"));
         for (final Campaign.Headline headline : campaign.headlines())
         {
             final Line line = headline.line();
-            table.add(cells(headline.title(), line.text(line.perigee().median()), line.peerName(),
+            table.add(cells(headline.title(), headline.conditions(), line.text(line.perigee().median()), line.peerName(),
                 line.text(line.peer().median()), ahead(line)));
         }
         return table;
