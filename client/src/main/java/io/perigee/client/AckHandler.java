@@ -19,7 +19,8 @@ public interface AckHandler
      * @param status            the outcome of all reported sends, as an {@link io.perigee.protocol.ErrorCode#status()}:
      *                          0 if they were stored, OUTCOME_UNKNOWN if the session was lost before an answer came,
      *                          SLAVE_NOT_AVAILABLE if the master has stored them but too few slaves have.
-     * @param queueId           the queue in which all reported sends were stored; -1 if they were not stored.
+     * @param queueId           the queue in which each reported send was stored, in its own topic: one call can cover
+     *                          several topics. It is -1 if the sends were not stored.
      * @param queueOffset       the queue offset of the first reported send; -1 if it was not stored. For a delayed
      *                          message, this parameter holds its due time instead.
      * @param position          of the first record in the log, -1 if they were not stored.
