@@ -50,6 +50,11 @@ record Campaign(JsonNode json)
         return new MachineFacts(json.required("environment")).sentence();
     }
 
+    int cores()
+    {
+        return json.at("/environment/cores").asInt(0);
+    }
+
     private Line best(final String row, final Figure figure)
     {
         return lines(row).stream().filter((line) -> figure == line.figure())

@@ -49,9 +49,31 @@ record Line(JsonNode json)
         return json.required("pairs").asInt();
     }
 
-    String result()
+    boolean isClear()
     {
-        return json.required("result").asString();
+        return result().endsWith(" is ahead");
+    }
+
+    /** The side that is ahead, or why there is none. */
+    String ahead()
+    {
+        if (!isClear())
+        {
+            return result();
+        }
+        return result().startsWith("Perigee") ? "Perigee" : peerName();
+    }
+
+    String title()
+    {
+        return switch (figure())
+        {
+            case P50, P90, P99 -> figure().name().toLowerCase(Locale.ROOT);
+            case P999 -> "p99.9";
+            case CORES -> "servers";
+            case THOUSANDS, CATCH_UP -> "rate";
+            default -> throw new IllegalStateException("the figure " + figure() + " has no title");
+        };
     }
 
     boolean isRate()
@@ -76,6 +98,11 @@ record Line(JsonNode json)
         final boolean isLarge = Math.round(value) >= THOUSAND;
         final String number = ComparisonTable.number(isLarge ? value / THOUSAND : value);
         return number + " " + (!isLarge ? unit() : isRate() ? "million/s" : "ms");
+    }
+
+    private String result()
+    {
+        return json.required("result").asString();
     }
 
     private Spread spread(final String side)

@@ -57,7 +57,7 @@ class ResultPagesTest
         final String page = ResultTables.fill("a\n<!-- results: headlines -->\nold\n" + END + "\nb\n", campaign);
 
         assertTrue(page.contains("no fsync | 46.0 us | Aeron Archive | 2.52 ms | Perigee |"), page);
-        assertTrue(page.contains("fsync | 1.90 million/s | Aeron Archive | 2.40 million/s | Archive |"), page);
+        assertTrue(page.contains("fsync | 1.90 million/s | Aeron Archive | 2.40 million/s | Aeron Archive |"), page);
         assertTrue(page.contains("fsync | 790 thousand/s | Kafka | 780 thousand/s | no clear difference |"), page);
         assertEquals(page, ResultTables.fill(page, campaign));
         assertTrue(ResultPicture.draw(campaign).contains(">780 thousand/s</text>"));
@@ -74,7 +74,7 @@ class ResultPagesTest
             | row | figure | Perigee | peer | its figure | ratio | pairs | ahead |
             |---|---|---:|---|---:|---:|---:|---|
             | `replay` | rate, thousand/s | 2,000 (1,000-4,000) | Aeron Archive | 8,000 | 0.250 (0.125-0.500) | 3 | \
-            Archive |
+            Aeron Archive |
 
             """ + END, ResultTables.fill("<!-- results: replay -->\n" + END, campaign));
     }

@@ -32,14 +32,15 @@ final class ResultPicture
         final int height = (headlines.size() + COLUMNS - 1) / COLUMNS * PANEL_HEIGHT + 2 * MARGIN;
         picture.add("<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 %d %d' role='img' " +
             "font-family='Helvetica, Arial, sans-serif' font-size='14' fill='#222222'>", COLUMNS * PANEL_WIDTH, height);
-        picture.add("<title>Perigee beside the best peer of each load</title>");
+        picture.add("<title>Perigee beside a peer in each load</title>");
         picture.add("<rect width='100%%' height='100%%' fill='white'/>");
         for (int i = 0; i < headlines.size(); i++)
         {
             picture.panel(MARGIN + i % COLUMNS * PANEL_WIDTH, MARGIN + i / COLUMNS * PANEL_HEIGHT, headlines.get(i));
         }
         picture.add("<text x='%d' y='%d' font-size='12' fill='#555555'>%s</text></svg>", MARGIN, height - MARGIN / 2,
-            "Bars are medians. Lines reach from the lowest run to the highest.");
+            "Brokers and clients share " + campaign.cores() + " cores. Bars are medians. " +
+            "Lines reach from the lowest run to the highest.");
         return picture.svg.toString();
     }
 
@@ -48,7 +49,8 @@ final class ResultPicture
         final Line line = headline.line();
         final double scale = BAR_WIDTH / Math.max(line.perigee().max(), line.peer().max());
         add("<g transform='translate(%d %d)'>", x, y);
-        add("<text y='14' font-weight='bold'>%s</text>", Plot.escape(headline.title()));
+        add("<text y='14' font-weight='bold'>%s</text>",
+            Plot.escape(headline.title() + (line.isClear() ? "" : ": " + line.ahead())));
         add("<text y='31' font-size='12' fill='#555555'>%s; %s is better</text>",
             Plot.escape(headline.conditions()), line.isRate() ? "longer" : "shorter");
         bar(38, "Perigee", PERIGEE_COLOUR, line, line.perigee(), scale);

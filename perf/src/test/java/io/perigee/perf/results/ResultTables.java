@@ -20,7 +20,6 @@ final class ResultTables
         Pattern.compile("(<!-- results: (.+?) -->\n).*?(<!-- end of results -->)", Pattern.DOTALL);
     private static final List<Figure> FIGURES = List.of(
         Figure.P50, Figure.P90, Figure.P99, Figure.P999, Figure.CORES, Figure.THOUSANDS, Figure.CATCH_UP);
-    private static final List<String> TITLES = List.of("p50", "p90", "p99", "p99.9", "servers", "rate", "rate");
 
     private ResultTables()
     {
@@ -52,12 +51,12 @@ final class ResultTables
     private static List<String> headlines(final Campaign campaign)
     {
         final List<String> table = new ArrayList<>(List.of(
-            "| figure | conditions | Perigee | best peer | its figure | ahead |", "|---|---|---:|---|---:|---|"));
+            "| figure | conditions | Perigee | peer | its figure | ahead |", "|---|---|---:|---|---:|---|"));
         for (final Campaign.Headline headline : campaign.headlines())
         {
             final Line line = headline.line();
             table.add(cells(headline.title(), headline.conditions(), line.text(line.perigee().median()), line.peerName(),
-                line.text(line.peer().median()), ahead(line)));
+                line.text(line.peer().median()), line.ahead()));
         }
         return table;
     }
@@ -70,16 +69,10 @@ final class ResultTables
         Stream.of(rows)
             .flatMap((row) -> campaign.lines(row).stream()
                 .sorted(Comparator.comparing(Line::peerName).thenComparing((line) -> FIGURES.indexOf(line.figure()))))
-            .forEach((line) -> table.add(cells("`" + line.row() + "`",
-                TITLES.get(FIGURES.indexOf(line.figure())) + ", " + line.unit(),
+            .forEach((line) -> table.add(cells("`" + line.row() + "`", line.title() + ", " + line.unit(),
                 ComparisonTable.spread(line.perigee()), line.peerName(), ComparisonTable.spread(line.peer()),
-                ComparisonTable.ratio(line.ratio()), Integer.toString(line.pairs()), ahead(line))));
+                ComparisonTable.ratio(line.ratio()), Integer.toString(line.pairs()), line.ahead())));
         return table;
-    }
-
-    private static String ahead(final Line line)
-    {
-        return line.result().replace(" is ahead", "");
     }
 
     private static String cells(final String... cells)
