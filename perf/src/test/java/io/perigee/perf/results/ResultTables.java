@@ -55,8 +55,8 @@ final class ResultTables
         for (final Campaign.Headline headline : campaign.headlines())
         {
             final Line line = headline.line();
-            table.add(cells(headline.title(), headline.conditions(), line.text(line.perigee().median()), line.peerName(),
-                line.text(line.peer().median()), line.ahead()));
+            table.add(cells(headline.title(), headline.conditions(), line.text(line.perigee().median()),
+                line.peerName(), line.text(line.peer().median()), line.ahead()));
         }
         return table;
     }
