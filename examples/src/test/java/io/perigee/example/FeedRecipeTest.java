@@ -102,6 +102,24 @@ class FeedRecipeTest
         }
 
         assertEquals(FENCED, feed.awaitFailure());
+        assertEquals("the last message is not from this feed", new Instance(cluster, page).awaitFailure());
+    }
+
+    @PerigeeSimulation(topics = {"numbers:1", "numbers-starts:1"}, brokers = 2, replicas = 1)
+    void shouldWaitForItsBrokerWhileAnotherOneHasTheTopics(final SimulatedCluster cluster)
+    {
+        final Instance former = new Instance(cluster, page).awaitPolls(100);
+        final Node broker = cluster.leader();
+        cluster.kill(broker);
+        cluster.schedule(Duration.ofSeconds(10), () -> cluster.restart(broker));
+
+        new Instance(cluster, page).awaitPolls(100).kill();
+
+        try (PerigeeClient client = connect(cluster); Admin other = client.admin("b1"))
+        {
+            assertEquals(0, FeedRecipe.end(other, NUMBERS));
+        }
+        assertEquals(FENCED, former.awaitFailure());
     }
 
     @PerigeeSimulation(topics = {"numbers:1", "numbers-starts:1"}, replicas = 1)
