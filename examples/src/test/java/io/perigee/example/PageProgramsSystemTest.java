@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -70,6 +72,21 @@ class PageProgramsSystemTest
 
             publishPrices(broker.nameServer());
             assertEquals(List.of("fx.EURUSD 1.0843", "fx.GBPUSD 1.2710"), programs.run("Screen", broker.nameServer()));
+        }
+    }
+
+    @PerigeeTest(topics = "demo")
+    void shouldEndTheSampleOfTheReadmeWhenItsSendIsRefused(final EmbeddedBroker broker) throws Exception
+    {
+        try (ReleasedPrograms programs = ReleasedPrograms.compile(writeSources(broker.nameServer()), directory);
+            PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(broker.nameServer()));
+            Admin admin = client.admin())
+        {
+            admin.drainBroker();
+
+            final Exception failure = assertThrows(InvocationTargetException.class, () -> programs.run("Readme"));
+
+            assertEquals("not stored: BROKER_DRAINED", failure.getCause().getMessage());
         }
     }
 
