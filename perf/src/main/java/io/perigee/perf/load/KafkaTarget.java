@@ -36,6 +36,8 @@ class KafkaTarget extends LoadTarget
     private static final Map<String, Object> AT_FULL_LOAD = Map.of("linger.ms", 1, "batch.size", 1024 * 1024);
     private static final int MAX_RECORD_LENGTH = 8 * 1024 * 1024;
     private static final int BUFFER_LENGTH = 256 * 1024 * 1024;
+    /** One is open, and five are in flight. Without memory for them a send blocks, and batches stay nearly empty. */
+    private static final int BATCHES_PER_PARTITION = 6;
 
     private final String[] topics;
 
@@ -58,9 +60,8 @@ class KafkaTarget extends LoadTarget
         {
             config.put("linger.ms", lingerMs);
         }
-        // Each partition can have an open batch, and one in flight.
         final int bufferLength = Math.max(MAX_RECORD_LENGTH, BUFFER_LENGTH / settings.get(LoadKey.PRODUCERS));
-        config.merge("batch.size", bufferLength / 2 / topics.length / traffic.queues(),
+        config.merge("batch.size", bufferLength / BATCHES_PER_PARTITION / topics.length / traffic.queues(),
             (best, room) -> Math.min((Integer)best, (Integer)room));
         config.putAll(Map.of("buffer.memory", bufferLength, "max.request.size", MAX_RECORD_LENGTH));
         final KafkaProducer<byte[], byte[]> producer = newProducer(config);
