@@ -23,7 +23,8 @@ record Campaign(JsonNode json)
             new Headline("p99 latency", placed, best("placed-latency", Figure.P99)),
             new Headline("Durable throughput", "shared memory, fsync", best("durable", Figure.THOUSANDS)),
             new Headline("Durable throughput", "network, fsync", best("durable-udp", Figure.THOUSANDS)),
-            new Headline("Fan-out from the log to 50", "shared memory, no fsync", best("fan-out", Figure.THOUSANDS)),
+            new Headline("Fan-out to 50 readers of the log", "shared memory, no fsync",
+                best("fan-out", Figure.THOUSANDS)),
             new Headline("Throughput of a Raft group", "network, fsync, 3 members", best("raft", Figure.THOUSANDS)));
     }
 
