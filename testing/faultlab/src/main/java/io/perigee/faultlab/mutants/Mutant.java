@@ -32,6 +32,12 @@ record Mutant(String name, Path patch, String breaks, String expected)
         return patch.resolveSibling("../../../target/test-classes").normalize();
     }
 
+    /** The compiled product of that module, which faultlab itself may lack. */
+    Path moduleClasses()
+    {
+        return testClasses().resolveSibling("classes");
+    }
+
     /** All mutants of a checkout, by name. */
     static List<Mutant> findAll(final Path checkout) throws IOException
     {

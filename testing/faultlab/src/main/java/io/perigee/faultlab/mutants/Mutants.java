@@ -93,7 +93,8 @@ final class Mutants implements Experiment
     private Finding firstFinding(final Path classes, final Mutant mutant, final Counts counts)
     {
         final String expected = mutant.expected();
-        final String classPath = CLASS_PATH + File.pathSeparator + mutant.testClasses();
+        final String classPath = String.join(
+            File.pathSeparator, CLASS_PATH, mutant.testClasses().toString(), mutant.moduleClasses().toString());
         for (final List<String> experiment : experimentsFor(expected))
         {
             final String name = EXPERIMENTS.contains(experiment) ? experiment.get(0) : expected;
