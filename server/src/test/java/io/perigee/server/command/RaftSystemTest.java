@@ -86,6 +86,32 @@ class RaftSystemTest
     }
 
     @Test
+    void shouldSayThatAFailoverHasCostPubNoMessage() throws Exception
+    {
+        for (int id = 1; id <= 3; id++)
+        {
+            start(id, 1, 2, 3);
+        }
+        succeed("cluster", "health", "--wait", "90s");
+        succeed("topics", "create", "orders", "--queues", "1");
+        succeed("cluster", "transfer-leader", "b1", "--to", "1");
+        try (ChildCommand pub =
+            ChildCommand.start(directory, List.of(), "pub", "orders", "--lines", "-", "-n", nameServer.address()))
+        {
+            pub.send("one");
+            Await.until(() -> 1 == pub.lines().size());
+            members.get(1).close();
+            pub.send("two");
+            pub.closeInput();
+
+            assertEquals(ExitCode.OK, pub.awaitExit());
+            assertTrue(pub.errors().matches(
+                "(?s).*the connection was lost meanwhile: PG-\\d+ .*; all messages were stored\\s*"), pub.errors());
+        }
+        assertEquals(List.of("one", "two"), succeed("sub", "orders", "--until", "end", "--raw").lines());
+    }
+
+    @Test
     void shouldRefuseAMemberWithTheAddressOfAnotherMachine()
     {
         final Commands.Result result = run("broker", "--id", "1", "--members", "1=192.0.2.1:10911",

@@ -111,6 +111,7 @@ class StopSystemTest
             assertEquals(0, failed);
             assertTrue(pub.errors().contains(
                 "the connection was lost meanwhile: PG-2005 " + ErrorCode.SESSION_EXPIRED.sentence()), pub.errors());
+            assertEquals(fed.size() == stored, pub.errors().contains("all messages were stored"), pub.errors());
         }
     }
 

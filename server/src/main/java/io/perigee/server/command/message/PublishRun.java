@@ -122,7 +122,8 @@ public final class PublishRun
 
         queues.brokers().stream().map((broker) -> broker.publisher().lastSessionEnd())
             .filter((loss) -> ErrorCode.OK != loss).findFirst().ifPresent((loss) ->
-            terminal.err().println("the connection was lost meanwhile: " + loss.label() + " " + loss.sentence()));
+            terminal.err().println("the connection was lost meanwhile: " + loss.label() + " " + loss.sentence() +
+                (source.isAtEnd() && stored == offered ? "; all messages were stored" : "")));
         return terminal.shutdownSignal().isRequested() ? ExitCode.INTERRUPTED :
             0 == failed ? ExitCode.OK : ExitCode.FAILED;
     }
