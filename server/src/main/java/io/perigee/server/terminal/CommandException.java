@@ -71,7 +71,7 @@ public final class CommandException extends RuntimeException
         {
             case NAMESERVER_UNREACHABLE ->
                 "Start one with '" + Terminal.COMMAND + " dev', or name another with --nameserver HOST:PORT.\n" +
-                    "If it runs, open or publish its port for UDP.";
+                    "If it runs, open or publish its port for UDP. For other hosts it must be started with --bind.";
             case DATA_DIRECTORY_IN_USE -> "Stop it, or choose another directory with --data.";
             case DATA_DIRECTORY_NOT_WRITABLE -> "Correct its permissions, or choose another directory with --data.";
             case SHARED_MEMORY_TOO_SMALL ->

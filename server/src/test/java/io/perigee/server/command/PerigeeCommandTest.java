@@ -178,6 +178,7 @@ class PerigeeCommandTest
         assertEquals(ExitCode.UNREACHABLE, result.exitCode());
         assertTrue(result.err().startsWith("error PG-1001: no NameServer answered: asked no.such.host.invalid:9876 " +
             "(unknown host), 127.0.0.1:1 (nothing listens there)" + System.lineSeparator()), result.err());
+        assertTrue(result.err().contains("must be started with --bind"), result.err());
     }
 
     @Test
