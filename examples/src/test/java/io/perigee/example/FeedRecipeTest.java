@@ -137,6 +137,28 @@ class FeedRecipeTest
         assertEquals(FENCED, feed.awaitFailure());
     }
 
+    @PerigeeSimulation(topics = {"numbers:1", "numbers-starts:1", "filler:1"}, replicas = 1,
+        settings = "perigee.journal.retention.time=2s")
+    void shouldNotStartOnceRetentionHasRemovedItsLastMessage(final SimulatedCluster cluster)
+    {
+        new Instance(cluster, page).awaitPolls(100).kill();
+        final byte[] filler = new byte[300_000];
+        try (PerigeeClient client = connect(cluster); Admin admin = client.admin();
+            Publisher other = client.addPublisher("filler", 0))
+        {
+            other.awaitConnected(LIMIT);
+            cluster.poll(client, other::poll);
+            for (int i = 0; admin.queueOffsets(NUMBERS, 0).minOffset() < FeedRecipe.end(admin, NUMBERS); i++)
+            {
+                assertTrue(i < 50, "retention removes nothing");
+                assertTrue(other.offer(new UnsafeBuffer(filler), 0, filler.length) > 0);
+                cluster.advance(Duration.ofSeconds(1));
+            }
+        }
+
+        assertEquals("retention has removed the last message", new Instance(cluster, page).awaitFailure());
+    }
+
     @PerigeeSimulation(topics = {"numbers:1", "numbers-starts:1"}, replicas = 1)
     void shouldWaitWhileItsBrokerIsDrained(final SimulatedCluster cluster)
     {
