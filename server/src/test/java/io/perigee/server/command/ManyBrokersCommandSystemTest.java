@@ -1,5 +1,10 @@
 package io.perigee.server.command;
 
+import io.perigee.client.Admin;
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.server.NameServerProcess;
 import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
@@ -68,8 +73,8 @@ class ManyBrokersCommandSystemTest
     @Test
     void shouldMapKeysAndReplayedQueuesOverAllBrokers() throws Exception
     {
-        run(ExitCode.OK, "topics", "create", "keyed", "--queues", "2");
-        run(ExitCode.OK, "topics", "create", "copy", "--queues", "2");
+        createAtBoth("keyed", 2);
+        createAtBoth("copy", 2);
         // The hashes of these keys are 0 to 3 modulo 4.
         final String file = Files.writeString(directory.resolve("lines"), "d:x\na:x\nb:x\nc:x\nc:x\n").toString();
 
@@ -94,7 +99,7 @@ class ManyBrokersCommandSystemTest
     @Test
     void shouldReplyAtTheOtherBrokersWhileOneIsSilent() throws Exception
     {
-        run(ExitCode.OK, "topics", "create", "asked");
+        createAtBoth("asked", 4);
         first.kill();
 
         try (ChildCommand responder = ChildCommand.start(
@@ -113,8 +118,7 @@ class ManyBrokersCommandSystemTest
     @Tag("long")
     void shouldReadAndReplyAtABrokerThatWasSilentAtTheStart() throws Exception
     {
-        run(ExitCode.OK, "topics", "create", "asked", "--queues", "1");
-        Await.until(() -> run(ExitCode.OK, "topics", "describe", "asked").out().contains("b2"));
+        createAtBoth("asked", 1);
         first.kill();
 
         try (ChildCommand reader = start("sub", "asked", "--from", "latest", "--raw");
@@ -133,6 +137,29 @@ class ManyBrokersCommandSystemTest
                 run(ExitCode.OK, "request", "asked", "ping", "--broker", "b1", "--timeout", "30s").out());
             reader.awaitLine("ping");
             member.awaitLine("ping");
+        }
+    }
+
+    /** A broker answers before it reports a new topic to the NameServer, so this waits for the whole route. */
+    private void createAtBoth(final String topic, final int queues)
+    {
+        run(ExitCode.OK, "topics", "create", topic, "--queues", Integer.toString(queues));
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(nameServer.address())))
+        {
+            Await.until(() -> isInRouteAtBoth(client, topic));
+        }
+    }
+
+    private static boolean isInRouteAtBoth(final PerigeeClient client, final String topic)
+    {
+        try (Admin admin = client.admin())
+        {
+            return 2 == admin.brokers(topic).size();
+        }
+        catch (final PerigeeException ex)
+        {
+            assertEquals(ErrorCode.TOPIC_NOT_FOUND, ex.code());
+            return false;
         }
     }
 
