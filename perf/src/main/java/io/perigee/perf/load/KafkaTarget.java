@@ -49,8 +49,7 @@ class KafkaTarget extends LoadTarget
         createTopics(topics);
     }
 
-    @Override
-    public LoadPublisher newPublisher(final AckListener ackListener)
+    static Map<String, Object> producerConfig(final LoadSettings settings, final int partitions)
     {
         final boolean isBatching = !settings.isOpenLoop() && !settings.has(LoadKey.SYNCHRONOUS);
         final long lingerMs = TimeUnit.NANOSECONDS.toMillis(settings.get(LoadKey.LINGER_NS));
@@ -61,10 +60,17 @@ class KafkaTarget extends LoadTarget
             config.put("linger.ms", lingerMs);
         }
         final int bufferLength = Math.max(MAX_RECORD_LENGTH, BUFFER_LENGTH / settings.get(LoadKey.PRODUCERS));
-        config.merge("batch.size", bufferLength / BATCHES_PER_PARTITION / topics.length / traffic.queues(),
+        config.merge("batch.size", bufferLength / BATCHES_PER_PARTITION / partitions,
             (best, room) -> Math.min((Integer)best, (Integer)room));
         config.putAll(Map.of("buffer.memory", bufferLength, "max.request.size", MAX_RECORD_LENGTH));
-        final KafkaProducer<byte[], byte[]> producer = newProducer(config);
+        return config;
+    }
+
+    @Override
+    public LoadPublisher newPublisher(final AckListener ackListener)
+    {
+        final KafkaProducer<byte[], byte[]> producer =
+            newProducer(producerConfig(settings, topics.length * traffic.queues()));
         Stream.of(topics).forEach(producer::partitionsFor);
         return new ThreadedPublisher(ackListener)
         {
