@@ -27,6 +27,7 @@ abstract class ClassicApiSuite
     TransactionBehaviour, LastValueBehaviour, OpenTracingBehaviour
 {
     private static final String PROBE = "probe";
+    private static final String OFFSETS_DIRECTORY = "perigee.client.localOffsetStoreDir";
 
     /** It also keeps the media driver of the clients running between tests. */
     private final DefaultMQPullConsumer probe = new DefaultMQPullConsumer(PROBE);
@@ -44,8 +45,10 @@ abstract class ClassicApiSuite
     }
 
     @BeforeAll
-    void startCluster(@TempDir final Path directory) throws MQClientException
+    void startCluster(@TempDir final Path directory, @TempDir final Path offsets) throws MQClientException
     {
+        // All suites have the same names of groups, and run at the same time.
+        System.setProperty(OFFSETS_DIRECTORY, offsets.toString());
         System.setProperty(ClientContext.NAMESERVER_TIMEOUT.name(), Application.TIMEOUT_MS + "ms");
         cluster = launch(directory);
         probe.setNamesrvAddr(cluster.nameServers());
@@ -81,6 +84,7 @@ abstract class ClassicApiSuite
     {
         probe.shutdown();
         System.clearProperty(ClientContext.NAMESERVER_TIMEOUT.name());
+        System.clearProperty(OFFSETS_DIRECTORY);
         CloseHelper.close(cluster);
     }
 }

@@ -9,9 +9,7 @@ import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.remoting.protocol.heartbeat.MessageModel;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -150,34 +148,25 @@ interface GroupBehaviour extends Behaviour
     }
 
     @Test
-    default void shouldBroadcastAllMessagesSinceTheOffsetsOfEachConsumer(@TempDir final Path offsets) throws Exception
+    default void shouldBroadcastAllMessagesSinceTheOffsetsOfEachConsumer() throws Exception
     {
         final Application app = app();
-        final String property = "perigee.client.localOffsetStoreDir";
-        System.setProperty(property, offsets.toString());
-        try
-        {
-            app.sendToEachQueue(1);
-            final Inbox ofFirst = new Inbox(app.cluster);
-            final Inbox ofSecond = new Inbox(app.cluster);
-            final DefaultMQPushConsumer first = startBroadcast("first", ofFirst);
-            startBroadcast("second", ofSecond);
-            assertThrows(MQClientException.class, () -> startBroadcast("first", ofFirst));
+        app.sendToEachQueue(1);
+        final Inbox ofFirst = new Inbox(app.cluster);
+        final Inbox ofSecond = new Inbox(app.cluster);
+        final DefaultMQPushConsumer first = startBroadcast("first", ofFirst);
+        startBroadcast("second", ofSecond);
+        assertThrows(MQClientException.class, () -> startBroadcast("first", ofFirst));
 
-            final List<String> sent = app.sendToEachQueue(2);
-            ofFirst.expect(sent);
-            ofSecond.expect(sent);
+        final List<String> sent = app.sendToEachQueue(2);
+        ofFirst.expect(sent);
+        ofSecond.expect(sent);
 
-            first.shutdown();
-            final List<String> missed = app.sendToEachQueue(1);
-            startBroadcast("first", ofFirst);
-            ofFirst.expect(missed);
-            ofSecond.expect(missed);
-        }
-        finally
-        {
-            System.clearProperty(property);
-        }
+        first.shutdown();
+        final List<String> missed = app.sendToEachQueue(1);
+        startBroadcast("first", ofFirst);
+        ofFirst.expect(missed);
+        ofSecond.expect(missed);
     }
 
     private void resumeAfter(final Consumer<DefaultMQPushConsumer> shutdown) throws Exception
