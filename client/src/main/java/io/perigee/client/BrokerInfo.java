@@ -1,6 +1,5 @@
 package io.perigee.client;
 
-import io.perigee.protocol.ClusterName;
 import io.perigee.transport.BrokerAddress;
 
 import java.util.LinkedHashMap;
@@ -43,24 +42,6 @@ public record BrokerInfo(
         final BrokerAddress address)
     {
         this(name, cluster, brokerId, term, readQueueCount, writeQueueCount, permission, address, 0);
-    }
-
-    /**
-     * Create the description of a broker in the default cluster that belongs to no Raft group.
-     *
-     * @deprecated use a constructor that takes the name of the cluster.
-     */
-    @Deprecated(since = "0.2")
-    public BrokerInfo(
-        final String name,
-        final int brokerId,
-        final long term,
-        final int readQueueCount,
-        final int writeQueueCount,
-        final int permission,
-        final BrokerAddress address)
-    {
-        this(name, ClusterName.DEFAULT, brokerId, term, readQueueCount, writeQueueCount, permission, address);
     }
 
     /**

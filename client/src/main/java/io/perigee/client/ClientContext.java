@@ -45,7 +45,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * The settings with which a client connects. Each common setting has a method of its own; the others are set by
  * {@link #set(Setting, Object)}.
  */
-public class ClientContext extends Settings<ClientContext>
+public final class ClientContext extends Settings<ClientContext>
 {
     public static final Setting<String> NAMESERVERS = list(
         "perigee.client.nameservers", "127.0.0.1:9876", "NameServers as HOST:PORT, separated by commas.")
@@ -92,34 +92,25 @@ public class ClientContext extends Settings<ClientContext>
 
     /** Time that a pull waits at the broker for messages. */
     @Internal
-    public static final Setting<Long> LONG_POLL =
-        internal(SECONDS.toNanos(15)).formerly("perigee.client.hold");
+    public static final Setting<Long> LONG_POLL = internal(SECONDS.toNanos(15));
     /** The time without traffic after which the client sends a keep-alive. */
     @Internal
-    public static final Setting<Long> KEEP_ALIVE_INTERVAL =
-        internal(MILLISECONDS.toNanos(300)).formerly("perigee.client.keepalive.interval");
+    public static final Setting<Long> KEEP_ALIVE_INTERVAL = internal(MILLISECONDS.toNanos(300));
     /** Time that one attempt to open a session may take. */
     @Internal
-    public static final Setting<Long> CONNECT_TIMEOUT =
-        internal(SECONDS.toNanos(4)).formerly("perigee.client.session.connect.timeout");
+    public static final Setting<Long> CONNECT_TIMEOUT = internal(SECONDS.toNanos(4));
     /** Time to wait for one NameServer before the next is asked. */
     @Internal
-    public static final Setting<Long> NAMESERVER_RESEND =
-        internal(MILLISECONDS.toNanos(200)).formerly("perigee.client.nameserver.resend");
+    public static final Setting<Long> NAMESERVER_RESEND = internal(MILLISECONDS.toNanos(200));
     /** Pause before the second attempt to connect; it doubles with each further one. */
     @Internal
-    public static final Setting<Long> RECONNECT_MIN =
-        internal(MILLISECONDS.toNanos(100)).formerly("perigee.client.reconnect.min");
+    public static final Setting<Long> RECONNECT_MIN = internal(MILLISECONDS.toNanos(100));
     /** Longest pause between two attempts to connect. */
     @Internal
-    public static final Setting<Long> RECONNECT_MAX =
-        internal(SECONDS.toNanos(2)).formerly("perigee.client.reconnect.max");
+    public static final Setting<Long> RECONNECT_MAX = internal(SECONDS.toNanos(2));
     /** A message search of an {@link Admin} stops early once the messages that it has read total this many bytes. */
     @Internal
     public static final Setting<Long> MAX_FOUND_BYTES = internal(Long.MAX_VALUE);
-    /** Whether this client tolerates higher latency. Brokers of 0.3 and 0.4 then sleep between their polls. */
-    @Internal
-    public static final Setting<Boolean> IS_PATIENT = internal(false);
     /**
      * Whether the client logs its errors and slow calls. Components that wrap the client and report these problems
      * themselves, such as the RocketMQ-style producers and consumers, set it to false.

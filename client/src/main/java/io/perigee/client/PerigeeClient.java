@@ -32,13 +32,7 @@ import io.perigee.client.internal.shared.thread.AdminAgent;
 import io.perigee.client.internal.shared.thread.ClientRuntime;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ServiceNames;
-import io.perigee.transport.ClientTransport;
-import io.perigee.transport.DatagramTransport;
 import io.perigee.transport.TransportException;
-import io.perigee.transport.aeron.AeronClientContext;
-import org.agrona.concurrent.EpochClock;
-import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.NanoClock;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -48,8 +42,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 
 /**
  * Opens publishers, subscribers and admins on one transport. They connect when they are polled.
@@ -114,29 +106,6 @@ public final class PerigeeClient implements AutoCloseable
         ClientObserver.ALL.forEach((observer) -> observer.onStarted(client, context, () -> !client.isClosed));
 
         return client;
-    }
-
-    /**
-     * Create a client with the context of version 0.1.
-     *
-     * @deprecated use {@link #connect(ClientContext)}.
-     */
-    @Deprecated(since = "0.2")
-    public static PerigeeClient connect(final Context context)
-    {
-        return connect((ClientContext)context);
-    }
-
-    /**
-     * Open a publisher without a topic, at the first broker that is found. {@link Publisher#addTopic(String)} names its
-     * topics.
-     *
-     * @deprecated use {@link #addPublisher(String, String, int)} with an empty topic and the name of a broker.
-     */
-    @Deprecated(since = "0.2")
-    public Publisher addPublisher()
-    {
-        return addPublisher("", "", 0);
     }
 
     /**
@@ -432,16 +401,10 @@ public final class PerigeeClient implements AutoCloseable
         return context.monitor().counters().watch();
     }
 
-    /**
-     * The settings with which this client was connected.
-     *
-     * @param <C> the class of the context that this client was connected with.
-     * @return the client's context, with its settings validated and the defaults filled in.
-     */
-    @SuppressWarnings("unchecked")
-    public <C extends ClientContext> C context()
+    /** The settings with which this client was connected, validated and with the defaults filled in. */
+    public ClientContext context()
     {
-        return (C)context;
+        return context;
     }
 
     /**
@@ -545,146 +508,5 @@ public final class PerigeeClient implements AutoCloseable
         subscription.check();
         return FaultReporter.of(context, kind + " of '" + subscription.topics().get(0).name() + "'" +
             (subscription.hasGroup() ? " in group '" + subscription.group() + "'" : ""));
-    }
-
-    /**
-     * The settings of a client under their name in version 0.1.
-     *
-     * @deprecated use {@link ClientContext}.
-     */
-    @Deprecated(since = "0.2")
-    public static final class Context extends ClientContext implements ClientIntervals<Context>
-    {
-        public static final String NAMESERVERS_PROP_NAME = "perigee.client.nameservers";
-        public static final String NAMESERVERS_DEFAULT = "127.0.0.1:9876";
-        public static final String CLIENT_ID_PROP_NAME = "perigee.client.id";
-        public static final String MAX_IN_FLIGHT_PROP_NAME = "perigee.client.max.in.flight";
-        /**
-         * The default limit of unacknowledged sends per publisher up to version 0.4. The current setting,
-         * {@link ClientContext#MAX_IN_FLIGHT}, has a higher default.
-         */
-        public static final int MAX_IN_FLIGHT_DEFAULT = 4096;
-        public static final String MAX_MESSAGE_LENGTH_PROP_NAME = "perigee.client.max.message.length";
-        public static final int MAX_MESSAGE_LENGTH_DEFAULT = 4 * 1024 * 1024;
-        public static final String CREDIT_PROP_NAME = "perigee.client.credit";
-        public static final int CREDIT_DEFAULT = 1024 * 1024;
-
-        private static final long MILLISECOND_NS = 1_000_000;
-        private static final long HOUR_NS = 3_600_000 * MILLISECOND_NS;
-
-        /**
-         * Check all settings and fill in what was not set.
-         *
-         * @throws PerigeeException if a setting is not valid.
-         */
-        @Override
-        public Context conclude()
-        {
-            try
-            {
-                requireRange(HOLD_PROP_NAME, holdNs(), MILLISECOND_NS, HOUR_NS);
-                requireRange(KEEP_ALIVE_INTERVAL_PROP_NAME, keepAliveIntervalNs(), 1, HOUR_NS);
-                requireRange(CONNECT_TIMEOUT_PROP_NAME, connectTimeoutNs(), MILLISECOND_NS, HOUR_NS);
-                requireRange(NAMESERVER_RESEND_PROP_NAME, nameServerResendNs(), 1, HOUR_NS);
-                requireRange(RECONNECT_MIN_PROP_NAME, reconnectMinNs(), MILLISECOND_NS, HOUR_NS);
-                requireRange(RECONNECT_MAX_PROP_NAME, reconnectMaxNs(), reconnectMinNs(), HOUR_NS);
-                super.conclude();
-                return this;
-            }
-            catch (final IllegalArgumentException ex)
-            {
-                throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, ex.getMessage(), ex);
-            }
-        }
-
-        @Override
-        public Context nameServers(final String nameServers)
-        {
-            super.nameServers(nameServers);
-            return this;
-        }
-
-        @Override
-        public Context clientId(final String clientId)
-        {
-            super.clientId(clientId);
-            return this;
-        }
-
-        @Override
-        public Context maxInFlight(final int maxInFlight)
-        {
-            super.maxInFlight(maxInFlight);
-            return this;
-        }
-
-        @Override
-        public Context maxMessageLengthBytes(final int maxMessageLengthBytes)
-        {
-            super.maxMessageLengthBytes(maxMessageLengthBytes);
-            return this;
-        }
-
-        @Override
-        public Context creditBytes(final int creditBytes)
-        {
-            super.creditBytes(creditBytes);
-            return this;
-        }
-
-        @Override
-        public Context transport(final ClientTransport transport)
-        {
-            super.transport(transport);
-            return this;
-        }
-
-        @Override
-        public Context aeronContext(final AeronClientContext aeronContext)
-        {
-            super.aeronContext(aeronContext);
-            return this;
-        }
-
-        @Override
-        public Context datagrams(final DatagramTransport datagrams)
-        {
-            super.datagrams(datagrams);
-            return this;
-        }
-
-        @Override
-        public Context nanoClock(final NanoClock nanoClock)
-        {
-            super.nanoClock(nanoClock);
-            return this;
-        }
-
-        @Override
-        public Context epochClock(final EpochClock epochClock)
-        {
-            super.epochClock(epochClock);
-            return this;
-        }
-
-        @Override
-        public Context random(final RandomGenerator random)
-        {
-            super.random(random);
-            return this;
-        }
-
-        @Override
-        public Context idleStrategy(final Supplier<IdleStrategy> idleStrategy)
-        {
-            super.idleStrategy(idleStrategy);
-            return this;
-        }
-
-        private static void requireRange(final String name, final long valueNs, final long minNs, final long maxNs)
-        {
-            require(valueNs >= minNs && valueNs <= maxNs,
-                name + " is " + valueNs + "ns, but must be from " + minNs + "ns to " + maxNs + "ns");
-        }
     }
 }

@@ -208,17 +208,6 @@ public final class Broker implements AutoCloseable
     }
 
     /**
-     * Whether it has sessions, and all of them are those of gateways.
-     *
-     * @deprecated the broker waits in the same way for all clients.
-     */
-    @Deprecated(since = "0.5")
-    public boolean hasOnlyPatientClients()
-    {
-        return ctx.patience().areAllPatient();
-    }
-
-    /**
      * The term in which the broker leads: higher than all before it in the log.
      *
      * @return 1 or more.

@@ -39,44 +39,6 @@ public final class BrokerTopics implements RegisteredTopics
             .map(this::registered).toList();
     }
 
-    /**
-     * Id of a topic, by its index below {@link #count()}.
-     *
-     * @deprecated use {@link #changedSince(long)}.
-     */
-    @Deprecated(since = "0.2")
-    public int topicId(final int index)
-    {
-        return at(index).id();
-    }
-
-    /**
-     * Name of a topic, by its index below {@link #count()}.
-     *
-     * @deprecated use {@link #changedSince(long)}.
-     */
-    @Deprecated(since = "0.2")
-    public String topicName(final int index)
-    {
-        return at(index).name();
-    }
-
-    /**
-     * Number of queues of a topic, by its index below {@link #count()}.
-     *
-     * @deprecated use {@link #changedSince(long)}.
-     */
-    @Deprecated(since = "0.2")
-    public int queueCount(final int index)
-    {
-        return at(index).readQueueCount();
-    }
-
-    private Topic at(final int index)
-    {
-        return List.copyOf(topics.all()).get(index);
-    }
-
     private RegisteredTopic registered(final Topic topic)
     {
         return new RegisteredTopic(topic.id(), topic.name(), topic.readQueueCount(), topic.writeQueueCount(),

@@ -20,8 +20,7 @@ import static io.perigee.settings.Setting.duration;
 /**
  * Settings and surroundings of a {@link NameServer}.
  */
-@SuppressWarnings("deprecation")
-public final class NameServerContext extends Settings<NameServerContext> implements FormerNameServerAccessors
+public final class NameServerContext extends Settings<NameServerContext>
 {
     public static final Setting<Long> BROKER_TIMEOUT = duration(
         "perigee.nameserver.broker.timeout", "120s", "10ms", "24h",

@@ -23,8 +23,7 @@ import static io.perigee.settings.Setting.text;
 /**
  * Settings and surroundings of a {@link RegistrationAgent}.
  */
-@SuppressWarnings("deprecation")
-public final class RegistrationContext extends Settings<RegistrationContext> implements FormerRegistrationAccessors
+public final class RegistrationContext extends Settings<RegistrationContext>
 {
     public static final Setting<String> CLUSTER = text(
         "perigee.broker.cluster", ClusterName.DEFAULT, ClusterName::isValid, "1 to 32 letters, digits, '-' and '_'",
@@ -34,8 +33,7 @@ public final class RegistrationContext extends Settings<RegistrationContext> imp
         "Time between two heartbeats of a broker to its NameServers.");
 
     /** Time that the broker waits for a reply before it repeats a registration. */
-    public static final Setting<Long> RESEND_INTERVAL =
-        internal(TimeUnit.MILLISECONDS.toNanos(200)).formerly("perigee.registration.resend.interval");
+    public static final Setting<Long> RESEND_INTERVAL = internal(TimeUnit.MILLISECONDS.toNanos(200));
 
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
     private DatagramTransport transport;

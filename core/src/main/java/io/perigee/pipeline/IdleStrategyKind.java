@@ -5,9 +5,7 @@ import io.perigee.transport.idle.WaitPlan;
 import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.YieldingIdleStrategy;
 
-import java.util.Locale;
 import java.util.function.LongSupplier;
 
 import static io.perigee.transport.idle.WaitPlan.FOLLOW_UP_NS;
@@ -32,39 +30,6 @@ public enum IdleStrategyKind
     /** Work that is no message, such as a slice for a catch-up reader, is often followed by more. */
     private static final WaitPlan BETWEEN_MESSAGES = new WaitPlan(FOLLOW_UP_NS, NAP_NS, NAP_NS);
     private static final WaitPlan WITHOUT_CLIENTS = new WaitPlan(FOLLOW_UP_NS, NAP_NS, TICK_NS);
-
-    /**
-     * The strategy of a name in any case.
-     *
-     * @deprecated use {@link #valueOf(String)}.
-     */
-    @Deprecated(since = "0.2")
-    public static IdleStrategyKind of(final String name)
-    {
-        return valueOf(name.toUpperCase(Locale.ROOT));
-    }
-
-    /**
-     * The default of version 0.1 for a number of cores.
-     *
-     * @deprecated the default is {@link #YIELD} on every machine.
-     */
-    @Deprecated(since = "0.2")
-    public static IdleStrategyKind defaultFor(final int coreCount)
-    {
-        return coreCount <= 4 ? YIELD : SPIN;
-    }
-
-    /**
-     * Create a strategy that does not watch the log, so that {@link #YIELD} never parks.
-     *
-     * @deprecated use {@link #newStrategy(LongSupplier, LongSupplier, NanoClock)}.
-     */
-    @Deprecated(since = "0.2")
-    public IdleStrategy newStrategy()
-    {
-        return YIELD == this ? YieldingIdleStrategy.INSTANCE : newStrategy(null, null, null);
-    }
 
     /**
      * Create a strategy for one agent; strategies have state.

@@ -46,7 +46,7 @@ public final class GatewayContext extends Settings<GatewayContext>
         "Whether one gateway of a broker is elected and the others stand by, or each serves its own consumer groups.");
     public static final Setting<LastValueQueue> LAST_VALUE_QUEUE = Setting.choice(
         "perigee.gateway.last.value.queue", LastValueQueue.KEY,
-        "Queue of a message in a last-value topic: that of its key, or the one that the client has named, as in 0.3.");
+        "Queue of a message in a last-value topic: that of its key, or the one that the client has named.");
     public static final Setting<String> SECRETS = Setting.optionalPath(
         "perigee.gateway.secrets", "File with a line USER = SECRET for each access key of RocketMQ clients.");
     public static final Setting<PlainSignatures> PLAIN_SIGNATURES = Setting.choice(
@@ -77,7 +77,6 @@ public final class GatewayContext extends Settings<GatewayContext>
             "the gateway listens on all addresses: set " + ADVERTISED_HOST + " to the one that clients connect to");
         client = null == client ? new ClientContext() : client;
         client.set(ClientContext.MAX_FOUND_BYTES, MessageAdmin.MAX_FOUND_BYTES);
-        client.set(ClientContext.IS_PATIENT, true);
         if (null == client.clientId())
         {
             client.clientId("gateway-" + ProcessHandle.current().pid());

@@ -25,8 +25,7 @@ import static io.perigee.settings.Setting.powerOfTwo;
 /**
  * What the journal is opened with: settings, file system and clock.
  */
-@SuppressWarnings("deprecation")
-public final class JournalContext extends Settings<JournalContext> implements FormerJournalAccessors
+public final class JournalContext extends Settings<JournalContext>
 {
     public static final Setting<Path> DIRECTORY = path("perigee.journal.directory", "data/dev",
         "Where the data lies. The default is for embedded servers; commands use ~/.local/share/perigee.");
@@ -80,16 +79,13 @@ public final class JournalContext extends Settings<JournalContext> implements Fo
     /** Whether producers wait for forces. Then the log is filled with zeros ahead; otherwise its space is reserved. */
     public static final Setting<Boolean> IS_SYNC = internal(true);
     /** Prepared part of the log that a full disk leaves to consumer offsets; at most a segment. */
-    public static final Setting<Integer> METADATA_RESERVE =
-        internal(64 * 1024 * 1024).formerly("perigee.journal.metadata.reserve");
+    public static final Setting<Integer> METADATA_RESERVE = internal(64 * 1024 * 1024);
     /** Bytes of consume queues that are not in their files yet. */
-    public static final Setting<Long> QUEUE_PAGE_POOL =
-        internal(64L * 1024 * 1024).formerly("perigee.journal.consume.queue.page.pool");
+    public static final Setting<Long> QUEUE_PAGE_POOL = internal(64L * 1024 * 1024);
     /** Entries in a file of a consume queue, a multiple of 200. */
     public static final Setting<Integer> QUEUE_FILE_ENTRIES = internal(300_000);
     /** Bytes of the key index that are not in its files yet, 8 for each key. */
-    public static final Setting<Long> KEY_INDEX_MEMORY =
-        internal(64L * 1024 * 1024).formerly("perigee.journal.key.index.memory");
+    public static final Setting<Long> KEY_INDEX_MEMORY = internal(64L * 1024 * 1024);
     /** The newest segments that are always mapped: half of the default {@code vm.max_map_count}. */
     public static final Setting<Integer> MAPPED_SEGMENTS = internal(32 * 1024);
 

@@ -7,7 +7,6 @@ import io.perigee.server.input.PropertiesFile;
 import io.perigee.server.input.TextFile;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.SimilarNames;
-import io.perigee.settings.FormerSettings;
 import io.perigee.settings.Setting;
 import io.perigee.settings.SettingWarnings;
 import io.perigee.settings.TypedText;
@@ -22,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Loads settings from a file, in HOCON or as Java properties, into system properties, which the contexts read. Existing
@@ -71,15 +69,7 @@ public final class ConfigFile
 
     static void load(final Path file)
     {
-        final Map<String, String> values = read(file, SettingWarnings.to(System.err));
-        for (final Setting<?> setting : KnownSettings.renamed())
-        {
-            if (setting.isConfigured())
-            {
-                values.keySet().removeAll(List.of(setting.name(), setting.formerName()));
-            }
-        }
-        values.forEach(System.getProperties()::putIfAbsent);
+        read(file, SettingWarnings.to(System.err)).forEach(System.getProperties()::putIfAbsent);
     }
 
     /** The settings of a file, checked. */
@@ -91,7 +81,7 @@ public final class ConfigFile
         parse(file, warnings).forEach((typed, value) ->
         {
             final String lower = TypedText.strip(typed).toLowerCase(Locale.ROOT);
-            final String key = isKnown(lower) ? lower : typed;
+            final String key = null == KnownSettings.find(lower) ? typed : lower;
             if (null != values.put(key, isProperties ? withoutRest(key, value, warnings) : value))
             {
                 throw new CommandException(
@@ -118,8 +108,8 @@ public final class ConfigFile
                 return PropertiesFile.parse(file, warnings);
             }
 
-            new HoconFile(Stream.concat(KnownSettings.names().stream(), FormerSettings.names().stream()).toList(),
-                warnings).parse(file).forEach((key, value) -> values.put(key, HoconFile.text(value)));
+            new HoconFile(KnownSettings.names(), warnings).parse(file)
+                .forEach((key, value) -> values.put(key, HoconFile.text(value)));
             return values;
         }
         catch (final ConfigException ex)
@@ -165,7 +155,7 @@ public final class ConfigFile
         final List<String> mistakes = new ArrayList<>();
         values.forEach((key, value) ->
         {
-            final Setting<?> setting = find(key);
+            final Setting<?> setting = KnownSettings.find(key);
             if (null != setting)
             {
                 try
@@ -177,18 +167,11 @@ public final class ConfigFile
                     mistakes.add((where.isEmpty() ? "" : where.strip() + ": ") + ex.getMessage());
                 }
             }
-            else if (isKnown(key))
-            {
-                warnings.accept(FormerSettings.warningIfIgnored(key));
-            }
             else if (mistakes.size() < MAX_REPORTED)
             {
                 mistakes.add("there is no setting '" + key + "'" + where + "." + suggestion(key));
             }
         });
-        KnownSettings.renamed().stream()
-            .filter((setting) -> values.containsKey(setting.name()) && values.containsKey(setting.formerName()))
-            .forEach((setting) -> warnings.accept(setting.formerName() + " is ignored, as " + setting + " is set"));
         if (!mistakes.isEmpty())
         {
             mistakes.add(REFERENCE);
@@ -205,16 +188,5 @@ public final class ConfigFile
             .filter((name) -> name.endsWith("." + lower) || name.startsWith(lower + ".")).limit(3).toList();
         final String similar = parts.isEmpty() ? SimilarNames.closest(lower, names) : String.join("' or '", parts);
         return null == similar ? "" : "  Did you mean '" + similar + "'?";
-    }
-
-    private static Setting<?> find(final String key)
-    {
-        final Setting<?> setting = KnownSettings.find(key);
-        return null == setting ? FormerSettings.find(key) : setting;
-    }
-
-    private static boolean isKnown(final String key)
-    {
-        return null != find(key) || null != FormerSettings.warningIfIgnored(key);
     }
 }

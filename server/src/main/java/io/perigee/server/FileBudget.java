@@ -27,8 +27,6 @@ public record FileBudget(long limit)
     /** Most files that are left to HTTP connections and to clients that are being refused. */
     private static final int MAX_SPARE_FILES = 256;
     private static final int SPARE_DIVISOR = 8;
-    /** Files of settings from version 0.4 may repeat its default, which that version lowered too. */
-    private static final int FORMER_DEFAULT_SESSIONS = 1000;
 
     public static FileBudget ofProcess()
     {
@@ -65,7 +63,7 @@ public record FileBudget(long limit)
         }
         if (clients() < sessions)
         {
-            final boolean isDefault = context.isDefault(MAX_SESSIONS) || FORMER_DEFAULT_SESSIONS == sessions;
+            final boolean isDefault = context.isDefault(MAX_SESSIONS);
             context.set(MAX_SESSIONS, isDefault ? (int)clients() : sessions);
             warningHandler.accept(limit + " open files are enough for " + clients() + " clients, " +
                 (isDefault ? "so " + MAX_SESSIONS + " is lowered from " : "and more can end the broker, but " +

@@ -53,12 +53,6 @@ final class KnownSettings
         return ALL.stream().filter((setting) -> name.equals(setting.name())).findFirst().orElse(null);
     }
 
-    /** The settings that had another name in version 0.1. */
-    static List<Setting<?>> renamed()
-    {
-        return ALL.stream().filter((setting) -> null != setting.formerName()).toList();
-    }
-
     private static List<Setting<?>> of(final Class<?>... contexts)
     {
         return Settings.declaredBy(contexts).stream().filter((setting) -> null != setting.name()).toList();

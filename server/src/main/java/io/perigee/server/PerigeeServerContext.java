@@ -41,8 +41,7 @@ import static io.perigee.settings.Setting.text;
 /**
  * What a {@link PerigeeServer} is launched with: its own settings and those of all its parts.
  */
-@SuppressWarnings("deprecation")
-public final class PerigeeServerContext extends Settings<PerigeeServerContext> implements FormerServerAccessors
+public final class PerigeeServerContext extends Settings<PerigeeServerContext>
 {
     public static final Setting<Integer> PORT = count(
         "perigee.nameserver.port", 9876, 0, 65_533,

@@ -38,14 +38,6 @@ class FileBudgetTest
     }
 
     @Test
-    void shouldLowerTheFormerDefaultOfSessions()
-    {
-        context.set(MAX_SESSIONS, 1000);
-        apply(1024);
-        assertEquals(132, context.get(MAX_SESSIONS));
-    }
-
-    @Test
     void shouldKeepSessionsThatWereChosen()
     {
         context.set(MAX_SESSIONS, 400);

@@ -1,6 +1,5 @@
 package io.perigee.server;
 
-import io.perigee.settings.FormerSettings;
 import io.perigee.settings.Setting;
 import org.junit.jupiter.api.Test;
 
@@ -8,8 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.List;
-import java.util.stream.Collectors;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -39,10 +36,6 @@ class SettingsTest
             tables.append("\n## ").append(title).append("\n\n| setting | default | meaning |\n|---|---|---|\n");
             settings.forEach((setting) -> tables.append(row(setting)));
         });
-        tables.append("\n## Former names\n\n| prefix | still work | ignored with a warning |\n|---|---|---|\n");
-        FormerSettings.names().stream().map((name) -> name.substring(0, name.indexOf('.', "perigee.".length()) + 1))
-            .distinct().forEach((prefix) -> tables.append(
-            "| `" + prefix + "` | " + formerNames(prefix, false) + " | " + formerNames(prefix, true) + " |\n"));
         final String expected =
             page.substring(0, start) + tables + '\n' + page.substring(page.indexOf(TABLES_END, start));
         if (Boolean.getBoolean("write.docs"))
@@ -51,17 +44,6 @@ class SettingsTest
         }
         assertEquals(expected, Files.readString(PAGE), PAGE + " is not up to date. This writes it: " +
             "mvn test -pl server -am -Dtest=SettingsTest -Dsurefire.failIfNoSpecifiedTests=false -Dwrite.docs=true");
-    }
-
-    private static String formerNames(final String prefix, final boolean areIgnored)
-    {
-        final List<Setting<?>> renamed = KnownSettings.renamed();
-        return FormerSettings.names().stream()
-            .filter((name) -> name.startsWith(prefix) && areIgnored == (null == FormerSettings.find(name)))
-            .map((name) -> "`" + name.substring(prefix.length()) + "`" + renamed.stream()
-            .filter((setting) -> name.equals(setting.formerName()))
-            .map((setting) -> " (now `" + setting + "`)").collect(Collectors.joining()))
-            .collect(Collectors.joining(", "));
     }
 
     private static String row(final Setting<?> setting)

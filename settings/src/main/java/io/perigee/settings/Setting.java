@@ -50,7 +50,6 @@ public final class Setting<T>
     private final Parser<T> parser;
     private final Function<T, String> printer;
     private Unit unit = Unit.ONE;
-    private Setting<T> former;
     private Setting<T> fallback;
     private Supplier<String> inheritedText = () -> null;
 
@@ -229,21 +228,6 @@ public final class Setting<T>
         return this;
     }
 
-    /** The same setting, which also reads a name of {@link FormerSettings}. Its own name wins. */
-    @SuppressWarnings("unchecked")
-    public Setting<T> formerly(final String formerName)
-    {
-        final Setting<?> old = FormerSettings.find(formerName);
-        if (null == old || old.defaultValue.getClass() != defaultValue.getClass())
-        {
-            throw new IllegalArgumentException(formerName + " is not a former setting of this type");
-        }
-        final Setting<T> successor = new Setting<>(name, defaultValue, meaning, expected, isValid, parser, printer);
-        successor.former = (Setting<T>)old;
-        successor.fallback = successor.former;
-        return successor.in(unit);
-    }
-
     /** The same setting, which reads the system property of a more general one unless its own is set. */
     public Setting<T> orElse(final Setting<T> general)
     {
@@ -258,12 +242,6 @@ public final class Setting<T>
         final Setting<T> heir = new Setting<>(name, defaultValue, meaning, expected, isValid, parser, printer);
         heir.inheritedText = text;
         return heir.in(unit);
-    }
-
-    /** The name that it had in version 0.1; null if it had no other. */
-    public String formerName()
-    {
-        return null == former ? null : former.name;
     }
 
     /** Whether its value is not to be shown, and each of its characters counts. */
@@ -322,8 +300,7 @@ public final class Setting<T>
         final T value;
         try
         {
-            value = text.isEmpty() && FormerSettings.wasOptional(name) ?
-                defaultValue : parser.parse(text, (predicate) -> warnings.accept(name + " " + predicate));
+            value = parser.parse(text, (predicate) -> warnings.accept(name + " " + predicate));
         }
         catch (final Flaw flaw)
         {
@@ -363,12 +340,6 @@ public final class Setting<T>
         }
         final String inherited = inheritedText.get();
         return null == inherited || inherited.isBlank() ? defaultValue : parse(inherited);
-    }
-
-    /** The setting by which an operator can set this one; null if there is none. */
-    Setting<T> named()
-    {
-        return null != name ? this : isConfigured() ? former : null;
     }
 
     private String objection(final String text)

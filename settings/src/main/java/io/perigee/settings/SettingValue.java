@@ -14,14 +14,13 @@ public record SettingValue(String name, String value, boolean isDefault)
     /** All settings of a context that an operator can write. */
     public static List<SettingValue> of(final Settings<?> context)
     {
-        return context.declared().stream().filter((setting) -> null != setting.named())
+        return context.declared().stream().filter((setting) -> null != setting.name())
             .map((setting) -> of(context, setting)).toList();
     }
 
     private static <T> SettingValue of(final Settings<?> context, final Setting<T> setting)
     {
-        final Setting<T> named = setting.named();
-        final String value = named.format(context.get(setting));
-        return new SettingValue(named.name(), value, named.defaultText().equals(value));
+        final String value = setting.format(context.get(setting));
+        return new SettingValue(setting.name(), value, setting.defaultText().equals(value));
     }
 }

@@ -126,7 +126,6 @@ public abstract class Settings<C extends Settings<C>>
             throw new IllegalStateException("context already concluded");
         }
         isConcluded = true;
-        FormerSettings.warnOfIgnoredProperties();
         declared.forEach(this::check);
     }
 

@@ -14,14 +14,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class TypedValuesTest
 {
     private static final Setting<Path> PATH = Setting.path("path", "data", "");
-    private static final String HOLD = "perigee.client.hold";
 
     private final List<String> warnings = new ArrayList<>();
 
@@ -99,47 +97,29 @@ class TypedValuesTest
         assertEquals(List.of("path is taken literally, because \"" + existing + "\" exists"), warnings);
     }
 
-    @Test
-    void shouldReadPlainNanosecondsUnlessAnotherUnitWasMeant()
+    @ParameterizedTest
+    @ValueSource(strings = {"48", "172800000", "172800000000000", "2e7"})
+    void shouldRejectADurationWithoutAUnit(final String text)
     {
-        final Setting<Long> retention = Setting.duration("time", "72h", "0", "1000000h", "");
+        final Setting<Long> retention = Setting.duration("time", "72h", "0", "1000h", "");
 
-        assertEquals(TimeUnit.HOURS.toNanos(48), parse(retention, "172800000000000"));
-        assertEquals(List.of("time has no unit, and is read as nanoseconds: write 48h"), warnings);
-        for (final String text : List.of("48", "172800", "172800000", "31536000000"))
-        {
-            assertThrows(IllegalArgumentException.class, () -> parse(retention, text));
-        }
+        assertEquals("time is " + text + ", but must be a duration from 0 to 1000h; the default is 72h.  " +
+            "The units are ns, us, ms, s, m, h and d",
+            assertThrows(IllegalArgumentException.class, () -> parse(retention, text)).getMessage());
     }
 
     @Test
-    void shouldUseTheNearestValueForOneThatWasOnceAllowed()
+    void shouldReadSignsAndFractionsInAListOfDurations()
     {
-        final Setting<Integer> length = Setting.size("perigee.broker.max.attributes.length", "32k", "0", "65535", "");
-
-        assertEquals(65_535, parse(length, "64k"));
-        assertEquals(List.of(length + " is 64k, which only version 0.1 allowed; 65535 is used"), warnings);
-        assertThrows(IllegalArgumentException.class, () -> parse(length, "1025m"));
+        assertEquals(List.of(1_000_000_000L, 5_000_000_000L, 500_000_000L),
+            parse(Setting.durations("levels", "1s", "1ms", "1h", ""), "1s +5s .5s"));
     }
 
-    @Test
-    void shouldReadAFormerNameUnlessTheNewOneIsSet()
+    @ParameterizedTest
+    @ValueSource(strings = {"[::ffff:1.2.3.4]", "[64:ff9b::1.2.3.4]", "[fe80::1%eth0.5]"})
+    void shouldKeepTheBracketsOfAnAddress(final String address)
     {
-        final Setting<Long> setting = Setting.duration("perigee.test.poll", "1s", "1s", "1h", "").formerly(HOLD);
-        assertFalse(setting.isConfigured());
-        try
-        {
-            System.setProperty(HOLD, "2s");
-            assertEquals(2_000_000_000L, setting.configuredValue());
-            assertEquals(2_000_000_000L, Setting.internal(0L).formerly(HOLD).configuredValue());
-            System.setProperty(setting.name(), "3s");
-            assertEquals(3_000_000_000L, setting.configuredValue());
-        }
-        finally
-        {
-            System.clearProperty(HOLD);
-            System.clearProperty(setting.name());
-        }
+        assertEquals(address, parse(Setting.list("addresses", "", ""), address));
     }
 
     private <T> T parse(final Setting<T> setting, final String text)

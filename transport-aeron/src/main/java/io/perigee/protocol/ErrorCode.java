@@ -443,21 +443,6 @@ public enum ErrorCode
         "Upgrade and start all replicas, and leave perigee.broker.max.record.version at 0. After a start the broker " +
         "waits 6 s for unknown replicas.");
 
-    /**
-     * The name of {@link #LONG_POLL_EXPIRED} in version 0.1.
-     *
-     * @deprecated use that one.
-     */
-    @Deprecated(since = "0.2")
-    public static final ErrorCode HOLD_EXPIRED = LONG_POLL_EXPIRED;
-    /**
-     * The name of {@link #PULL_STOPPED} in version 0.1.
-     *
-     * @deprecated use that one.
-     */
-    @Deprecated(since = "0.2")
-    public static final ErrorCode FLOW_STOPPED = PULL_STOPPED;
-
     private static final ErrorCode[] BY_STATUS = new ErrorCode[values()[values().length - 1].status + 1];
 
     static

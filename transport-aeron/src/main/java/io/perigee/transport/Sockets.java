@@ -2,8 +2,6 @@ package io.perigee.transport;
 
 import io.perigee.transport.idle.Blocker;
 
-import java.util.concurrent.TimeUnit;
-
 /**
  * The sockets of a transport. The thread that polls the links can serve them, too, so that a frame changes no thread on
  * its way through the process. A thread of the transport serves them while no other one does.
@@ -53,23 +51,6 @@ public interface Sockets extends Blocker
     default boolean await(final long timeoutNs)
     {
         return false;
-    }
-
-    /**
-     * Sleep until a datagram arrives, if the sockets are waitable.
-     *
-     * @return false if the caller must idle in another way.
-     * @deprecated use {@link #isWaitable()} and {@link #await(long)}.
-     */
-    @Deprecated(since = "0.4")
-    default boolean tryAwait(final long timeoutMs)
-    {
-        if (!isWaitable())
-        {
-            return false;
-        }
-        await(TimeUnit.MILLISECONDS.toNanos(timeoutMs));
-        return true;
     }
 
     @Override

@@ -68,7 +68,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * Everything that a {@link Broker} is made from: settings, clocks, storage and network. Set what differs from the
  * default, then give it to {@link Broker#launch(BrokerContext)}, which concludes it.
  */
-public class BrokerContext extends Settings<BrokerContext>
+public final class BrokerContext extends Settings<BrokerContext>
 {
     public static final Setting<String> NAME = text("perigee.broker.name", "b0", "Name of the broker in routes.");
     public static final Setting<FlushMode> FLUSH_MODE = choice("perigee.broker.flush.mode", FlushMode.SYNC,
@@ -101,8 +101,7 @@ public class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Integer> MAX_SESSIONS = count(
         "perigee.broker.max.sessions", 2000, 1, 1 << 20, "Clients that may be connected to send, and to receive.");
     public static final Setting<Integer> MAX_PULLS = count(
-        "perigee.broker.max.pulls", 4096, 1, 1 << 20, "Queues that a client may read at once.")
-        .formerly("perigee.broker.max.flows");
+        "perigee.broker.max.pulls", 4096, 1, 1 << 20, "Queues that a client may read at once.");
     public static final Setting<Integer> MAX_FILTERS_LENGTH = size(
         "perigee.broker.max.filters.length", "2m", "0", "1g",
         "Texts of the SQL filters of all consumers together; each counts at least 256 bytes. 0 refuses all filters.");
@@ -171,7 +170,7 @@ public class BrokerContext extends Settings<BrokerContext>
         "perigee.broker.slave.read.lag", "256m", "0", "1000000g",
         "Consumers that are further behind the end of the log are sent to a slave; 0 keeps them at the master.");
     public static final Setting<Long> SLAVE_ABSENCE = duration("perigee.broker.slave.absence", "1h", "1s", "8760h",
-        "How long an absent slave or mirror keeps the log from using records that it does not support.");
+        "How long a master waits for an absent slave or mirror that may have a good copy of a damaged record.");
     public static final Setting<Integer> MAX_RECORD_VERSION = count("perigee.broker.max.record.version", 0, 0, 1000,
         "Highest version of the records that the log may be raised to, 0 for any. A limit keeps a downgrade possible.");
 
@@ -195,23 +194,17 @@ public class BrokerContext extends Settings<BrokerContext>
     /** Nanoseconds that a simulation has skipped. They count for the delays of messages, and not for timeouts. */
     public static final Setting<LongSupplier> SKIPPED_TIME = internal(() -> 0L);
     /** Silence after which a keep-alive is sent. */
-    public static final Setting<Long> KEEP_ALIVE_INTERVAL =
-        internal(MILLISECONDS.toNanos(300)).formerly("perigee.broker.keep.alive.interval");
+    public static final Setting<Long> KEEP_ALIVE_INTERVAL = internal(MILLISECONDS.toNanos(300));
     /** Longest time that a pull waits for messages. */
-    public static final Setting<Long> MAX_LONG_POLL =
-        internal(SECONDS.toNanos(15)).formerly("perigee.broker.max.hold");
+    public static final Setting<Long> MAX_LONG_POLL = internal(SECONDS.toNanos(15));
     /** Time without progress after which a large message is dropped, unless its session has a longer timeout. */
-    public static final Setting<Long> REASSEMBLY_TIMEOUT =
-        internal(SECONDS.toNanos(10)).formerly("perigee.broker.train.timeout");
+    public static final Setting<Long> REASSEMBLY_TIMEOUT = internal(SECONDS.toNanos(10));
     /** Least time between two records of consumer offsets. */
-    public static final Setting<Long> OFFSETS_INTERVAL =
-        internal(MILLISECONDS.toNanos(200)).formerly("perigee.broker.offsets.interval");
+    public static final Setting<Long> OFFSETS_INTERVAL = internal(MILLISECONDS.toNanos(200));
     /** Longest time between two checkpoints while the log grows. */
-    public static final Setting<Long> CHECKPOINT_INTERVAL =
-        internal(SECONDS.toNanos(10)).formerly("perigee.broker.checkpoint.interval");
+    public static final Setting<Long> CHECKPOINT_INTERVAL = internal(SECONDS.toNanos(10));
     /** Requests of a session that may wait for responses. */
-    public static final Setting<Integer> MAX_IN_FLIGHT =
-        internal(16 * 1024).formerly("perigee.broker.max.in.flight");
+    public static final Setting<Integer> MAX_IN_FLIGHT = internal(16 * 1024);
     /** Requests that may wait for the sequencer or an acknowledgement, a power of two. */
     public static final Setting<Integer> RING_CAPACITY = internal(4096);
     /** Bytes of messages that may wait for the sequencer, a power of two. It fits the cache of a core, if frames do. */
@@ -225,8 +218,7 @@ public class BrokerContext extends Settings<BrokerContext>
     /** Highest record version that a new log starts at. Tests lower it to get the log of an older release. */
     public static final Setting<Integer> FOUNDING_VERSION = internal(Integer.MAX_VALUE);
     /** Searches for messages that may run at once. */
-    public static final Setting<Integer> MAX_SEARCHES =
-        internal(16).formerly("perigee.broker.max.searches");
+    public static final Setting<Integer> MAX_SEARCHES = internal(16);
     /** Most bytes before the end of the log that are served without verification, as this process has written them. */
     public static final Setting<Long> HOT_TAIL_LENGTH = internal(1L << 40);
     /** The fewest messages in 50 ms for which a subscriber gets a pass through the log, given those of the log. */
@@ -243,9 +235,6 @@ public class BrokerContext extends Settings<BrokerContext>
     public static final long HANDSHAKE_TIMEOUT_NS = SECONDS.toNanos(2);
     /** Time after which a full disk is tried again. */
     public static final long FULL_DISK_PAUSE_NS = SECONDS.toNanos(1);
-
-    /** The default up to version 0.4, for which a program may have sized its own transport. */
-    private static final int FORMER_MAX_SESSIONS = 1000;
 
     private final AtomicLong sessionIds = new AtomicLong();
     private final Patience patience = new Patience();
@@ -388,10 +377,6 @@ public class BrokerContext extends Settings<BrokerContext>
 
     private void checkCounts()
     {
-        if (get(MAX_SESSIONS) > transport.maxLinks() && isDefault(MAX_SESSIONS))
-        {
-            set(MAX_SESSIONS, FORMER_MAX_SESSIONS);
-        }
         require(get(MAX_SESSIONS) <= transport.maxLinks(), MAX_SESSIONS,
             "at most " + transport.maxLinks() + ", the links of the transport");
         require(get(AUTO_CREATE_QUEUES) <= get(MAX_QUEUES_PER_TOPIC), AUTO_CREATE_QUEUES,

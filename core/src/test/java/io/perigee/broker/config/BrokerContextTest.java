@@ -7,13 +7,11 @@ import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 import io.perigee.transport.HeapCounters;
-import io.perigee.transport.ServerTransport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -80,18 +78,6 @@ class BrokerContextTest
         assertEquals(ctx.journal().get(JournalContext.SEGMENT_LENGTH) - RecordLayout.maxRecordLength(0),
             ctx.journal().get(JournalContext.MAX_PAYLOAD_LENGTH));
         assertThrows(IllegalStateException.class, ctx::conclude);
-    }
-
-    @Test
-    void shouldKeepTheFormerDefaultOfSessionsForATransportThatWasSizedForIt()
-    {
-        final ServerTransport transport = valid().transport();
-        final ServerTransport small = (ServerTransport)Proxy.newProxyInstance(getClass().getClassLoader(),
-            new Class<?>[]{ServerTransport.class},
-            (proxy, method, args) -> "maxLinks".equals(method.getName()) ? 1024 : method.invoke(transport, args));
-
-        assertEquals(2000, valid().conclude().get(MAX_SESSIONS));
-        assertEquals(1000, valid().transport(small).conclude().get(MAX_SESSIONS));
     }
 
     @Test

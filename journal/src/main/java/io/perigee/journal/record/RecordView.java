@@ -62,17 +62,6 @@ public final class RecordView
     }
 
     /**
-     * The flags of the record's header, which say nothing about its message.
-     *
-     * @deprecated the flag that a producer sets is {@link #userFlag()}.
-     */
-    @Deprecated(since = "0.2")
-    public int flags()
-    {
-        return RecordLayout.flags(buffer(), offset());
-    }
-
-    /**
      * The bytes that hold the record.
      *
      * @return the buffer that the offsets of this view are meant for.

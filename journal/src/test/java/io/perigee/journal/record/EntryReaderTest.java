@@ -36,9 +36,9 @@ class EntryReaderTest
     private static final long POSITION = 1L << 35;
     private static final long STORE_MS = 1L << 40;
     private static final int SEEDS = 200;
-    @SuppressWarnings("deprecation")
     private static final List<Function<RecordView, Object>> ACCESSORS = List.of(
-        RecordView::flags, RecordView::offset, RecordView::length, RecordView::type, RecordView::topicId,
+        (view) -> RecordLayout.flags(view.buffer(), view.offset()),
+        RecordView::offset, RecordView::length, RecordView::type, RecordView::topicId,
         RecordView::queueId, RecordView::queueOffset, RecordView::position, RecordView::term,
         RecordView::storeTimestampMs, RecordView::bornTimestampMs, RecordView::producerId, RecordView::producerSequence,
         RecordView::producerEpoch, RecordView::tagHash, RecordView::userFlag, RecordView::reconsumeCount,

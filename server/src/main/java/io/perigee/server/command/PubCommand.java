@@ -110,11 +110,6 @@ final class PubCommand implements Callable<Integer>
         description = "Take the key of each message from its text before the first S; \\t is a tab.")
     private String keySeparator;
 
-    @Option(
-        names = "--legacy-key-mapping",
-        description = "Give keys the queues that pub gave them up to version 0.3, not those of producers.")
-    private boolean hasLegacyMapping;
-
     @Option(names = {"-H", "--header"}, paramLabel = "NAME=VALUE", description = "Header of the message; repeatable.")
     private List<String> headers = List.of();
 
@@ -160,7 +155,6 @@ final class PubCommand implements Callable<Integer>
         TypedTag.flaw(tag).ifPresent((flaw) -> terminal.err().println("warning: " + flaw));
         final MessageTemplate template = new MessageTemplate(tag, headers(), key, queueId);
         setDelay(template);
-        template.legacyMapping(hasLegacyMapping);
 
         // Opened first, so that a missing file needs no server.
         final InputStream in = input();

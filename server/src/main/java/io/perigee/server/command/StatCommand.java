@@ -42,12 +42,6 @@ final class StatCommand implements Callable<Integer>
     /** Type of Aeron's counters for a whole driver. Some of them are versions. */
     private static final int AERON_SYSTEM_TYPE = 0;
     private static final double NS_PER_US = 1e3;
-    /** JSON repeats these counters with their labels of version 0.1, and negated type ids so that ids stay unique. */
-    private static final Map<Integer, String> FORMER_LABELS = Map.of(
-        BrokerCounters.TYPE_PULLS, "flows",
-        BrokerCounters.TYPE_LONG_POLLS_WOKEN, "flows woken",
-        BrokerCounters.TYPE_PREFETCHED_BYTES, "warmed bytes",
-        BrokerCounters.TYPE_REMADE_INDEX_FILES, "key index files made anew");
 
     private final Terminal terminal;
 
@@ -209,14 +203,6 @@ final class StatCommand implements Callable<Integer>
         for (final CounterSample.Counter counter : now.counters())
         {
             counters.row(counter.typeId(), counter.label(), counter.value(), now.rate(before, counter));
-        }
-        for (final CounterSample.Counter counter : now.counters())
-        {
-            final String formerLabel = FORMER_LABELS.get(counter.typeId());
-            if (null != formerLabel)
-            {
-                counters.row(-counter.typeId(), formerLabel, counter.value(), now.rate(before, counter));
-            }
         }
         counters.addTo(json).endObject();
     }

@@ -27,8 +27,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 /**
  * Settings of an {@link AeronClientTransport}.
  */
-@SuppressWarnings("deprecation")
-public final class AeronClientContext extends Settings<AeronClientContext> implements FormerClientAccessors
+public final class AeronClientContext extends Settings<AeronClientContext>
 {
     public static final Setting<ChannelPreference> CHANNEL = choice(
         "perigee.client.transport", ChannelPreference.AUTO,
@@ -55,8 +54,7 @@ public final class AeronClientContext extends Settings<AeronClientContext> imple
     /** Upper limit of {@link #SEND_TERM_LENGTH} for a request lane that is not opened for bulk. */
     public static final Setting<Integer> REQUEST_TERM_LENGTH = internal(Integer.MAX_VALUE);
     /** Time that one attempt to connect a link may take. */
-    public static final Setting<Long> CONNECT_TIMEOUT =
-        internal(SECONDS.toNanos(3)).formerly("perigee.client.connect.timeout");
+    public static final Setting<Long> CONNECT_TIMEOUT = internal(SECONDS.toNanos(3));
 
     private MediaDriverContext driver = new MediaDriverContext()
         .set(MediaDriverContext.ACCESS, DriverAccess.OWNER).mediaDriverContext(IsolatedDriver::newContext);

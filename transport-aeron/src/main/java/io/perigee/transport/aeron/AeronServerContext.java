@@ -23,8 +23,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 /**
  * Settings of an {@link AeronServerTransport}.
  */
-@SuppressWarnings("deprecation")
-public final class AeronServerContext extends Settings<AeronServerContext> implements FormerTransportAccessors
+public final class AeronServerContext extends Settings<AeronServerContext>
 {
     public static final Setting<String> BIND_HOST = text(
         "perigee.transport.bind.host", "127.0.0.1",
@@ -52,8 +51,7 @@ public final class AeronServerContext extends Settings<AeronServerContext> imple
     /** Maximum number of links of a lane. Further clients get no reply, so the broker's session limit must be lower. */
     public static final Setting<Integer> MAX_LINKS = internal(1024);
     /** Longest time until a client has connected to its responses. */
-    public static final Setting<Long> HANDSHAKE_TIMEOUT =
-        internal(SECONDS.toNanos(2)).formerly("perigee.transport.handshake.timeout");
+    public static final Setting<Long> HANDSHAKE_TIMEOUT = internal(SECONDS.toNanos(2));
 
     /** Longest frame over IPC, with Aeron's header of 32 bytes. */
     public static final int IPC_MTU_LENGTH = 16 * 1024;

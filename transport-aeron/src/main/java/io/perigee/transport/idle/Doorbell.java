@@ -1,7 +1,5 @@
 package io.perigee.transport.idle;
 
-import java.util.concurrent.locks.LockSupport;
-
 /**
  * Wakes the thread that polls all links of a transport. While the doorbell is armed, the next frame on any link rings
  * it; otherwise frames cost no system call. {@link Waiter} calls these methods in the right order.
@@ -44,17 +42,6 @@ public interface Doorbell extends Blocker
 
     default void disarm()
     {
-    }
-
-    /**
-     * Sleep briefly without arming.
-     *
-     * @deprecated a ring does not end this sleep: {@linkplain #attach attach} a {@link Waiter}, and sleep in that.
-     */
-    @Deprecated(since = "0.4")
-    default void park(final long durationNs)
-    {
-        LockSupport.parkNanos(durationNs);
     }
 
     /** Have {@link #ring()} wake the polling thread from all its sleeps, and not only while the doorbell is armed. */

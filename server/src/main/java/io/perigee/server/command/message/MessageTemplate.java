@@ -29,7 +29,6 @@ public final class MessageTemplate
     private final Integer queueId;
     private int delayKind = Delay.NONE;
     private long delay;
-    private boolean hasLegacyMapping;
     private long turn = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
 
     /**
@@ -48,12 +47,6 @@ public final class MessageTemplate
         properties.putAll(headers);
         properties.forEach(plain::property);
         plain.tagHash(tagHash(properties));
-    }
-
-    /** Whether keys keep the queues that versions up to 0.3 gave them. */
-    public void legacyMapping(final boolean isUsed)
-    {
-        hasLegacyMapping = isUsed;
     }
 
     /** Delay all messages, as in {@link Delay}. */
@@ -92,9 +85,7 @@ public final class MessageTemplate
             return Math.floorMod(turn++, queues.count());
         }
 
-        final String text = new String(keys, StandardCharsets.UTF_8);
-        return hasLegacyMapping && 1 == queues.brokers().size() ?
-            Math.floorMod(text.hashCode(), queues.count()) : KeyQueues.indexOf(text, queues.count());
+        return KeyQueues.indexOf(new String(keys, StandardCharsets.UTF_8), queues.count());
     }
 
     private OutgoingMessage withAttributes(final InputMessage input)

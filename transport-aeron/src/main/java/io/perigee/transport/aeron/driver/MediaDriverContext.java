@@ -4,7 +4,6 @@ import io.aeron.driver.MediaDriver;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import static io.perigee.settings.Setting.choice;
@@ -17,8 +16,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 /**
  * Settings of the media driver of a transport: an embedded one (the default), or an external one in a directory.
  */
-@SuppressWarnings("deprecation")
-public non-sealed class MediaDriverContext extends Settings<MediaDriverContext> implements FormerDriverAccessors
+public final class MediaDriverContext extends Settings<MediaDriverContext>
 {
     public static final Setting<String> DIRECTORY = optionalPath(
         "perigee.driver.directory",
@@ -52,22 +50,17 @@ public non-sealed class MediaDriverContext extends Settings<MediaDriverContext> 
     /** Whether log buffers are preallocated when a link opens, by a thread that carries no data. */
     public static final Setting<Boolean> IS_PRE_TOUCHED = internal(true);
     /** Time between two checks for streams and clients that have ended. */
-    public static final Setting<Long> TIMER_INTERVAL =
-        internal(MILLISECONDS.toNanos(100)).formerly("perigee.driver.timer.interval");
+    public static final Setting<Long> TIMER_INTERVAL = internal(MILLISECONDS.toNanos(100));
     /** Silence after which the stream of a remote peer is freed; sessions end earlier. */
-    public static final Setting<Long> IMAGE_LIVENESS_TIMEOUT =
-        internal(SECONDS.toNanos(10)).formerly("perigee.driver.image.liveness.timeout");
+    public static final Setting<Long> IMAGE_LIVENESS_TIMEOUT = internal(SECONDS.toNanos(10));
     /** Silence after which the driver times a client out: longer than any pause of a healthy process. */
-    public static final Setting<Long> CLIENT_LIVENESS_TIMEOUT =
-        internal(SECONDS.toNanos(10)).formerly("perigee.driver.client.liveness.timeout");
+    public static final Setting<Long> CLIENT_LIVENESS_TIMEOUT = internal(SECONDS.toNanos(10));
     /** Free shared memory below which an embedded driver does not start. */
-    public static final Setting<Long> MIN_SHARED_MEMORY =
-        internal(48L * 1024 * 1024).formerly("perigee.driver.min.shared.memory");
+    public static final Setting<Long> MIN_SHARED_MEMORY = internal(48L * 1024 * 1024);
     /** Bytes for the values of counters, of which a link has about twelve; their labels take four times as much. */
     public static final Setting<Integer> COUNTERS_LENGTH = internal(2 * 1024 * 1024);
 
     private Supplier<MediaDriver.Context> supplier = MediaDriver.Context::new;
-    private BooleanSupplier isQuiet;
 
     /**
      * Check all settings. A second call does nothing, so that two transports may share one context.
@@ -98,28 +91,5 @@ public non-sealed class MediaDriverContext extends Settings<MediaDriverContext> 
     Supplier<MediaDriver.Context> mediaDriverContext()
     {
         return supplier;
-    }
-
-    /**
-     * The hint of {@link #isQuiet(BooleanSupplier)}; null if none was set.
-     *
-     * @deprecated the hint has no effect.
-     */
-    @Deprecated(since = "0.4")
-    public BooleanSupplier isQuiet()
-    {
-        return isQuiet;
-    }
-
-    /**
-     * Set a hint that the links carry only keep-alives.
-     *
-     * @deprecated the hint has no effect, because the driver detects silence itself.
-     */
-    @Deprecated(since = "0.4")
-    public MediaDriverContext isQuiet(final BooleanSupplier isQuiet)
-    {
-        this.isQuiet = isQuiet;
-        return this;
     }
 }

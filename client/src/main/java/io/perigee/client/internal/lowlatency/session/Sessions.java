@@ -26,7 +26,7 @@ public final class Sessions
     {
         return new BrokerSession(new SessionOptions(context.transport(), context.nanoClock(),
             context.random()::nextLong, context.clientId(), context.maxInFlight(), context.sessionTimeoutNs(),
-            context.connectTimeoutNs(), context.keepAliveIntervalNs(), false, context.get(ClientContext.IS_PATIENT)),
+            context.connectTimeoutNs(), context.keepAliveIntervalNs(), false, false),
             lane, handler);
     }
 
