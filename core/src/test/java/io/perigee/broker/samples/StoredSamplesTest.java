@@ -39,10 +39,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -56,6 +59,7 @@ class StoredSamplesTest
 {
     private static final long AFTER_RETRY_MS = TimeUnit.HOURS.toMillis(3);
     private static final int SEARCH_STEP = 7;
+    private static final int TIMERS_VERSION = 4;
     private static final String RETRY_TOPIC = "%RETRY%risk";
 
     @ParameterizedTest
@@ -266,11 +270,16 @@ class StoredSamplesTest
 
     private static void assertDeliversTimers(final SampleCluster cluster)
     {
+        awaitNoDelays(cluster);
+        assertEquals(List.of("'due'", "'waiting'", "'waiting'"), bodies(cluster, "later"));
+    }
+
+    private static void awaitNoDelays(final SampleCluster cluster)
+    {
         try (Admin admin = cluster.client().admin())
         {
             cluster.await(() -> 0 == admin.describeReplica().storage().delayedMessages());
         }
-        assertEquals(List.of("'due'", "'waiting'", "'waiting'"), bodies(cluster, "later"));
     }
 
     @Test
@@ -342,7 +351,8 @@ class StoredSamplesTest
     @ParameterizedTest
     @CsvSource({
         "0.3-alone, BATCH", "0.4-alone, BATCH", "0.4-alone, PACKED_BATCH", "0.4-slave, PACKED_BATCH",
-        "0.4-raft, PACKED_BATCH", "0.5-alone, PACKED_BATCH", "0.5-slave, PACKED_BATCH", "0.5-raft, PACKED_BATCH"})
+        "0.4-raft, PACKED_BATCH", "0.5-alone, PACKED_BATCH", "0.5-slave, PACKED_BATCH", "0.5-raft, PACKED_BATCH",
+        "0.6-alone, PACKED_BATCH", "0.6-slave, PACKED_BATCH", "0.6-raft, PACKED_BATCH"})
     void shouldHaveBatchRecordsInSampleOfRelease(final String name, final String type) throws Exception
     {
         final Sample sample = new Sample("release-" + name);
@@ -356,7 +366,8 @@ class StoredSamplesTest
     @ParameterizedTest
     @CsvSource({
         "0.4-alone, false", "0.4-alone, true", "0.4-slave, false", "0.4-raft, false",
-        "0.5-alone, false", "0.5-alone, true", "0.5-slave, false", "0.5-raft, false"})
+        "0.5-alone, false", "0.5-alone, true", "0.5-slave, false", "0.5-raft, false",
+        "0.6-alone, false", "0.6-alone, true", "0.6-slave, false", "0.6-raft, false"})
     void shouldContinueServiceAndBookmarkOfRelease(final String name, final boolean hasLostQueues)
     {
         final Sample sample = new Sample("release-" + name);
@@ -411,7 +422,9 @@ class StoredSamplesTest
 
     /** Each relay has copied four of six messages. Its last bookmark is newer than the last snapshot. */
     @ParameterizedTest
-    @CsvSource({"0.5-alone, false", "0.5-alone, true", "0.5-slave, false", "0.5-raft, false"})
+    @CsvSource({
+        "0.5-alone, false", "0.5-alone, true", "0.5-slave, false", "0.5-raft, false",
+        "0.6-alone, false", "0.6-alone, true", "0.6-slave, false", "0.6-raft, false"})
     void shouldContinueRelaysOfRelease(final String name, final boolean hasLostQueues)
     {
         final Sample sample = new Sample("release-" + name);
@@ -435,7 +448,8 @@ class StoredSamplesTest
     @CsvSource({
         "0.3-alone, false", "0.3-alone, true", "0.3-slave, false", "0.3-raft, false",
         "0.4-alone, false", "0.4-alone, true", "0.4-slave, false", "0.4-raft, false",
-        "0.5-alone, false", "0.5-alone, true", "0.5-slave, false", "0.5-raft, false"})
+        "0.5-alone, false", "0.5-alone, true", "0.5-slave, false", "0.5-raft, false",
+        "0.6-alone, false", "0.6-alone, true", "0.6-slave, false", "0.6-raft, false"})
     void shouldKeepAllFeaturesOfRelease(final String name, final boolean hasLostQueues)
     {
         final Sample sample = new Sample("release-" + name);
@@ -453,6 +467,72 @@ class StoredSamplesTest
         assertServesLastValues(after);
         assertEquals(List.of("'COMMIT_MESSAGE'", "'UNKNOW'", "'UNKNOW'"), bodies(after, "sales"));
         assertEquals(List.of("'later'", "'later'", "'now'"), bodies(after, "demo").stream().sorted().toList());
+    }
+
+    /** Version 0.6 wrote these logs. Half of what waits is in the last snapshot, and half follows it. */
+    @ParameterizedTest
+    @CsvSource({"1, alone", "2, alone", "3, alone", "3, slave", "3, raft", "4, alone", "5, alone", "6, alone"})
+    void shouldDeliverOnceWhatWaitsInLogOfRecordVersion(final int version, final String kind)
+    {
+        final Sample sample = new Sample("version-" + version + "-" + kind);
+        assertEquals(version < TIMERS_VERSION, typesIn(sample.storage(1)).contains(RecordType.DELAYED));
+        final LongFunction<SampleCluster> startAtMs = starterOf(sample, kind, false);
+        final SampleCluster before = startAtMs.apply(sample.endTimeMs() + 60_000);
+        assertEquals(sample.listing(), before.listing());
+        publish(before, "idle");
+        commitOpenTransactions(before);
+        before.stop();
+
+        for (int start = 1; start <= 2; start++)
+        {
+            final SampleCluster after = startAtMs.apply(sample.endTimeMs() + start * AFTER_RETRY_MS);
+            awaitNoDelays(after);
+            assertDeliversRetries(sample, after);
+            assertEquals(List.of("'new'"), bodies(after, "idle"));
+            if (version >= TIMERS_VERSION)
+            {
+                assertEquals(List.of("'due'", "'due'", "'waiting'", "'waiting'"), bodies(after, "later"));
+                assertEquals(
+                    List.of("'COMMIT_MESSAGE'", "'COMMIT_MESSAGE'", "'UNKNOW'", "'UNKNOW'"), bodies(after, "sales"));
+                assertServesLastValues(after);
+            }
+            assertTrue(after.listing().containsAll(messages(sample.listing())));
+            after.stop();
+        }
+    }
+
+    @Test
+    void shouldKeepRetriesOfLogWithoutTimersWhileSegmentsAreDeleted()
+    {
+        final Sample sample = new Sample("version-3-alone");
+        final SimulatedStorageIo storage = sample.storage(1);
+        final List<Path> segments = filesIn(storage, "commitlog");
+        final SampleCluster before = new SampleCluster(sample.endTimeMs() + 60_000);
+        final BrokerContext context = before.context(storage, 1)
+            .set(BrokerContext.CHECKPOINT_INTERVAL, TimeUnit.MILLISECONDS.toNanos(10));
+        context.journal().set(JournalContext.RETENTION_LENGTH, 384 * 1024L)
+            .set(JournalContext.RETENTION_INTERVAL, TimeUnit.MILLISECONDS.toNanos(1));
+        before.start(context);
+        while (segments.stream().anyMatch(storage::exists))
+        {
+            publish(before, "idle", new byte[16 * 1024]);
+        }
+        before.stop();
+
+        final SampleCluster after = new SampleCluster(sample.endTimeMs() + AFTER_RETRY_MS).startAlone(storage);
+        awaitNoDelays(after);
+        assertDeliversRetries(sample, after);
+    }
+
+    private static Set<Integer> typesIn(final SimulatedStorageIo storage)
+    {
+        final Set<Integer> types = new HashSet<>();
+        new JournalInspector(storage, Sample.DIRECTORY).records(0, (found) ->
+        {
+            types.add(RecordLayout.type(found.record(), 0));
+            return true;
+        });
+        return types;
     }
 
     /** The result starts the brokers of a sample at a time, always on the same disks. A slave is promoted first. */
@@ -518,11 +598,15 @@ class StoredSamplesTest
     private static void assertDeliversRetries(final Sample sample, final SampleCluster cluster)
     {
         assertTrue(sample.listing().contains("queue " + RETRY_TOPIC + "/0 from 0 to 0"));
+        final long count = Sample.number(
+            sample.listing().stream().filter((line) -> line.startsWith("queue checks/0")).findFirst().orElseThrow(),
+            "to");
         try (Admin admin = cluster.client().admin())
         {
-            cluster.await(() -> admin.queueOffsets(RETRY_TOPIC, 0).maxOffset() >= 3);
+            cluster.await(() -> admin.queueOffsets(RETRY_TOPIC, 0).maxOffset() >= count);
         }
-        assertEquals(List.of("1 'order 300'", "1 'order 301'", "1 'order 302'"), cluster.listing().stream()
+        final List<String> retries = LongStream.range(300, 300 + count).mapToObj((i) -> "1 'order " + i + "'").toList();
+        assertEquals(retries, cluster.listing().stream()
             .filter((line) -> line.startsWith("message " + RETRY_TOPIC))
             .map((line) -> line.replaceAll(".* reconsumed (\\d+) .* body", "$1")).sorted().toList());
     }
@@ -562,10 +646,15 @@ class StoredSamplesTest
 
     private static void publish(final SampleCluster cluster, final String topic)
     {
+        publish(cluster, topic, "new".getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private static void publish(final SampleCluster cluster, final String topic, final byte[] body)
+    {
         try (Publisher publisher = cluster.client().addPublisher(topic, 0))
         {
             publisher.awaitConnected(Duration.ofSeconds(10));
-            assertTrue(publisher.offer(new UnsafeBuffer(new byte[] {'n', 'e', 'w'}), 0, 3) >= 0);
+            assertTrue(publisher.offer(new UnsafeBuffer(body), 0, body.length) >= 0);
             assertTrue(publisher.awaitAnswers(Duration.ofSeconds(10)));
         }
     }

@@ -67,12 +67,13 @@ public final class SampleClient
         final SampleClient sample = new SampleClient(args[0]);
         for (final String step : List.of(args).subList(1, args.length))
         {
-            switch (step)
+            switch (step.split("=")[0])
             {
                 case "begin" -> sample.begin();
                 case "fill" -> sample.fill();
                 case "finish" -> sample.finish();
                 case "retry" -> sample.retry();
+                case "broadcast" -> sample.broadcast(step.split("=")[1]);
                 case "delay" -> sample.delay();
                 case "runs" -> sample.runs();
                 case "share-flags" -> sample.sharesFlags = true;
@@ -207,11 +208,36 @@ public final class SampleClient
     private void retry() throws Exception
     {
         admin.createTopic("checks", 1);
-        for (int i = 300; i < 303; i++)
+        final int first = 300 + (int)admin.queueOffsets("checks", 0).maxOffset();
+        for (int i = first; i < first + 3; i++)
         {
             send(order("checks", i, 0), 0);
         }
         failChecks();
+    }
+
+    /** Consumes the first three checks, and stores the offsets in a directory. Older clients lack the API. */
+    private void broadcast(final String directory) throws Exception
+    {
+        System.setProperty("perigee.client.localOffsetStoreDir", directory);
+        final CountDownLatch seen = new CountDownLatch(3);
+        final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("screens");
+        final Class<?> model = consumer.getClass().getMethod("getMessageModel").getReturnType();
+        consumer.getClass().getMethod("setMessageModel", model)
+            .invoke(consumer, model.getField("BROADCASTING").get(null));
+        consumer.getClass().getMethod("setInstanceName", String.class).invoke(consumer, "left");
+        consumer.setNamesrvAddr(nameServer);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.subscribe("checks", "*");
+        consumer.registerMessageListener((MessageListenerConcurrently)(messages, context) ->
+        {
+            seen.countDown();
+            return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+        });
+        consumer.getClass().getMethod("setAwaitTerminationMillisWhenShutdown", long.class).invoke(consumer, 10_000);
+        consumer.start();
+        seen.await();
+        consumer.shutdown();
     }
 
     /** Three messages wait two hours for their retry. */
@@ -230,7 +256,7 @@ public final class SampleClient
         });
         consumer.start();
         seen.await();
-        while (3 != admin.committedOffset("risk", "checks", 0))
+        while (admin.queueOffsets("checks", 0).maxOffset() != admin.committedOffset("risk", "checks", 0))
         {
             Thread.sleep(10);
         }
