@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +24,7 @@ import java.util.regex.Pattern;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-/** The application runs with its own Aeron, and the server in another process with the one that Perigee ships. */
+/** The application runs with aeron-all in place of Aeron's parts, and the server in another process. */
 @Tag("system")
 @Timeout(60)
 class BridgeSystemTest
@@ -38,8 +37,7 @@ class BridgeSystemTest
     @BeforeAll
     static void launch(@TempDir final Path directory)
     {
-        final String classPath = "target/pinned-aeron/*" + File.pathSeparator + System.getProperty("java.class.path");
-        server = new ChildProcess("server", JavaCommand.of(classPath,
+        server = new ChildProcess("server", JavaCommand.of(System.getProperty("java.class.path"),
             List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dperigee.broker.warm.up=0"),
             "io.perigee.server.command.PerigeeCommand",
             List.of("dev", "--port", "0", "--http", "off", "--flush", "async", "--data", directory + "/data")),

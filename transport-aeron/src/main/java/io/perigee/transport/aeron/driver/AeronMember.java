@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 
 /**
  * The members of Aeron's media driver that are used by reflection, because they are private or differ between versions.
- * Each user must work without its member. Tests hold the members that each promised version lacks.
+ * Each user must work without its member. A test holds the members that the shipped version lacks.
  * {@link JdkMember} lists those of the JDK.
  */
 public enum AeronMember
@@ -28,11 +28,7 @@ public enum AeronMember
     RECEIVER_COMMANDS("MediaDriver$Context", "receiverCommandQueue", List.of(OneToOneConcurrentArrayQueue.class)),
     TRACK_STREAM_POSITIONS("DriverConductor", "trackStreamPositions", List.of(int.class, long.class)),
     CONSUMER_POSITION("IpcPublication", "consumerPosition", List.of()),
-    IPC_PUBLICATIONS("DriverConductor", "ipcPublications", ArrayList.class),
-    SENDER_POLLER("Sender", "controlTransportPoller", Object.class),
-    SENDER_SOCKETS("media.ControlTransportPoller", "transports", ArrayList.class),
-    RECEIVER_POLLER("Receiver", "dataTransportPoller", Object.class),
-    RECEIVER_SOCKETS("media.DataTransportPoller", "channelAndTransports", ArrayList.class);
+    IPC_PUBLICATIONS("DriverConductor", "ipcPublications", ArrayList.class);
 
     private final String owner;
     private final String memberName;

@@ -67,17 +67,18 @@ public final class AeronVersions
         }
     }
 
-    /** Let the conductor resolve addresses, without a further thread. From 1.52 on the threading mode decides that. */
+    /**
+     * Let the conductor resolve addresses, without a further thread, which would keep the application's JVM alive. From
+     * 1.52 on the threading mode decides that.
+     */
     static MediaDriver.Context withoutAsyncThread(final MediaDriver.Context driver)
     {
-        if (!trySet(driver, AeronMember.ASYNC_EXECUTOR_ENABLED, false))
-        {
-            trySet(driver, AeronMember.ASYNC_EXECUTOR_THREADS, 0);
-        }
+        trySet(driver, AeronMember.ASYNC_EXECUTOR_THREADS, 0);
+        trySet(driver, AeronMember.ASYNC_EXECUTOR_ENABLED, false);
         return driver;
     }
 
-    /** The setter takes another interface in 1.51 than in 1.49. The default resolver implements the right one. */
+    /** The setter takes another interface in newer versions. The default resolver implements the right one. */
     static void nameResolver(final MediaDriver.Context driver, final Function<String, InetAddress> addresses)
     {
         trySet(driver, AeronMember.NAME_RESOLVER, new DefaultNameResolver()
@@ -112,16 +113,15 @@ public final class AeronVersions
         return driverVersion().startsWith("1.48.") ? Configuration.COUNTERS_VALUES_BUFFER_LENGTH_DEFAULT : wantedLength;
     }
 
-    private static boolean trySet(final MediaDriver.Context driver, final AeronMember setter, final Object value)
+    private static void trySet(final MediaDriver.Context driver, final AeronMember setter, final Object value)
     {
         try
         {
             setter.method().invoke(driver, value);
-            return true;
         }
         catch (final ReflectiveOperationException ignore)
         {
-            return false;
+            // This version of Aeron has no such setting.
         }
     }
 

@@ -100,7 +100,6 @@ final class SharedDriver implements AutoCloseable
     {
         final ErrorHandler counting = new CountedErrorHandler(
             driver.errorHandler(), driver.systemCounters().get(SystemCounterDescriptor.ERRORS));
-        PolledSockets.install(sender, receiver);
         sender.onStart();
         receiver.onStart();
         sockets = new DriverSockets(

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -37,6 +39,7 @@ import static io.aeron.driver.status.SystemCounterDescriptor.BYTES_RECEIVED;
 import static io.aeron.driver.status.SystemCounterDescriptor.INVALID_PACKETS;
 import static io.aeron.driver.status.SystemCounterDescriptor.STATUS_MESSAGES_RECEIVED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Sends datagrams to the socket of a media driver, and counts the steps in which the driver empties it. */
@@ -169,6 +172,32 @@ class SocketBacklogTest
         stepUntil(() -> streams.stream().allMatch(Publication::isConnected));
     }
 
+    /** Each of these would raise the sender's limit for good, or show a receiver that cannot exist. */
+    @ParameterizedTest
+    @CsvSource({"0, 32800, 128", "1, 0, 128", "-1, 32736, 128", "65536, 0, 128", "0, 0, 2147483647", "0, 0, -1"})
+    void shouldDropAStatusMessageFarFromTheSendersPosition(final int termCount, final int termOffset, final int window)
+        throws IOException
+    {
+        final Publication stream = publish();
+
+        send(status(stream, termCount, termOffset, window));
+        stepUntil(() -> 1 == count(INVALID_PACKETS) + count(STATUS_MESSAGES_RECEIVED));
+        assertEquals(1, count(INVALID_PACKETS));
+        assertFalse(stream.isConnected());
+
+        send(status(stream));
+        stepUntil(stream::isConnected);
+    }
+
+    private Publication publish() throws IOException
+    {
+        final Publication stream = aeron.addExclusivePublication(
+            "aeron:udp?endpoint=" + HOST + ":" + peer.socket().getLocalPort(), STREAM_ID);
+        stepUntil(() -> !stream.localSocketAddresses().isEmpty());
+        aimAt(stream.localSocketAddresses().get(0));
+        return stream;
+    }
+
     private Subscription connect() throws IOException
     {
         final Subscription subscription = aeron.addSubscription("aeron:udp?endpoint=" + HOST + ":0", STREAM_ID);
@@ -204,9 +233,15 @@ class SocketBacklogTest
 
     private static HeaderFlyweight status(final Publication stream)
     {
+        return status(stream, 0, 0, TERM_LENGTH / 2);
+    }
+
+    private static HeaderFlyweight status(
+        final Publication stream, final int termCount, final int termOffset, final int windowLength)
+    {
         return new StatusMessageFlyweight(ByteBuffer.allocate(StatusMessageFlyweight.HEADER_LENGTH))
-            .sessionId(stream.sessionId()).streamId(STREAM_ID).consumptionTermId(stream.initialTermId())
-            .receiverWindowLength(TERM_LENGTH / 2)
+            .sessionId(stream.sessionId()).streamId(STREAM_ID).consumptionTermId(stream.initialTermId() + termCount)
+            .consumptionTermOffset(termOffset).receiverWindowLength(windowLength)
             .headerType(HeaderFlyweight.HDR_TYPE_SM).frameLength(StatusMessageFlyweight.HEADER_LENGTH);
     }
 

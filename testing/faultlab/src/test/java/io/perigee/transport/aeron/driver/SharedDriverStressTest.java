@@ -22,7 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
  * A writer, a reader and the driver's thread step the sender and the receiver of one real driver, which sends to
- * itself. Aeron's agents and {@link PolledSockets} allow only one thread at a time.
+ * itself. Aeron's agents allow only one thread at a time.
  */
 @Tag("system")
 @ExtendWith(OptimizedJvm.class)
