@@ -28,7 +28,8 @@ import java.nio.ByteBuffer;
 
 /**
  * The socket of publications. Their data, NAKs and answered probes go to their {@link SendStream}s. Datagrams without
- * whole frames are dropped and counted as {@code Invalid packets}.
+ * whole frames, and status messages that cannot come from the stream's receiver, are dropped and counted as
+ * {@code Invalid packets}.
  */
 final class CheckedSendEndpoint extends SendChannelEndpoint
 {
@@ -77,6 +78,11 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
         final DriverConductorProxy conductorProxy)
     {
         conductor = conductorProxy;
+        if (!isPossible(message))
+        {
+            invalidPackets.increment();
+            return;
+        }
         super.onStatusMessage(message, buffer, length, source, conductorProxy);
     }
 
@@ -94,6 +100,15 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
             source = read(buffer);
         }
         return source;
+    }
+
+    /** Aeron never lowers a sender's limit, so one wrong position or window would end the stream's flow control. */
+    private boolean isPossible(final StatusMessageFlyweight message)
+    {
+        final SendStream stream = paths.stream(message.sessionId(), message.streamId());
+        return null == stream || 0 != (message.flags() & StatusMessageFlyweight.SEND_SETUP_FLAG) ||
+            stream.isPossibleStatus(
+            message.consumptionTermId(), message.consumptionTermOffset(), message.receiverWindowLength());
     }
 
     /** Returns false unless the datagram is a status message. */
@@ -186,7 +201,9 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
         final int type = data.headerType();
         if (HeaderFlyweight.HDR_TYPE_PAD == type || HeaderFlyweight.HDR_TYPE_DATA == type && data.frameLength() > 0)
         {
-            final int sentLength = paths.stream(data.sessionId(), data.streamId()).send(datagram, address);
+            final SendStream stream = paths.stream(data.sessionId(), data.streamId());
+            stream.onPosition(data.termId(), data.termOffset());
+            final int sentLength = stream.send(datagram, address);
             if (0 == sentLength)
             {
                 onHeld.run();
@@ -225,6 +242,7 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
         setup.wrap(datagram, datagram.position(), datagram.remaining());
         final SendStream stream = paths.stream(setup.sessionId(), setup.streamId());
         stream.onSetup(setup.initialTermId(), setup.termLength(), setup.mtuLength());
+        stream.onPosition(setup.activeTermId(), setup.termOffset());
         return !stream.isAbandoned();
     }
 

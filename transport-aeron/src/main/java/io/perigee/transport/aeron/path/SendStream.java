@@ -40,6 +40,8 @@ public final class SendStream
     /** Zero until the stream has sent its setup frame. */
     private int termLength;
     private int mtuLength;
+    /** Of the last setup frame or new datagram. Aeron's sender is at most one datagram and its padding past it. */
+    private long senderPosition;
     /** Null until the stream has data. */
     private Path path;
     private boolean isAbandoned;
@@ -74,6 +76,22 @@ public final class SendStream
         initialTermId = newInitialTermId;
         termLength = newTermLength;
         mtuLength = newMtuLength;
+    }
+
+    /** Aeron's sender offers a setup frame or new data at this place. */
+    public void onPosition(final int termId, final int termOffset)
+    {
+        senderPosition = positionOf(termId, termOffset);
+    }
+
+    /**
+     * Whether a receiver can report this place and window. It needs the setup frame first, and flow control keeps it
+     * within half a term of the sender.
+     */
+    public boolean isPossibleStatus(final int termId, final int termOffset, final int windowLength)
+    {
+        return 0 != termLength && windowLength >= 0 && windowLength <= termLength &&
+            Math.abs(positionOf(termId, termOffset) - senderPosition) <= termLength / 2;
     }
 
     /**
@@ -121,7 +139,7 @@ public final class SendStream
             return;
         }
 
-        final long position = LogBufferDescriptor.computePosition(termId, termOffset, termBits(), initialTermId);
+        final long position = positionOf(termId, termOffset);
         final int lostLength =
             gaps.add(position, Math.min(length, termLength - termOffset), path.window().passedBytes());
         if (0 == lostLength)
@@ -284,6 +302,11 @@ public final class SendStream
         {
             path.tryFlush(this, clock.nanoTime());
         }
+    }
+
+    private long positionOf(final int termId, final int termOffset)
+    {
+        return LogBufferDescriptor.computePosition(termId, termOffset, termBits(), initialTermId);
     }
 
     private int termBits()
