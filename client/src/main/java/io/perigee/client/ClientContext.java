@@ -4,6 +4,7 @@ import io.perigee.client.annotation.Internal;
 import io.perigee.client.internal.shared.ClientMonitor;
 import io.perigee.client.internal.shared.NameServerAddresses;
 import io.perigee.client.internal.shared.SharedDefaults;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.ClientTransport;
@@ -12,6 +13,7 @@ import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronClientTransport;
+import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.mux.OverflowTransport;
 import io.perigee.transport.udp.UdpDatagramTransport;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -130,7 +132,6 @@ public final class ClientContext extends Settings<ClientContext>
 
     private ClientMonitor monitor = new ClientMonitor();
     private List<InetSocketAddress> nameServerAddresses;
-    private int clientIdLength;
     private ClientTransport transport;
     private boolean ownsTransport;
     private Supplier<ClientTransport> transportLauncher = this::launchAeron;
@@ -169,6 +170,9 @@ public final class ClientContext extends Settings<ClientContext>
     public ClientContext conclude()
     {
         checkSettings();
+        warnOfUnknownProperties(ErrorCode.CONFIGURATION_INVALID.label(),
+            declaredBy(ClientContext.class, AeronClientContext.class, MediaDriverContext.class),
+            SharedDefaults.INSTANCE_NAME_PROPERTY, SharedDefaults.OFFSETS_DIRECTORY_PROPERTY);
         require(2 * get(KEEP_ALIVE_INTERVAL) <= get(SESSION_TIMEOUT), SESSION_TIMEOUT,
             "at least " + SESSION_TIMEOUT.format(2 * get(KEEP_ALIVE_INTERVAL)) + ", two keep-alives");
         require(null == credentials || null == transport,
@@ -178,7 +182,7 @@ public final class ClientContext extends Settings<ClientContext>
         {
             set(CLIENT_ID, "client-" + ProcessHandle.current().pid());
         }
-        clientIdLength = get(CLIENT_ID).getBytes(StandardCharsets.UTF_8).length;
+        final int clientIdLength = get(CLIENT_ID).getBytes(StandardCharsets.UTF_8).length;
         require(clientIdLength <= MAX_CLIENT_ID_LENGTH, CLIENT_ID, "1 to " + MAX_CLIENT_ID_LENGTH + " bytes");
 
         random = null == random ? RandomGenerator.of(ID_RANDOM) : random;
@@ -230,12 +234,6 @@ public final class ClientContext extends Settings<ClientContext>
     {
         monitor = ofOwner;
         return this;
-    }
-
-    /** The length of the client id in UTF-8 bytes, as it is sent to brokers. */
-    public int clientIdLength()
-    {
-        return clientIdLength;
     }
 
     /** The resolved addresses of the NameServers; available after {@code conclude()}. */
@@ -331,12 +329,6 @@ public final class ClientContext extends Settings<ClientContext>
         return get(CREDIT);
     }
 
-    /** Time that a pull waits at the broker for messages. */
-    public long holdNs()
-    {
-        return get(LONG_POLL);
-    }
-
     /** The time without traffic after which the client sends a keep-alive, in nanoseconds. */
     public long keepAliveIntervalNs()
     {
@@ -365,24 +357,6 @@ public final class ClientContext extends Settings<ClientContext>
     public long nameServerResendNs()
     {
         return get(NAMESERVER_RESEND);
-    }
-
-    /** Pause before the second attempt to connect. */
-    public long reconnectMinNs()
-    {
-        return get(RECONNECT_MIN);
-    }
-
-    /** Longest pause between two attempts to connect. */
-    public long reconnectMaxNs()
-    {
-        return get(RECONNECT_MAX);
-    }
-
-    /** Time between two commits of consumed offsets. */
-    public long commitIntervalNs()
-    {
-        return get(COMMIT_INTERVAL);
     }
 
     /** Time that closing a subscriber may wait for its last commit. */

@@ -32,7 +32,8 @@ public final class ConfigFile
     /** Properties by which the launcher and its tools pass on what they know. */
     private static final Set<String> INTERNAL = Set.of(
         "perigee.home", "perigee.command", "perigee.stack.traces", "perigee.memory.limit", "perigee.memory.heap");
-    private static final String REFERENCE = "All settings are in docs/reference/configuration.md.";
+    private static final String REFERENCE =
+        "All settings are in docs/reference/configuration.md; CHANGELOG.md names those that were removed.";
     private static final int MAX_REPORTED = 20;
 
     private ConfigFile()
@@ -187,6 +188,6 @@ public final class ConfigFile
         final List<String> parts = names.stream()
             .filter((name) -> name.endsWith("." + lower) || name.startsWith(lower + ".")).limit(3).toList();
         final String similar = parts.isEmpty() ? SimilarNames.closest(lower, names) : String.join("' or '", parts);
-        return null == similar ? "" : "  Did you mean '" + similar + "'?";
+        return null == similar ? "  Remove it, or correct its name." : "  Did you mean '" + similar + "'?";
     }
 }

@@ -102,6 +102,7 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext>
     public PerigeeServerContext conclude()
     {
         checkSettings();
+        warnOfUnknownProperties(ErrorCode.CONFIGURATION_INVALID.label(), declared());
         useMemberAddress();
         final String host = get(AeronServerContext.BIND_HOST);
         require(ThreadingMode.INVOKER != get(BrokerContext.THREADING), BrokerContext.THREADING, "shared or dedicated");

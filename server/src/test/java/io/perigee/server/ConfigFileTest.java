@@ -1,10 +1,13 @@
 package io.perigee.server;
 
+import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,6 +76,17 @@ class ConfigFileTest
         assertEquals("there is no setting 'perigee.brokr.max.topics' in " + directory.resolve("server.conf") +
             ".  Did you mean 'perigee.broker.max.topics'?", failure.getMessage());
         assertEquals(ExitCode.USAGE, failure.exitCode());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"perigee.broker.max.flows", "perigee.journal.force.mode", "perigee.client.ipc.mtu.length"})
+    void shouldAdviseToRemoveASettingThatResemblesNoOther(final String name)
+    {
+        final CommandException failure = assertThrows(CommandException.class, () -> load("a.conf", name + " = 1"));
+
+        assertEquals(ErrorCode.CONFIGURATION_INVALID, failure.code());
+        assertEquals("there is no setting '" + name + "' in " + directory.resolve("a.conf") +
+            ".  Remove it, or correct its name.", failure.getMessage());
     }
 
     @Test

@@ -149,8 +149,6 @@ class SettingsFilesTest
         a.conf       | perigee.journal.directory = /srv//data                 | has // within a value
         a.properties | perigee.broker.admin.token = abc # old                 | has a # after a blank
         a.conf       | perigee.broker.max.topics = 10.000                     | is read as 10
-        a.conf       | perigee.journal.force.mode = channel                   | of version 0.1 and is ignored
-        a.conf       | perigee.broker.max { flows = 8, pulls = 9 }            | max.flows is ignored
         a.conf       | ''                                                     | is empty
         """)
     void shouldWarnOnceOfWhatIsDropped(final String name, final String text, final String warning) throws IOException
@@ -170,6 +168,7 @@ class SettingsFilesTest
         perigee.journal.retention.time = 48                     | The units are
         perigee.journal.retention.length = 1,5g                 | is 1,5g, but must be a size
         flush.mode = async                                      | Did you mean 'perigee.broker.flush.mode'?
+        perigee.broker.max.attributes.length = 64k              | is 64k, but must be a size from 0 to 65535
         perigee.broker.nam = a, perigee.raft.id = x             | perigee.raft.id is x
         perigee.broker.name = a, perigee.broker.Name = b        | twice
         """)

@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The values of a component's settings: those that the program has set, else system properties, else defaults. A
@@ -129,6 +131,30 @@ public abstract class Settings<C extends Settings<C>>
         declared.forEach(this::check);
     }
 
+    /**
+     * Warn of each system property that is named like the settings of a part, such as {@code perigee.client.}, but is
+     * none of them. Unlike a command, a program that embeds Perigee is not stopped by one.
+     *
+     * @param code   that starts each warning.
+     * @param known  all settings of those parts.
+     * @param others properties that the parts read and that are no settings.
+     */
+    protected static void warnOfUnknownProperties(
+        final String code, final List<Setting<?>> known, final String... others)
+    {
+        final List<String> names =
+            Stream.concat(known.stream().map(Setting::name).filter(Objects::nonNull), Stream.of(others)).toList();
+        for (final String key : System.getProperties().stringPropertyNames())
+        {
+            final String part = key.substring(0, key.indexOf('.', key.indexOf('.') + 1) + 1);
+            if (!part.isEmpty() && !names.contains(key) && names.stream().anyMatch((name) -> name.startsWith(part)))
+            {
+                SettingWarnings.log(code + " there is no setting '" + key +
+                    "', so that system property has no effect: remove it, or correct its name");
+            }
+        }
+    }
+
     /** Refuse a value that does not fit others. */
     protected final <T> void require(final boolean isValid, final Setting<T> setting, final String expected)
     {
@@ -152,7 +178,8 @@ public abstract class Settings<C extends Settings<C>>
             .map((setting) -> setting.name() + "=" + setting.value()).collect(Collectors.joining(" "));
     }
 
-    final List<Setting<?>> declared()
+    /** The settings that this context accepts. */
+    protected final List<Setting<?>> declared()
     {
         return declared;
     }

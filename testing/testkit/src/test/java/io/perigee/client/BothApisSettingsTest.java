@@ -8,8 +8,11 @@ import io.perigee.testkit.PerigeeSimulation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.logging.Logger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -55,6 +58,25 @@ class BothApisSettingsTest extends ConsumerFixture
         System.setProperty("perigee.client.name", "pricing");
         assertEquals("pricing", new ClientContext().clientId());
         assertEquals("pricing", new ClientConfig().getInstanceName());
+    }
+
+    @Test
+    void shouldWarnOnceOfAPropertyThatIsNoSetting()
+    {
+        final Logger settingsLogger = Logger.getLogger("io.perigee.settings");
+        final List<String> warnings = new ArrayList<>();
+        settingsLogger.setFilter((record) -> !warnings.add(record.getMessage()));
+        shutdowns.add(() -> settingsLogger.setFilter(null));
+        System.setProperty("perigee.client.hold", "5s");
+        System.setProperty("perigee.client.name", "pricing");
+        System.setProperty("perigee.client.udp.mtu.length", "1408");
+        System.setProperty("perigee.application.colour", "blue");
+
+        PerigeeClient.connect(new ClientContext().nameServers(cluster.nameServer())).close();
+        PerigeeClient.connect(new ClientContext().nameServers(cluster.nameServer())).close();
+
+        assertEquals(List.of("PG-0002 there is no setting 'perigee.client.hold', so that system property has no " +
+            "effect: remove it, or correct its name"), warnings);
     }
 
     @Test

@@ -31,15 +31,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
+import static io.perigee.client.internal.shared.SharedDefaults.OFFSETS_DIRECTORY_PROPERTY;
+
 /**
  * The offsets of a broadcasting consumer, in a file that no other consumer uses. The name of its directory starts
  * with the address of the host, which can change: a consumer without a file takes over that of another address.
  */
 final class LocalOffsets implements AutoCloseable
 {
-    /** System property for the directory that has the files of all consumers. */
-    static final String DIRECTORY_PROPERTY = "perigee.client.localOffsetStoreDir";
-
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
     private static final String HEADER = "perigee offsets 1\n";
     private static final String CHECKSUM = "crc32 ";
@@ -74,7 +73,7 @@ final class LocalOffsets implements AutoCloseable
     {
         final String root = ClientObserver.ALL.stream().map((observer) -> observer.directory(context))
             .filter(Objects::nonNull).findFirst().map(Path::toString).orElse(System.getProperty(
-            DIRECTORY_PROPERTY, Path.of(System.getProperty("user.home"), ".perigee_offsets").toString()));
+            OFFSETS_DIRECTORY_PROPERTY, Path.of(System.getProperty("user.home"), ".perigee_offsets").toString()));
         FileChannel lock = null;
         try
         {
@@ -97,7 +96,7 @@ final class LocalOffsets implements AutoCloseable
         {
             CloseHelper.quietClose(lock);
             throw new MQClientException("the offsets of group " + group + " cannot be stored below " + root +
-                ": " + ex + ". Set another directory: -D" + DIRECTORY_PROPERTY + "=DIRECTORY", ex);
+                ": " + ex + ". Set another directory: -D" + OFFSETS_DIRECTORY_PROPERTY + "=DIRECTORY", ex);
         }
         CloseHelper.quietClose(lock);
         throw new MQClientException("group " + group + " already has a broadcasting consumer with the client id " +

@@ -27,6 +27,7 @@ import java.util.logging.Filter;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
 
+import static io.perigee.client.internal.shared.SharedDefaults.OFFSETS_DIRECTORY_PROPERTY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -383,7 +384,7 @@ class BrokerConsumerTest
     @Test
     void shouldStoreTheOffsetsOfABroadcastingConsumer(@TempDir final Path directory) throws Exception
     {
-        System.setProperty(LocalOffsets.DIRECTORY_PROPERTY, directory.toString());
+        System.setProperty(OFFSETS_DIRECTORY_PROPERTY, directory.toString());
         settings.setMessageModel(MessageModel.BROADCASTING);
         try
         {
@@ -392,7 +393,7 @@ class BrokerConsumerTest
         }
         finally
         {
-            System.clearProperty(LocalOffsets.DIRECTORY_PROPERTY);
+            System.clearProperty(OFFSETS_DIRECTORY_PROPERTY);
         }
     }
 

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Map;
 
+import static io.perigee.client.internal.shared.SharedDefaults.OFFSETS_DIRECTORY_PROPERTY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,13 +33,13 @@ class LocalOffsetsTest
     @BeforeEach
     void before()
     {
-        System.setProperty(LocalOffsets.DIRECTORY_PROPERTY, directory.toString());
+        System.setProperty(OFFSETS_DIRECTORY_PROPERTY, directory.toString());
     }
 
     @AfterEach
     void after()
     {
-        System.clearProperty(LocalOffsets.DIRECTORY_PROPERTY);
+        System.clearProperty(OFFSETS_DIRECTORY_PROPERTY);
     }
 
     @Test
