@@ -49,8 +49,6 @@ public final class AeronClientContext extends Settings<AeronClientContext>
     public static final Setting<String> CREDENTIALS = optionalPath(
         "perigee.client.credentials", "File from 'access issue'. With it, every UDP link to a broker uses TLS.");
 
-    /** Length of a term of the delivery lane's requests, which are short. */
-    public static final Setting<Integer> PULL_TERM_LENGTH = internal(128 * 1024);
     /** Upper limit of {@link #SEND_TERM_LENGTH} for a request lane that is not opened for bulk. */
     public static final Setting<Integer> REQUEST_TERM_LENGTH = internal(Integer.MAX_VALUE);
     /** Time that one attempt to connect a link may take. */

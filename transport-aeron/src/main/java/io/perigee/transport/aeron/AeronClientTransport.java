@@ -32,7 +32,6 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
 import static io.perigee.transport.aeron.AeronClientContext.CONNECT_TIMEOUT;
-import static io.perigee.transport.aeron.AeronClientContext.PULL_TERM_LENGTH;
 import static io.perigee.transport.aeron.AeronClientContext.REQUEST_TERM_LENGTH;
 import static io.perigee.transport.aeron.AeronClientContext.SEND_TERM_LENGTH;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.DIRECTORY;
@@ -49,6 +48,9 @@ import static io.perigee.transport.aeron.driver.MediaDriverContext.IS_PRE_TOUCHE
 public final class AeronClientTransport implements ClientTransport
 {
     static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+
+    /** Length of a term of the delivery lane's requests, which are short. */
+    private static final int PULL_TERM_LENGTH = 128 * 1024;
 
     private static final String UDP_WAY = "UDP: ";
 
@@ -116,7 +118,7 @@ public final class AeronClientTransport implements ClientTransport
 
     private int termLength(final Lane lane)
     {
-        return context.get(Lane.REQUEST == lane ? SEND_TERM_LENGTH : PULL_TERM_LENGTH);
+        return Lane.REQUEST == lane ? context.get(SEND_TERM_LENGTH) : PULL_TERM_LENGTH;
     }
 
     private synchronized ClientLink connect(final BrokerAddress address, final Lane lane, final int termLength)
