@@ -11,9 +11,6 @@
   <suppress files="[/\\]io[/\\]perigee[/\\](client[/\\](producer|consumer)|common|remoting)[/\\]"
     checks="ParameterNumberCheck$"/>
 
-  <!-- The constructor of version 0.5 stays. -->
-  <suppress files="[/\\]client[/\\]ClientInfo\.java$" checks="ParameterNumberCheck$"/>
-
   <!-- One of getter and setter is documented. -->
   <suppress files="[/\\]io[/\\]perigee[/\\](client[/\\](producer|consumer|exception|hook)|common|remoting)[/\\]"
     checks="MissingJavadocMethodCheck$"/>

@@ -33,7 +33,7 @@ public interface Admin extends AutoCloseable
     int MAX_FOUND = 64;
     /** Start of the name of the topic with the dead letters of a group; the name of the group follows. */
     String DEAD_LETTER_TOPIC_PREFIX = "%DLQ%";
-    /** The value of a count that the broker's version does not report. */
+    /** The value of a count that the broker does not report. */
     long UNKNOWN = -1;
     /** A special queue offset that means the first stored message of each queue. */
     long EARLIEST = TopicFilter.EARLIEST;
@@ -51,8 +51,7 @@ public interface Admin extends AutoCloseable
      * @param requiredSlaves       the number of slaves that a master waits for.
      * @param peerCount            for a master, the number of slaves that count towards its required number of slaves;
      *                             for a slave, 1 if it is replicating from its master and 0 if not.
-     * @param storage              the size of the replica's log and its disk usage; null if the broker's version does
-     *                             not report them.
+     * @param storage              the size of the replica's log and its disk usage.
      * @param obstacles            the conditions because of which the replica refuses sends or delays readers.
      * @param formatVersion        the version of the record format that the replica's log uses.
      * @param supportedVersion     the highest version of the log's record format that the replica supports.
@@ -70,22 +69,6 @@ public interface Admin extends AutoCloseable
         int formatVersion,
         int supportedVersion)
     {
-        /**
-         * Create a replica's state from the fields that a broker of version 0.2 reports. The storage usage is null, the
-         * list of conditions that hinder the replica is empty, and both record format versions are 1.
-         */
-        public Replica(
-            final ReplicaRole role,
-            final long appendPosition,
-            final long durablePosition,
-            final long dispatchPosition,
-            final long lastStoreTimestampMs,
-            final int requiredSlaves,
-            final int peerCount)
-        {
-            this(role, appendPosition, durablePosition, dispatchPosition, lastStoreTimestampMs, requiredSlaves,
-                peerCount, null, List.of(), 1, 1);
-        }
     }
 
     /**
@@ -120,21 +103,6 @@ public interface Admin extends AutoCloseable
         int logOrderReaders,
         long logOrderLagBytes)
     {
-        /**
-         * Create the storage state from the sizes, retention limits and delayed messages only. The other statistics,
-         * about atomic multi-message sends and about subscribers that read in the order of the log, are set to 0.
-         */
-        public Storage(
-            final long logLengthBytes,
-            final long diskUsedBytes,
-            final long diskFreeBytes,
-            final long retentionTimeMs,
-            final long retentionLengthBytes,
-            final long delayedMessages)
-        {
-            this(logLengthBytes, diskUsedBytes, diskFreeBytes, retentionTimeMs, retentionLengthBytes, delayedMessages,
-                0, 0, 0, 0);
-        }
     }
 
     /**
@@ -159,27 +127,6 @@ public interface Admin extends AutoCloseable
         long deadLetters,
         String subscription)
     {
-        /** Create the description of a group whose subscription is not known. */
-        public Group(
-            final String name,
-            final List<String> members,
-            final List<GroupQueue> queues,
-            final List<Rebalance> rebalances,
-            final long waitingRetries,
-            final long deadLetters)
-        {
-            this(name, members, queues, rebalances, waitingRetries, deadLetters, "");
-        }
-
-        /** Create the description of a group at a broker that reports neither retries nor dead letters. */
-        public Group(
-            final String name,
-            final List<String> members,
-            final List<GroupQueue> queues,
-            final List<Rebalance> rebalances)
-        {
-            this(name, members, queues, rebalances, UNKNOWN, UNKNOWN);
-        }
     }
 
     /**
@@ -231,10 +178,7 @@ public interface Admin extends AutoCloseable
      * session. The guard lets only one thread at a time use the session. Only the original admin needs to be closed.
      */
     @Internal
-    default Admin share(final Guard guard)
-    {
-        throw new UnsupportedOperationException("share");
-    }
+    Admin share(Guard guard);
 
     /**
      * Create a topic. It is no error if it exists with the same number of queues.
@@ -265,18 +209,12 @@ public interface Admin extends AutoCloseable
      *                       initially 256.
      * @see Subscription#fromLastValues()
      */
-    default LastValueInfo keepLastValues(final String topic, final int maxKeys, final int maxLengthBytes)
-    {
-        throw new UnsupportedOperationException("keepLastValues");
-    }
+    LastValueInfo keepLastValues(String topic, int maxKeys, int maxLengthBytes);
 
     /**
      * Get a topic's limits for keeping the last message of each key, and its current number of keys.
      */
-    default LastValueInfo describeLastValues(final String topic)
-    {
-        throw new UnsupportedOperationException("describeLastValues");
-    }
+    LastValueInfo describeLastValues(String topic);
 
     /**
      * Get the newest message with a given key from this broker, in a topic that keeps the last message of each key.
@@ -287,10 +225,7 @@ public interface Admin extends AutoCloseable
      * @throws PerigeeException with {@link ErrorCode#LAST_VALUES_NOT_KEPT} if the topic does not keep the last message
      *                          of each key.
      */
-    default StoredMessage lastValue(final String topic, final String key)
-    {
-        throw new UnsupportedOperationException("lastValue");
-    }
+    StoredMessage lastValue(String topic, String key);
 
     /**
      * List the clients of the connected replica, the slowest first, with those of its gateways. Each replica lists
@@ -298,10 +233,7 @@ public interface Admin extends AutoCloseable
      *
      * @param topic to list only the connections that write or read it; empty for all.
      */
-    default List<ClientInfo> listClients(final String topic)
-    {
-        throw new UnsupportedOperationException("listClients");
-    }
+    List<ClientInfo> listClients(String topic);
 
     /**
      * End all connections of a client at the connected replica, within about a second. A running client then connects
@@ -310,37 +242,25 @@ public interface Admin extends AutoCloseable
      * @param client from {@link #listClients}.
      * @return false if the client has no connection there.
      */
-    default boolean disconnectClient(final ClientInfo client)
-    {
-        throw new UnsupportedOperationException("disconnectClient");
-    }
+    boolean disconnectClient(ClientInfo client);
 
     /** List the settings with which the broker's process was started. */
     @Internal
-    default List<SettingValue> listSettings()
-    {
-        throw new UnsupportedOperationException("listSettings");
-    }
+    List<SettingValue> listSettings();
 
     /**
      * List the newest message of each key that contains the given text, in a topic that keeps the last message of each
      * key. Only the first matches are returned.
      */
     @Internal
-    default RecordList listLastValues(final String topic, final String keyPart)
-    {
-        throw new UnsupportedOperationException("listLastValues");
-    }
+    RecordList listLastValues(String topic, String keyPart);
 
     /**
      * List a topic's delayed messages that are not delivered yet, are due at the given time or later, and have keys
      * that contain the given text. Only the first matches are returned.
      */
     @Internal
-    default RecordList listDelayed(final String topic, final String keyPart, final long fromTimestampMs)
-    {
-        throw new UnsupportedOperationException("listDelayed");
-    }
+    RecordList listDelayed(String topic, String keyPart, long fromTimestampMs);
 
     /**
      * Delete a topic with its messages and the offsets of all groups. A topic that is recreated under the same name
@@ -412,10 +332,7 @@ public interface Admin extends AutoCloseable
 
     /** Get the log position and the store time of the message at an offset of a queue. */
     @Internal
-    default MessageLocation locate(final int topicId, final int queueId, final long queueOffset)
-    {
-        throw new UnsupportedOperationException("locate");
-    }
+    MessageLocation locate(int topicId, int queueId, long queueOffset);
 
     /**
      * Get the committed offset of a group in a queue, at which the group continues. The query does not affect the
@@ -449,21 +366,14 @@ public interface Admin extends AutoCloseable
      * {@link #resetOffsets(String, String, long)}.
      */
     @Internal
-    default void resetQueues(final String group, final String topic, final SortedMap<Integer, Long> queueOffsets)
-    {
-        throw new UnsupportedOperationException("resetQueues");
-    }
+    void resetQueues(String group, String topic, SortedMap<Integer, Long> queueOffsets);
 
     /**
      * List open transactions, in the order of their half messages in the log.
      *
      * @param group of their producers; empty for all.
-     * @throws PerigeeException TRANSACTIONS_UNSUPPORTED from a broker of a version without transactions.
      */
-    default List<TransactionInfo> listTransactions(final String group, final int maxCount)
-    {
-        throw new UnsupportedOperationException("listTransactions");
-    }
+    List<TransactionInfo> listTransactions(String group, int maxCount);
 
     /**
      * Read the half message of an open transaction, which is the stored message that consumers get only after the
@@ -472,10 +382,7 @@ public interface Admin extends AutoCloseable
      * @throws PerigeeException with TRANSACTION_NOT_FOUND if the broker does not know the transaction, or with a code
      *                          that names its outcome if it has already ended.
      */
-    default StoredMessage halfMessage(final long transactionId)
-    {
-        throw new UnsupportedOperationException("halfMessage");
-    }
+    StoredMessage halfMessage(long transactionId);
 
     /**
      * Commit a transaction of any group, or roll it back. Needs the rights of an operator.
@@ -483,10 +390,7 @@ public interface Admin extends AutoCloseable
      * @throws PerigeeException with TRANSACTION_NOT_FOUND if the broker does not know the transaction, or with another
      *                          code if it has already ended with a different outcome than the requested one.
      */
-    default void endTransaction(final long transactionId, final boolean isCommit)
-    {
-        throw new UnsupportedOperationException("endTransaction");
-    }
+    void endTransaction(long transactionId, boolean isCommit);
 
     /**
      * List the brokers that are registered at the NameServers.
@@ -567,22 +471,13 @@ public interface Admin extends AutoCloseable
      * @return the state of access control after the policy is committed. If the new policy equals the current one, the
      *         policy's version number does not change.
      */
-    default AccessStatus applyPolicy(final Policy policy)
-    {
-        throw new UnsupportedOperationException("applyPolicy");
-    }
+    AccessStatus applyPolicy(Policy policy);
 
     /** The access policy of the broker; {@link Policy#EMPTY} if it has none. Only admins and gateways may read it. */
-    default Policy policy()
-    {
-        throw new UnsupportedOperationException("policy");
-    }
+    Policy policy();
 
     /** The state of access control at the connected replica. The caller needs the right {@code monitor}. */
-    default AccessStatus accessStatus()
-    {
-        throw new UnsupportedOperationException("accessStatus");
-    }
+    AccessStatus accessStatus();
 
     /**
      * Search for messages by a key.
@@ -640,10 +535,7 @@ public interface Admin extends AutoCloseable
      * instead.
      */
     @Internal
-    default AdminRequest requestOwnTopic(final String topic)
-    {
-        throw new UnsupportedOperationException("requestOwnTopic");
-    }
+    AdminRequest requestOwnTopic(String topic);
 
     /** Send a request for the description of a topic, without waiting for the answer. */
     AdminRequest requestTopic(String topic);
@@ -661,11 +553,13 @@ public interface Admin extends AutoCloseable
      *
      * @param maxCount 1 to {@link #MAX_FOUND}.
      */
+    @Internal
     AdminRequest requestQueryMessage(int topicId, String key, int maxCount);
 
     /**
      * Start to look up the message at a position of the broker's log.
      */
+    @Internal
     AdminRequest requestMessageAt(long position);
 
     /**
@@ -673,16 +567,14 @@ public interface Admin extends AutoCloseable
      *
      * @param timestampMs in milliseconds since the epoch.
      */
+    @Internal
     AdminRequest requestSearchOffset(int topicId, int queueId, long timestampMs);
 
     /**
      * Whether this admin has a session with a broker, and has received something from that broker within the last
      * second. The value is updated only when the admin is polled.
      */
-    default boolean isConnected()
-    {
-        return false;
-    }
+    boolean isConnected();
 
     /**
      * Send the started requests, and receive their answers. Never waits.

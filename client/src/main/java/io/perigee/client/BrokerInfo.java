@@ -30,20 +30,6 @@ public record BrokerInfo(
     BrokerAddress address,
     int memberId)
 {
-    /** Create the description of a broker that belongs to no Raft group. */
-    public BrokerInfo(
-        final String name,
-        final String cluster,
-        final int brokerId,
-        final long term,
-        final int readQueueCount,
-        final int writeQueueCount,
-        final int permission,
-        final BrokerAddress address)
-    {
-        this(name, cluster, brokerId, term, readQueueCount, writeQueueCount, permission, address, 0);
-    }
-
     /**
      * Create a copy of this description with a new broker id (0 for the master, any other for a slave) and a new
      * leadership term.

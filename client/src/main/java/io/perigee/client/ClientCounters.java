@@ -32,8 +32,5 @@ public interface ClientCounters
     long lagBytes();
 
     /** The subscribers that may be missing new messages now: see {@link SubscriptionListener#onStale}. */
-    default long staleSubscribers()
-    {
-        return 0;
-    }
+    long staleSubscribers();
 }

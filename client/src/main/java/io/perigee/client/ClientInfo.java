@@ -38,7 +38,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * @param activeServices the services of which it is the active instance.
  * @param traffic        of all connections together.
  * @param path           the network of its connection with the most messages, in their direction; null in shared
- *                       memory, behind a gateway, and if the sender is older than version 0.6.
+ *                       memory and behind a gateway.
  */
 public record ClientInfo(
     String name,
@@ -61,27 +61,6 @@ public record ClientInfo(
 
     /** The order compares the lag of a reader in log order as if each message had this length. */
     private static final int MESSAGE_LENGTH = 128;
-
-    /** A client without a path. */
-    public ClientInfo(
-        final String name,
-        final String host,
-        final long processId,
-        final String user,
-        final String version,
-        final List<String> addresses,
-        final List<String> transports,
-        final int connections,
-        final long connectedMs,
-        final List<String> writes,
-        final List<String> reads,
-        final List<String> groups,
-        final List<String> activeServices,
-        final ClientTraffic traffic)
-    {
-        this(name, host, processId, user, version, addresses, transports, connections, connectedMs, writes, reads,
-            groups, activeServices, traffic, null);
-    }
 
     /** Ten hexadecimal digits that stand for name, host, process and user. They are the same at all brokers. */
     public String id()

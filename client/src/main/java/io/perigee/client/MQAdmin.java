@@ -106,10 +106,7 @@ public interface MQAdmin
      * @return null if the key has no value.
      * @throws MQClientException if the topic keeps no last values, or one of its brokers does not answer.
      */
-    default MessageExt lastValue(final String topic, final String key) throws MQClientException
-    {
-        throw new UnsupportedOperationException("lastValue");
-    }
+    MessageExt lastValue(String topic, String key) throws MQClientException;
 
     /**
      * Get a message by its offset message id, which encodes its location, or by the unique id from its producer.

@@ -69,10 +69,7 @@ public interface Processor extends AutoCloseable
      * The input messages whose processing has failed. Each one blocks its queue and is retried after a pause, while the
      * other queues continue. The call allocates memory unless the list is empty.
      */
-    default List<FailedInput> failedInputs()
-    {
-        return List.of();
-    }
+    List<FailedInput> failedInputs();
 
     /**
      * Skip an input message that the processor has failed on: its offset is committed without any outputs. If the
@@ -80,10 +77,7 @@ public interface Processor extends AutoCloseable
      *
      * @return false if it is not one of the {@link #failedInputs()} any more.
      */
-    default boolean skip(final FailedInput input)
-    {
-        return false;
-    }
+    boolean skip(FailedInput input);
 
     /**
      * Copy an input message whose processing has failed to the group's dead-letter topic, and {@link #skip} the message
@@ -93,10 +87,7 @@ public interface Processor extends AutoCloseable
      * @return false if it is not one of the {@link #failedInputs()} any more, or the request cannot be sent now.
      * @throws IllegalStateException if a handler calls it.
      */
-    default boolean deadLetter(final FailedInput input)
-    {
-        return false;
-    }
+    boolean deadLetter(FailedInput input);
 
     /**
      * The broker of the inputs and outputs; null as long as none was found.

@@ -32,14 +32,10 @@ public interface PublishedTopic
     boolean isWritable();
 
     /**
-     * Whether the broker keeps the last message of each key in this topic, as of the publisher's last poll; always
-     * false with a broker before version 0.4. In such a topic, each message should be sent to
-     * {@linkplain OutgoingMessage#queueByKey the queue that its key maps to}.
+     * Whether the broker keeps the last message of each key in this topic, as of the publisher's last poll. In such a
+     * topic, each message should be sent to {@linkplain OutgoingMessage#queueByKey the queue that its key maps to}.
      */
-    default boolean keepsLastValues()
-    {
-        return false;
-    }
+    boolean keepsLastValues();
 
     /**
      * The reason why the lookup of the topic has not succeeded, such as {@link ErrorCode#TOPIC_NOT_FOUND}. The
@@ -53,36 +49,25 @@ public interface PublishedTopic
      * Details of the publisher's last error, such as a limit of the broker, or the address that it waits for; may be
      * empty.
      */
-    default String explanation()
-    {
-        return "";
-    }
+    String explanation();
 
     /**
      * The reason why the publisher's sends to this topic return {@link Publisher#REFUSED}, such as
      * {@link ErrorCode#ACCESS_DENIED}; OK if they are not refused.
      */
-    default ErrorCode refusal()
-    {
-        return ErrorCode.OK;
-    }
+    ErrorCode refusal();
 
     /**
      * Return a text that explains why the broker has refused a send to this topic, such as the missing access right.
      * The argument is the result of {@link #refusal()}, or the error code of an acknowledgement.
      */
-    default String explanation(final ErrorCode refusal)
-    {
-        return "";
-    }
+    String explanation(ErrorCode refusal);
 
     /**
      * Look the topic up again, because it has changed. Until the answer, offers to queues that are not known yet return
      * {@link Publisher#NOT_CONNECTED}.
      */
-    default void refresh()
-    {
-    }
+    void refresh();
 
     /**
      * Discard the cached id of this topic, after the broker has answered that it does not know that id. The topic may
@@ -91,35 +76,23 @@ public interface PublishedTopic
      * @return whether the topic will be looked up again.
      */
     @Internal
-    default boolean forgetId()
-    {
-        return false;
-    }
+    boolean forgetId();
 
     /**
      * The largest length that the client allows for a message, or for an atomic multi-message send, in bytes. A
      * broker's limit can be lower.
      */
     @Internal
-    default int maxLengthBytes()
-    {
-        return Integer.MAX_VALUE;
-    }
+    int maxLengthBytes();
 
     /** The current time of the client's wall clock, in milliseconds since the epoch. */
     @Internal
-    default long timeMs()
-    {
-        return 0;
-    }
+    long timeMs();
 
     /**
      * The id of the queue that a message key maps to. If the message cannot be sent to that queue, the result is a
      * negative code of {@link Publisher}, such as {@link Publisher#KEY_AT_OTHER_BROKER}.
      */
     @Internal
-    default int queueOfKey(final DirectBuffer key, final int offset, final int length)
-    {
-        return (int)Publisher.QUEUE_NOT_FOUND;
-    }
+    int queueOfKey(DirectBuffer key, int offset, int length);
 }

@@ -35,16 +35,16 @@ public interface Publisher extends AutoCloseable
     long QUEUE_NOT_FOUND = -11;
     /** The broker has no such topic. The publisher asks for it again from time to time. */
     long TOPIC_NOT_FOUND = -12;
-    /** The broker's version does not support delayed messages. */
+    /** Never returned: each broker that accepts this client supports delayed messages. */
     long DELAY_UNSUPPORTED = -13;
-    /** The broker's version does not support transactions. Only {@link TransactionPublisher} returns this result. */
+    /** Never returned: each broker that accepts this client supports transactions. */
     long TRANSACTIONS_UNSUPPORTED = -14;
     /**
      * The offer has failed because the broker's access control denies the connection or the topic;
      * {@link PublishedTopic#refusal()} has the reason. Later polls request access again.
      */
     long REFUSED = -15;
-    /** The broker's version does not support steps, which are atomic sends of several messages. */
+    /** Never returned: each broker that accepts this client supports steps. */
     long STEPS_UNSUPPORTED = -16;
     /**
      * The result of an offer of a {@link Step} (an atomic multi-message send) after an earlier step has failed. The
@@ -127,10 +127,7 @@ public interface Publisher extends AutoCloseable
      *         the limits of {@link Step}.
      * @throws IllegalArgumentException if the step has no message, or a topic of another publisher.
      */
-    default long offer(final Step step)
-    {
-        return STEPS_UNSUPPORTED;
-    }
+    long offer(Step step);
 
     /**
      * Let the publisher accept steps (atomic multi-message sends) again; it refuses them after one has failed. By
@@ -138,9 +135,7 @@ public interface Publisher extends AutoCloseable
      * offered after that one. The call has no effect if no step has failed since the previous call. The ack handler may
      * call it.
      */
-    default void rewind()
-    {
-    }
+    void rewind();
 
     /**
      * Send several messages to a queue of the publisher's topic. They are stored one after the other and answered
@@ -196,19 +191,13 @@ public interface Publisher extends AutoCloseable
      *                 was acknowledged.
      * @return the sequence of the recall, or a negative result.
      */
-    default long recall(final long dueTime, final long position)
-    {
-        return DELAY_UNSUPPORTED;
-    }
+    long recall(long dueTime, long position);
 
     /**
      * Cancel a delayed message before it is delivered, like {@link #recall(long, long)}, but in a given topic instead
      * of the publisher's own. If the broker has an access policy, the client needs the right to write to that topic.
      */
-    default long recall(final PublishedTopic topic, final long dueTime, final long position)
-    {
-        return recall(dueTime, position);
-    }
+    long recall(PublishedTopic topic, long dueTime, long position);
 
     /**
      * Stop retrying an unacknowledged send: if the session is lost before the broker answers, the message is not sent
@@ -273,10 +262,7 @@ public interface Publisher extends AutoCloseable
      *
      * @return milliseconds since the epoch; 0 before the first offer.
      */
-    default long lastBornTimestampMs()
-    {
-        return 0;
-    }
+    long lastBornTimestampMs();
 
     /**
      * Number of sends that wait for an answer.

@@ -56,10 +56,7 @@ public interface Requester extends AutoCloseable
     boolean isConnected();
 
     /** Whether this requester or its client was closed. */
-    default boolean isClosed()
-    {
-        return ErrorCode.CLIENT_CLOSED == fault();
-    }
+    boolean isClosed();
 
     /** The last error; OK while none is known. */
     ErrorCode fault();

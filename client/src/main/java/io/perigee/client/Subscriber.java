@@ -65,10 +65,7 @@ public interface Subscriber extends AutoCloseable
      *                          subscribed with a key filter, or the subscriber belongs to a consumer group. The
      *                          patterns are then unchanged.
      */
-    default void watch(final String topic, final String... patterns)
-    {
-        throw new UnsupportedOperationException("this subscriber has no watch lists");
-    }
+    void watch(String topic, String... patterns);
 
     /**
      * Remove key patterns from a topic's watch list, the filter that selects messages by their keys. From this call on,
@@ -78,10 +75,7 @@ public interface Subscriber extends AutoCloseable
      * @throws PerigeeException in the same cases as {@link #watch}, such as a malformed pattern or a topic that was not
      *                          subscribed with a key filter.
      */
-    default void unwatch(final String topic, final String... patterns)
-    {
-        throw new UnsupportedOperationException("this subscriber has no watch lists");
-    }
+    void unwatch(String topic, String... patterns);
 
     /**
      * Whether a key pattern is in effect, so that the subscriber receives the messages whose keys match it. This
@@ -122,10 +116,7 @@ public interface Subscriber extends AutoCloseable
      *
      * @return null if no refusal is known.
      */
-    default PerigeeException refusal(final String topic)
-    {
-        return null;
-    }
+    PerigeeException refusal(String topic);
 
     /**
      * Details of the last error, {@link #fault()}: the queue, topic or group that it concerns and, if a limit was
@@ -133,10 +124,7 @@ public interface Subscriber extends AutoCloseable
      *
      * @return may be empty.
      */
-    default String faultDetail()
-    {
-        return "";
-    }
+    String faultDetail();
 
     /**
      * The reason why the most recent session with the broker was lost. Until the subscriber has reconnected, this is
@@ -401,7 +389,7 @@ public interface Subscriber extends AutoCloseable
      * {@link SubscriptionListener#onQueueWanted} returns true, which signals that the application has finished with
      * that queue. Close the subscriber once all queues are released, or as soon as it is disconnected.
      *
-     * @return false if the broker is not connected, or older than version 0.4.
+     * @return false if the broker is not connected.
      */
     @Internal
     default boolean leaveGroup()
@@ -447,8 +435,5 @@ public interface Subscriber extends AutoCloseable
      *
      * @throws IllegalStateException if a message handler calls it.
      */
-    default void closeNow()
-    {
-        close();
-    }
+    void closeNow();
 }

@@ -73,10 +73,7 @@ public interface TransactionPublisher extends AutoCloseable
     boolean isConnected();
 
     /** Whether this publisher or its client was closed. */
-    default boolean isClosed()
-    {
-        return ErrorCode.CLIENT_CLOSED == fault();
-    }
+    boolean isClosed();
 
     /** The last error; OK while none is known. */
     ErrorCode fault();

@@ -406,6 +406,12 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
     }
 
     @Override
+    public TransactionSendResult sendMessageInTransaction(final Message msg, final Object arg) throws MQClientException
+    {
+        throw new UnsupportedOperationException("sendMessageInTransaction needs a TransactionMQProducer");
+    }
+
+    @Override
     protected PerigeeClient client() throws MQClientException
     {
         return sender().client();

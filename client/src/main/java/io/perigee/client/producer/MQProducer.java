@@ -133,68 +133,49 @@ public interface MQProducer extends MQAdmin
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException;
 
     /**
-     * Send a request, and wait for its first reply. The default implementations of the request methods throw; they
-     * exist only so that older implementations of this interface still compile.
+     * Send a request, and wait for its first reply.
      */
-    default Message request(final Message msg, final long timeout)
-        throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException
-    {
-        throw new UnsupportedOperationException("request");
-    }
+    Message request(Message msg, long timeout)
+        throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException;
 
     /**
      * Send a request, and pass its reply or failure to the callback. The call does not wait for the reply. It blocks
      * only while the topic's route is unknown, while the producer first subscribes to replies, and while too many sends
      * are in flight.
      */
-    default void request(final Message msg, final RequestCallback requestCallback, final long timeout)
-        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
-    {
-        throw new UnsupportedOperationException("request");
-    }
+    void request(Message msg, RequestCallback requestCallback, long timeout)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException;
 
     /**
      * Send a request to this queue, and wait for its first reply.
      */
-    default Message request(final Message msg, final MessageQueue mq, final long timeout)
-        throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException
-    {
-        throw new UnsupportedOperationException("request");
-    }
+    Message request(Message msg, MessageQueue mq, long timeout)
+        throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException;
 
     /**
      * Send a request to this queue, and pass its outcome to the callback.
      */
-    default void request(
-        final Message msg, final MessageQueue mq, final RequestCallback requestCallback, final long timeout)
-        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
-    {
-        throw new UnsupportedOperationException("request");
-    }
+    void request(
+        Message msg, MessageQueue mq, RequestCallback requestCallback, long timeout)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException;
 
     /**
      * Send a request to the queue that the selector chooses, and wait for its first reply.
      */
-    default Message request(
-        final Message msg, final MessageQueueSelector selector, final Object arg, final long timeout)
-        throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException
-    {
-        throw new UnsupportedOperationException("request");
-    }
+    Message request(
+        Message msg, MessageQueueSelector selector, Object arg, long timeout)
+        throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException;
 
     /**
      * Send a request to the queue that the selector chooses, and pass its outcome to the callback.
      */
-    default void request(
-        final Message msg,
-        final MessageQueueSelector selector,
-        final Object arg,
-        final RequestCallback requestCallback,
-        final long timeout)
-        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
-    {
-        throw new UnsupportedOperationException("request");
-    }
+    void request(
+        Message msg,
+        MessageQueueSelector selector,
+        Object arg,
+        RequestCallback requestCallback,
+        long timeout)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException;
 
     /**
      * Recall (cancel) a delayed message. If this method returns normally, the message is never delivered. The call may
@@ -205,11 +186,8 @@ public interface MQProducer extends MQAdmin
      * @return the id of the message.
      * @throws MQBrokerException with {@code ILLEGAL_OPERATION} if the message's delivery time has already been reached.
      */
-    default String recallMessage(final String topic, final String recallHandle)
-        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
-    {
-        throw new UnsupportedOperationException("recallMessage");
-    }
+    String recallMessage(String topic, String recallHandle)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException;
 
     /**
      * Send a message in a transaction. The broker stores it as a half message, which consumers do not get yet. The
@@ -220,9 +198,5 @@ public interface MQProducer extends MQAdmin
      *                                       run.
      * @throws UnsupportedOperationException unless this is a {@link TransactionMQProducer}.
      */
-    default TransactionSendResult sendMessageInTransaction(final Message msg, final Object arg)
-        throws MQClientException
-    {
-        throw new UnsupportedOperationException("sendMessageInTransaction needs a TransactionMQProducer");
-    }
+    TransactionSendResult sendMessageInTransaction(Message msg, Object arg) throws MQClientException;
 }

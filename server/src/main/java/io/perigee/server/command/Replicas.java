@@ -187,7 +187,7 @@ final class Replicas
         final BrokerInfo slave = choose(name, brokerId, states);
         final Admin.Replica state = request(slave);
         final Admin.Replica master;
-        try (Admin admin = perigee.admin(new BrokerInfo(name, slave.cluster(), 0, 0, 0, 0, 0, slave.address())))
+        try (Admin admin = perigee.admin(new BrokerInfo(name, slave.cluster(), 0, 0, 0, 0, 0, slave.address(), 0)))
         {
             master = admin.timeout(START_TIMEOUT).describeReplica();
         }

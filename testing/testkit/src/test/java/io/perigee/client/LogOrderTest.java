@@ -295,6 +295,15 @@ class LogOrderTest extends SubscriberFixture
     }
 
     @Test
+    void shouldRefuseToWatchKeys()
+    {
+        subscribe(both());
+
+        assertCode(ErrorCode.CONFIGURATION_INVALID, () -> subscriber.watch("a", "key"));
+        assertCode(ErrorCode.CONFIGURATION_INVALID, () -> subscriber.unwatch("a", "key"));
+    }
+
+    @Test
     void shouldReportReadersAndTheirLag()
     {
         connect(both().creditBytes(1));

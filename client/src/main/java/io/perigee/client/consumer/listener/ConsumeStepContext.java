@@ -23,10 +23,7 @@ public interface ConsumeStepContext
      * listener can then send outputs again, skip the message by sending none, or keep throwing until the message is
      * moved to the dead-letter topic.
      */
-    default PerigeeException getRefusal()
-    {
-        return null;
-    }
+    PerigeeException getRefusal();
 
     /**
      * Send an output message. It goes to the queue whose id is the input queue's id modulo the output topic's number of

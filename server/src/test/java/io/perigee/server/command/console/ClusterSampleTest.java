@@ -103,7 +103,7 @@ class ClusterSampleTest
     private static Admin.Group group(final String name, final int topicId, final long lag, final int perSecond)
     {
         return new Admin.Group(name, List.of("client"),
-            List.of(new Admin.GroupQueue(topicId, 0, 0, lag, lag, perSecond, "client")), List.of());
+            List.of(new Admin.GroupQueue(topicId, 0, 0, lag, lag, perSecond, "client")), List.of(), 0, 0, "");
     }
 
     private static BrokerSample broker(

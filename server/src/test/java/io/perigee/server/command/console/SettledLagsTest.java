@@ -53,7 +53,7 @@ class SettledLagsTest
     private long lag(final long nowMs, final long committed, final String owner)
     {
         final Admin.GroupQueue queue = new Admin.GroupQueue(1, 0, committed, nowMs, nowMs - committed, 1_000, owner);
-        return lags.settle(List.of(new Admin.Group("risk", List.of(owner), List.of(queue), List.of())), nowMs)
-            .get(0).queues().get(0).lag();
+        final Admin.Group group = new Admin.Group("risk", List.of(owner), List.of(queue), List.of(), 0, 0, "");
+        return lags.settle(List.of(group), nowMs).get(0).queues().get(0).lag();
     }
 }

@@ -123,6 +123,18 @@ public final class LogSubscriber extends PolledSubscriber
     }
 
     @Override
+    public void watch(final String topic, final String... patterns)
+    {
+        throw noWatchList();
+    }
+
+    @Override
+    public void unwatch(final String topic, final String... patterns)
+    {
+        throw noWatchList();
+    }
+
+    @Override
     public PerigeeException refusal(final String topic)
     {
         return sessions.connection.hasAccessFault() || ErrorCode.ACCESS_DENIED == fault() ?
@@ -301,5 +313,11 @@ public final class LogSubscriber extends PolledSubscriber
         {
             throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "log order does not go with " + optionAndFix);
         }
+    }
+
+    private static PerigeeException noWatchList()
+    {
+        return new PerigeeException(ErrorCode.CONFIGURATION_INVALID,
+            "a subscriber in log order has no watch list: subscribe with keys() and without inLogOrder()");
     }
 }

@@ -50,7 +50,7 @@ public final class FakeSubscriber implements Subscriber
     FakeSubscriber(final String brokerName)
     {
         broker = new BrokerInfo(
-            brokerName, "c", 0, 1, 4, 4, 6, new BrokerAddress(1, 2, "", "127.0.0.1", 10911, 10912));
+            brokerName, "c", 0, 1, 4, 4, 6, new BrokerAddress(1, 2, "", "127.0.0.1", 10911, 10912), 0);
     }
 
     public Subscriber reportTo(final SubscriptionListener newListener)
@@ -232,5 +232,35 @@ public final class FakeSubscriber implements Subscriber
     public boolean awaitCommits(final Duration timeout)
     {
         return false;
+    }
+
+    @Override
+    public void watch(final String topic, final String... patterns)
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void unwatch(final String topic, final String... patterns)
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public PerigeeException refusal(final String topic)
+    {
+        return null;
+    }
+
+    @Override
+    public String faultDetail()
+    {
+        return "";
+    }
+
+    @Override
+    public void closeNow()
+    {
+        close();
     }
 }

@@ -19,7 +19,7 @@ class MessageExtReaderTest
 {
     private static final String MARK = "__COMPRESSED";
     private static final BrokerInfo BROKER =
-        new BrokerInfo("b0", "c", 0, 1, 4, 4, 6, new BrokerAddress(1, 2, "", "127.0.0.1", 10911, 10912));
+        new BrokerInfo("b0", "c", 0, 1, 4, 4, 6, new BrokerAddress(1, 2, "", "127.0.0.1", 10911, 10912), 0);
 
     private final MessageExtReader reader = new MessageExtReader();
 

@@ -7,6 +7,7 @@ import io.perigee.client.MessageClaim;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
+import io.perigee.client.Step;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
@@ -60,7 +61,7 @@ final class FakePublisher implements Publisher
     FakePublisher(final String brokerName)
     {
         broker = new BrokerInfo(
-            brokerName, "c", 0, 1, 4, 4, 6, new BrokerAddress(1, 2, "", "127.0.0.1", 10911, 10912));
+            brokerName, "c", 0, 1, 4, 4, 6, new BrokerAddress(1, 2, "", "127.0.0.1", 10911, 10912), 0);
     }
 
     void answer(final int index, final int count, final ErrorCode status, final long queueOffset, final long position)
@@ -245,6 +246,36 @@ final class FakePublisher implements Publisher
         return false;
     }
 
+    @Override
+    public long offer(final Step step)
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void rewind()
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long recall(final long dueTime, final long position)
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long recall(final PublishedTopic topic, final long dueTime, final long position)
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long lastBornTimestampMs()
+    {
+        return 0;
+    }
+
     private final class FakeTopic implements PublishedTopic
     {
         private final String name;
@@ -294,6 +325,47 @@ final class FakePublisher implements Publisher
         public String explanation()
         {
             return explanation;
+        }
+
+        @Override
+        public ErrorCode refusal()
+        {
+            return ErrorCode.OK;
+        }
+
+        @Override
+        public String explanation(final ErrorCode refusal)
+        {
+            return "";
+        }
+
+        @Override
+        public void refresh()
+        {
+        }
+
+        @Override
+        public boolean forgetId()
+        {
+            return false;
+        }
+
+        @Override
+        public int maxLengthBytes()
+        {
+            return Integer.MAX_VALUE;
+        }
+
+        @Override
+        public long timeMs()
+        {
+            return 0;
+        }
+
+        @Override
+        public int queueOfKey(final DirectBuffer key, final int offset, final int length)
+        {
+            return (int)QUEUE_NOT_FOUND;
         }
     }
 }
