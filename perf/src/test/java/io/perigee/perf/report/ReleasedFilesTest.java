@@ -6,6 +6,7 @@ import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.workload.WorkloadFile;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -24,7 +25,7 @@ class ReleasedFilesTest
     private static final Path RELEASED = Path.of("src", "test", "resources", "released");
 
     @ParameterizedTest
-    @ValueSource(strings = "0.5")
+    @ValueSource(strings = {"0.5", "0.6"})
     void shouldReadSameLoadsFromWorkloadOfRelease(final String version)
     {
         final List<List<LoadResult>> saved = List.copyOf(Results.read(RELEASED.resolve(version)).runsByLoad().values());
@@ -41,8 +42,8 @@ class ReleasedFilesTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "0.5")
-    void shouldCompareResultOfReleaseWithNewOne(final String version)
+    @CsvSource(delimiter = '|', value = {"0.5 | 17,200 (10,900-21,600)", "0.6 | 8,700 (6,900-8,990)"})
+    void shouldCompareResultOfReleaseWithNewOne(final String version, final String throughput)
     {
         final ObjectNode json = JsonNodeFactory.instance.objectNode();
         for (final LoadSettings load : loads(version))
@@ -57,7 +58,7 @@ class ReleasedFilesTest
         assertEquals(List.of(), report.failures());
         for (final String text : List.of(report.text(), report.html()))
         {
-            assertTrue(text.contains("1,000 messages/s") && text.contains("17,200 (10,900-21,600)"), text);
+            assertTrue(text.contains("1,000 messages/s") && text.contains(throughput), text);
         }
     }
 
