@@ -7,11 +7,9 @@ import java.io.PrintStream;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -21,28 +19,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  */
 final class ReleasedPrograms extends URLClassLoader
 {
-    /** The one program with a fixed NameServer gets that of the test. */
-    private static final String FIXED_NAMESERVER = "setNamesrvAddr(\"127.0.0.1:9876\")";
+    /** The programs of version 0.6. */
+    static final Path DIRECTORY = Path.of("src/test/resources/released/0.6");
 
     private ReleasedPrograms(final Path classes) throws IOException
     {
         super(new URL[]{classes.toUri().toURL()}, ReleasedPrograms.class.getClassLoader());
-    }
-
-    static ReleasedPrograms compile(final String name, final String nameServer, final Path directory) throws Exception
-    {
-        final List<Path> sources = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(Path.of(ReleasedPrograms.class.getResource("/released/" + name).toURI())))
-        {
-            for (final Path file : files.filter(Files::isRegularFile).toList())
-            {
-                final String source =
-                    Files.readString(file).replace(FIXED_NAMESERVER, "setNamesrvAddr(\"" + nameServer + "\")");
-                final Path copy = directory.resolve(file.getFileName().toString().replace(".txt", ""));
-                sources.add(Files.writeString(copy, source));
-            }
-        }
-        return compile(sources, directory);
     }
 
     static ReleasedPrograms compile(final List<Path> sources, final Path directory) throws IOException
