@@ -20,7 +20,7 @@
   <suppress files="[/\\]example[/\\]simple[/\\]PushConsumer\.java$" checks=".*"/>
 
   <!-- Methods that only Perigee calls are documented where their names do not say enough. -->
-  <suppress files="[/\\](core|faultlab|gateway|journal|perf|server|testkit-process|transport-aeron)[/\\]src[/\\]main[/\\]"
+  <suppress files="[/\\](core|faultlab|gateway|journal|perf|platform|process|protocol|server|simulation|transport|transport-aeron)[/\\]src[/\\]main[/\\]"
     checks="MissingJavadocMethodCheck$"/>
   <suppress files="[/\\]client[/\\]internal[/\\]" checks="MissingJavadocMethodCheck$"/>
 

@@ -11,7 +11,7 @@ is_out_of_date()
     [[ ! -e "$built" ]] && return 0
     [[ -n "${PERIGEE_NO_BUILD:-}" ]] && return 1
     [[ -n "$(find "$root"/pom.xml "$root"/*/pom.xml "$root"/testing/*/pom.xml "$root"/scripts \
-        "$root"/testing/testkit-process/src/main "$@" -newer "$built" -print -quit)" ]]
+        "$@" -newer "$built" -print -quit)" ]]
 }
 
 # run_maven CHECKOUT LOG ARGUMENTS...: without tests. Its output is shown only after a failure.
