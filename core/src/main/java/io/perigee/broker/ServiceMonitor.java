@@ -149,12 +149,8 @@ public final class ServiceMonitor
         try
         {
             if (ConsumeQueue.FOUND != queue.read(offset, entry) || entry.isLost() ||
-                reader.verifiedAt(entry.recordPosition()) <= 0)
-            {
-                return last;
-            }
-            reader.loadBody();
-            if (!cursor.wrap(reader.buffer(), reader.offset(), entry.recordPosition()).seek(entry.position()))
+                reader.verifiedAt(entry.recordPosition()) <= 0 || !reader.loadBody() ||
+                !cursor.wrap(reader.buffer(), reader.offset(), entry.recordPosition()).seek(entry.position()))
             {
                 return last;
             }

@@ -177,7 +177,10 @@ public final class LogFollower
         return isRead;
     }
 
-    /** Stops before the deletion of a topic that is not durable, since applying it deletes files. */
+    /**
+     * Stops before the deletion of a topic that is not durable, since applying it deletes files, and before a body that
+     * is still being written to its segment.
+     */
     private boolean next(final long limit)
     {
         if (records.next(limit) <= 0)
@@ -185,7 +188,8 @@ public final class LogFollower
             return false;
         }
         if (RecordType.TOPIC_DELETE == RecordLayout.type(reader.buffer(), reader.offset()) &&
-            !isDurable(reader.endPosition()))
+            !isDurable(reader.endPosition()) ||
+            metadata.needsBody(reader.buffer(), reader.offset()) && !reader.loadBody())
         {
             reader.seek(reader.position());
             return false;
@@ -195,11 +199,6 @@ public final class LogFollower
 
     private void apply()
     {
-        if (metadata.needsBody(reader.buffer(), reader.offset()))
-        {
-            reader.loadBody();
-        }
-
         final UnsafeBuffer buffer = reader.buffer();
         final int offset = reader.offset();
         metadata.apply(buffer, offset, reader.position());

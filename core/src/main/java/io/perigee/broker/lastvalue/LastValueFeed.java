@@ -54,7 +54,7 @@ public final class LastValueFeed
      * Pass on the record of a reader, other than a batch record, if it changes last values. The buffer of the reader
      * may change. The dispatcher only.
      *
-     * @return false if there is no room now.
+     * @return false if there is no room now, or the record is still being written to its segment.
      */
     public boolean onRecord(final LogReader reader)
     {
@@ -69,9 +69,8 @@ public final class LastValueFeed
             return true;
         }
 
-        reader.loadBody();
 
-        return offer(reader.buffer(), reader.offset(), reader.position());
+        return reader.loadBody() && offer(reader.buffer(), reader.offset(), reader.position());
     }
 
     /**

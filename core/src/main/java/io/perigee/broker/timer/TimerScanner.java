@@ -142,7 +142,13 @@ final class TimerScanner
         return repairing.read(position);
     }
 
-    /** The record that was read last. */
+    /** Add the body to the {@link #record()}; false as of {@link LogReader#loadBody()}. */
+    boolean loadBody()
+    {
+        return reader.loadBody();
+    }
+
+    /** The record that was read last. It may lack the body. */
     RecordView record()
     {
         return record.wrap(reader.buffer(), reader.offset());

@@ -27,7 +27,7 @@ public final class WaitingTimers implements AutoCloseable
     private long endedOrder = -1;
     private long readLength;
 
-    /** Receives the waiting messages. */
+    /** Receives the waiting messages, with their bodies. */
     public interface Visitor
     {
         /** Returns false to end the pass before this message. */
@@ -116,8 +116,8 @@ public final class WaitingTimers implements AutoCloseable
         else if (null != timer)
         {
             endedOrder = key.order;
-            return topicId != timer.topicId() || TimerRecords.isRemnant(timer) ||
-                visitor.onMessage(timer, key.order, key.dueMs - clockOffsetMs);
+            return topicId != timer.topicId() || TimerRecords.isRemnant(timer) || !scanner.loadBody() ||
+                visitor.onMessage(scanner.record(), key.order, key.dueMs - clockOffsetMs);
         }
 
         return true;

@@ -58,6 +58,15 @@ class EverythingSimulationTest
     }
 
     @Test
+    void shouldListTheOwnBodiesUnderAPolicy()
+    {
+        final EverythingRun run =
+            new EverythingRun(Plan.draw(1, Plan.parse("ONE_BROKER,LISTINGS,RIGHTS,RETRIES,CRASH"), true), null);
+        run.run();
+        assertTrue(run.pairs().contains(Coverage.pair(Feature.LISTINGS, FaultKind.CRASH)), run.pairs()::toString);
+    }
+
+    @Test
     void shouldReachTheFramesOfHeavyLoads()
     {
         final EverythingRun run = new EverythingRun(Plan.draw(1, Plan.parse("ONE_BROKER,PASS,DISCONNECT"), true), null);

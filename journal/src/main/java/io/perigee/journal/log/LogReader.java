@@ -21,8 +21,10 @@ import java.nio.ByteBuffer;
 /**
  * A cursor over the records of the log, owned by one agent; the caller limits what is visible. The newest records are
  * read from the {@link TailWindow}, where the appender may overwrite them at any time. So they are copied first,
- * without the bodies of messages, which {@link #copy(long, int, MutableDirectBuffer, int)} returns; a batch record is
- * copied whole. Once the copy buffer is long enough, nothing here allocates.
+ * without the bodies of messages, which {@link #loadBody()} and {@link #copy(long, int, MutableDirectBuffer, int)}
+ * return; a batch record is copied whole. The {@link #buffer()} ends where the copy ends, so a read of a missing body
+ * fails its bounds check, and never returns the bytes of an earlier record. Once the memory for copies is long enough,
+ * nothing here allocates.
  * <pre>
  *     while (reader.next(commitPosition) &gt; 0)
  *     {
@@ -72,7 +74,9 @@ public final class LogReader implements AutoCloseable
     private boolean copiesBody;
 
     private final ByteBuffer windowView;
-    private final UnsafeBuffer copy = new UnsafeBuffer(ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH));
+    private final UnsafeBuffer copyMemory = new UnsafeBuffer(ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH));
+    /** The part of the {@link #copyMemory} that holds the current record. */
+    private final UnsafeBuffer copy = new UnsafeBuffer(copyMemory);
     private SegmentMapping mapping;
     private UnsafeBuffer buffer;
     private long segmentStart;
@@ -210,14 +214,16 @@ public final class LogReader implements AutoCloseable
 
     /**
      * Read the current record again, with the body of its message. The {@link #buffer()} and {@link #offset()} may
-     * change. Retention must not have passed the record.
+     * change.
+     *
+     * @return false if the record was removed meanwhile, or has left the window before its end was written.
      */
-    public void loadBody()
+    public boolean loadBody()
     {
         copiesBody = true;
         try
         {
-            load(position);
+            return load(position) && (copy == buffer || endPosition() <= window.writtenPosition());
         }
         finally
         {
@@ -465,7 +471,7 @@ public final class LogReader implements AutoCloseable
     /**
      * Buffer that holds the record. It changes with the segment: call this for each record.
      *
-     * @return the mapped segment, or a copy of the record.
+     * @return the mapped segment, or a copy of the record, which may lack the body.
      */
     public UnsafeBuffer buffer()
     {
@@ -548,21 +554,22 @@ public final class LogReader implements AutoCloseable
         final UnsafeBuffer source = window.buffer();
         final int start = window.offset(newPosition);
         final int recordLength = RecordLayout.lengthAcquire(source, start);
-        final int copyLength = !copiesBody && RecordType.hasMessage(RecordLayout.type(source, start)) ?
-            RecordLayout.bodyOffset(source, start) - start :
-            BitUtil.align(RecordLayout.contentLength(source, start), RecordLayout.ALIGNMENT);
+        final int wantedLength = !copiesBody && RecordType.hasMessage(RecordLayout.type(source, start)) ?
+            RecordLayout.bodyOffset(source, start) - start : RecordLayout.contentLength(source, start);
+        final int copyLength = BitUtil.align(wantedLength, RecordLayout.ALIGNMENT);
         final boolean isPlausible = recordLength >= RecordLayout.HEADER_LENGTH &&
             recordLength <= segmentLength - start && copyLength > 0 && copyLength <= recordLength;
         if (isPlausible)
         {
-            if (copyLength > copy.capacity())
+            if (copyLength > copyMemory.capacity())
             {
                 if (!window.holds(newPosition))
                 {
                     return false;
                 }
-                copy.wrap(ByteBuffer.allocateDirect(copyLength));
+                copyMemory.wrap(ByteBuffer.allocateDirect(copyLength));
             }
+            copy.wrap(copyMemory, 0, copyLength);
             copy.putBytes(0, source, start, copyLength);
         }
         if (!window.holds(newPosition))

@@ -307,6 +307,7 @@ class CommitLogTest
             append(fixture, 10, 3);
             assertEquals(stale.capacity(), fixture.reader.at(fixture.positions.get(1)));
             stalePosition = fixture.reader.position();
+            assertTrue(fixture.reader.loadBody());
             stale.putBytes(0, fixture.reader.buffer(), fixture.reader.offset(), stale.capacity());
         }
         storageIo.delete(directory().resolve(PositionName.of(0)));

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Test;
 import java.util.stream.LongStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -54,6 +56,43 @@ class TailWindowTest
         assertTrue(fixture.reader.copy(fixture.positions.get(number), RECORD_LENGTH, target, 0));
         assertTrue(target.isOvertaken);
         assertEquals(number, RecordLayout.queueOffset(target, 0));
+    }
+
+    @Test
+    void shouldNotShowAnEarlierRecordInPlaceOfAMissingBody()
+    {
+        fixture.append(0, 4 * PAYLOAD_LENGTH);
+        fixture.append(100, PAYLOAD_LENGTH);
+        final LogReader reader = fixture.reader;
+        final int last = RecordLayout.HEADER_LENGTH + PAYLOAD_LENGTH - 1;
+        reader.at(fixture.positions.get(0));
+        reader.at(fixture.positions.get(1));
+
+        assertThrows(IndexOutOfBoundsException.class, () -> reader.buffer().getByte(reader.offset() + last));
+        assertTrue(reader.loadBody());
+        assertEquals((byte)(100 + PAYLOAD_LENGTH - 1), reader.buffer().getByte(reader.offset() + last));
+    }
+
+    @Test
+    void shouldNotLoadABodyWhoseEndIsNotWrittenYet()
+    {
+        fixture.appendMany(0, StoragePages.PAGE_LENGTH / RECORD_LENGTH - 1, PAYLOAD_LENGTH);
+        final int payloadLength = 4 * PAYLOAD_LENGTH;
+        final long position = fixture.append(1, payloadLength);
+        final LogReader reader = fixture.reader;
+        reader.at(position);
+        fixture.log.flusher().force(StoragePages.PAGE_LENGTH);
+        prepareSegments();
+        while (reader.isInWindow(position))
+        {
+            fixture.append(fixture.positions.size(), PAYLOAD_LENGTH);
+        }
+
+        assertFalse(reader.loadBody());
+        fixture.force();
+        assertTrue(reader.loadBody());
+        assertEquals((byte)(payloadLength - 1),
+            reader.buffer().getByte(reader.offset() + RecordLayout.HEADER_LENGTH + payloadLength - 2));
     }
 
     private void prepareSegments()

@@ -122,6 +122,20 @@ class RecordSearchTest extends ClientFixture
     }
 
     @Test
+    void shouldListEachDelayedMessageWithItsOwnBody()
+    {
+        admin.createTopic("others", 1);
+        broker.store("others", message("foreign".repeat(50), "m").delayMs(HOUR_MS / 2));
+        broker.store("orders", message("short", "cancel order 4711").delayMs(HOUR_MS),
+            message("long", "v".repeat(50_000)).delayMs(2 * HOUR_MS));
+
+        final List<RecordList.Row> rows = admin.listDelayed("orders", "", 0).rows();
+        assertEquals(List.of(17, 50_000), rows.stream().map(RecordList.Row::bodyLength).toList());
+        assertEquals("cancel order 4711", body(rows.get(0).message().record()));
+        assertTrue(body(rows.get(1).message().record()).matches("v{240,270}"));
+    }
+
+    @Test
     @Tag("long")
     void shouldStopAtItsLimitsAndContinueFromThere()
     {

@@ -63,6 +63,18 @@ public final class Sends
         return identify(record.userFlag(), body);
     }
 
+    /** Identify a row of a listing, which has only the start of a body of this length. */
+    public Sent identifyStart(final RecordView record, final int bodyLength)
+    {
+        final byte[] start = bodyOf(record);
+        final int id = new UnsafeBuffer(start).getInt(0);
+        checker.require(id > 0 && id <= messages.size() && bodyLength == messages.get(id - 1).length,
+            Verdict.INVENTED, () -> "message " + id + " was not sent with " + bodyLength + " bytes");
+        final byte[] body = messages.get(id - 1).body();
+        System.arraycopy(start, 0, body, 0, start.length);
+        return identify(record.userFlag(), body);
+    }
+
     /** The input of a processor or a service must have the body that was sent. */
     public Sent identifyInput(final RecordView record)
     {

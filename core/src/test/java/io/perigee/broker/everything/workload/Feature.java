@@ -95,6 +95,7 @@ public enum Feature
     PULL((world) -> List.of(new Pulling(world))),
     SEARCH((world) -> List.of(new Searching(world))),
     VALUE_SEARCH((world) -> List.of(new ValueSearching(world), new ValuePublishing(world))),
+    LISTINGS(Listing::withPublishers),
     PACKING((world) ->
     {
         world.checker.sends.areAlike = true;
