@@ -156,10 +156,9 @@ public enum ErrorCode
     TOO_MUCH_WAITING(1034, "the waiting messages of the broker or of this user have reached their limit in bytes",
         "Wait until some are due, or raise perigee.broker.max.waiting.length (by default a quarter of the smallest " +
         "disk of all replicas) or perigee.broker.max.user.waiting.length (half of that)."),
-    /** A broker or replica lacks delayed messages, or may do so. */
-    DELAY_UNSUPPORTED(1031, "the broker cannot be sure that it and all its replicas support delayed messages",
-        "Send again 6 s after a start or an election, or an hour after a promotion (perigee.broker.slave.absence). " +
-        "Otherwise upgrade and start all replicas, and leave perigee.broker.max.record.version at 0."),
+    /** No longer reported. Programs may name it. */
+    DELAY_UNSUPPORTED(1031, "the broker does not support delayed messages",
+        "No broker of this version reports this code: upgrade the broker."),
     /** A recall has come after the due time. */
     RECALL_TOO_LATE(1032, "the message is due already, and cannot be recalled", "Recall it earlier."),
     /** A recall names no delayed message. */
@@ -224,20 +223,18 @@ public enum ErrorCode
         "Use up to 120 characters of a-z A-Z 0-9 % | - _, and a CHECK_IMMUNITY_TIME_IN_SECONDS from 0 to 259200."),
     /** The half message is being read from the disk. Clients repeat their request by themselves. */
     TRANSACTION_LOADING(2026, "the broker is reading the half message from its disk", "Ask again in a moment."),
-    /** The broker, or one of its replicas, may not support the records of transactions. */
-    TRANSACTIONS_UNSUPPORTED(2027, "the broker cannot be sure that it and all its replicas support transactions",
-        "Send again 6 s after a start or an election, or an hour after a promotion (perigee.broker.slave.absence). " +
-        "Otherwise upgrade and start all replicas, and leave perigee.broker.max.record.version at 0."),
+    /** No longer reported. Programs may name it. */
+    TRANSACTIONS_UNSUPPORTED(2027, "the broker does not support transactions",
+        "No broker of this version reports this code: upgrade the broker."),
     /** A condition of a step does not hold. */
     CONDITION_FAILED(2040, "a queue does not end where the step expects it",
         "Nothing of the step is stored. Read the new messages of the queue, rewind, and send a new step."),
     /** A step may depend on an earlier one that has failed. */
     STEP_AFTER_REFUSAL(2041, "an earlier step has failed",
         "Nothing of this step is stored. Rewind, and continue from the first step that has failed."),
-    /** The broker, or one of its replicas, may not support steps. */
-    STEPS_UNSUPPORTED(2042, "the broker cannot be sure that it and all its replicas support steps",
-        "Send again 6 s after a start or an election, or an hour after a promotion (perigee.broker.slave.absence). " +
-        "Otherwise upgrade and start all replicas, and leave perigee.broker.max.record.version at 0."),
+    /** No longer reported. Programs may name it. */
+    STEPS_UNSUPPORTED(2042, "the broker does not support steps",
+        "No broker of this version reports this code: upgrade the broker."),
     /** The inputs of a step do not start at the offset of the group. */
     INPUT_MOVED(2043, "the group is not at the offset at which the inputs of the step start",
         "Nothing of the step is stored. Continue at the committed offset."),
@@ -261,10 +258,9 @@ public enum ErrorCode
     /** A delayed or transactional message was sent to a topic that keeps last values. */
     VALUE_DEFERRED(2037, "the topic keeps last values, and takes no delayed or transactional messages",
         "Send an ordinary message, or use another topic."),
-    /** One of the replicas may not support the record of last values. */
-    LAST_VALUES_UNSUPPORTED(2038, "one of the broker's replicas may be too old for last values",
-        "Upgrade and start all replicas, and leave perigee.broker.max.record.version at 0 or raise it to 4. After a " +
-        "start the broker waits 6 s for unknown replicas."),
+    /** No longer reported. Programs may name it. */
+    LAST_VALUES_UNSUPPORTED(2038, "the broker does not support last values",
+        "No broker of this version reports this code: upgrade the broker."),
     /** A sender at one broker has a message whose key belongs to a queue at another one. */
     KEY_AT_OTHER_BROKER(2039, "the queue of the key is at another broker",
         "Send it there, or keep the topic at one broker. For a step, give inputs and outputs the same keys and " +
@@ -368,7 +364,7 @@ public enum ErrorCode
         "Make it writable, or name another one in perigee.driver.directory."),
     /** The network drops long datagrams. */
     PATH_MTU_SMALL(4005, "the network drops long datagrams, because its MTU is small",
-        "Correct the MTU of the interface. Peers before version 0.6 cannot join pieces: for those, lower " +
+        "Correct the MTU of the interface. A peer with an external media driver cannot join pieces: for it, lower " +
         "perigee.client.udp.mtu.length and perigee.transport.udp.mtu.length."),
 
     /** The broker is shutting down. */
@@ -438,10 +434,9 @@ public enum ErrorCode
         "Upgrade it and start it with --credentials, or connect without credentials."),
     /** A policy has an error. */
     POLICY_INVALID(7009, "the policy is not valid", "Correct what the message names."),
-    /** One of the replicas may not support the record of a policy. */
-    POLICY_UNSUPPORTED(7010, "one of the broker's replicas may be too old for a policy",
-        "Upgrade and start all replicas, and leave perigee.broker.max.record.version at 0. After a start the broker " +
-        "waits 6 s for unknown replicas.");
+    /** No longer reported. Programs may name it. */
+    POLICY_UNSUPPORTED(7010, "the broker does not support a policy",
+        "No broker of this version reports this code: upgrade the broker.");
 
     private static final ErrorCode[] BY_STATUS = new ErrorCode[values()[values().length - 1].status + 1];
 
