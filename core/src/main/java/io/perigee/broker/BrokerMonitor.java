@@ -125,10 +125,10 @@ public final class BrokerMonitor
         return ctx.versions().committed();
     }
 
-    /** Highest version of the records that this broker and its known slaves and mirrors support. */
+    /** Highest version of the records that this broker supports. */
     public int supportedRecordVersion()
     {
-        return ctx.versions().ofSlaves();
+        return ctx.versions().format().version();
     }
 
     /** Bytes from the start of the log to its end. */

@@ -129,7 +129,7 @@ abstract class BrokerRole implements AutoCloseable
         @Override
         LogShipper newShipper(final CommitLog log)
         {
-            return new LogShipper(ctx, log, SlaveQuorum.ofMaster(ctx, log.lastTerm()), null);
+            return new LogShipper(ctx, log, SlaveQuorum.ofMaster(ctx), null);
         }
 
         @Override

@@ -63,7 +63,6 @@ final class Tables
             case OFFSET -> Math.max(groups.offsetCount(), groups.startCount());
             case LAST_VALUE_BYTE -> lastValues.reservedBytes();
             case TRANSACTION -> transactions.count();
-            case RETRY -> delayed.count();
         };
     }
 

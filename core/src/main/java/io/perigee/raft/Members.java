@@ -8,11 +8,10 @@ import java.util.stream.Stream;
 /**
  * The members of a Raft group. Construction throws {@link IllegalArgumentException} for a list that cannot work.
  *
- * @param all     the members, ordered by id.
- * @param lastId  highest id that the group has ever had.
- * @param version of the record formats that the group may use; raised when all members support a higher one.
+ * @param all    the members, ordered by id.
+ * @param lastId highest id that the group has ever had.
  */
-public record Members(List<Member> all, int lastId, int version)
+public record Members(List<Member> all, int lastId)
 {
     /** The largest number of members in a group, voters and learners together. */
     public static final int MAX_COUNT = 9;
@@ -41,7 +40,7 @@ public record Members(List<Member> all, int lastId, int version)
     /** Parse a member list from the comma-separated text form of {@link #toString()}. */
     public static Members parse(final String text)
     {
-        return new Members(Stream.of(text.split(",", -1)).map(Member::parse).toList(), 0, 1);
+        return new Members(Stream.of(text.split(",", -1)).map(Member::parse).toList(), 0);
     }
 
     /** The member with an id; null if there is none. */
@@ -75,12 +74,12 @@ public record Members(List<Member> all, int lastId, int version)
     /** A copy of this list in which a member is added, or replaces the member with the same id. */
     public Members with(final Member member)
     {
-        return new Members(Stream.concat(others(member.id()).stream(), Stream.of(member)).toList(), lastId, version);
+        return new Members(Stream.concat(others(member.id()).stream(), Stream.of(member)).toList(), lastId);
     }
 
     public Members without(final int id)
     {
-        return new Members(others(id), lastId, version);
+        return new Members(others(id), lastId);
     }
 
     /** All members except the one with this id. */

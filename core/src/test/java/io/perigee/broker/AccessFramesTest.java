@@ -352,9 +352,9 @@ class AccessFramesTest extends AccessFixture
             new Case("PassRequest", "client", ONLY, (t, c) -> c.send(c.begin(new PassRequestEncoder()))),
             new Case("DirectReport", "client", ONLY, (t, c) -> c.send(c.begin(new DirectReportEncoder()))),
             new Case("SnapshotFetch", "peer", ONLY, (t, c) ->
-                c.send(c.begin(new SnapshotFetchEncoder()).formatVersion(99))),
+                c.send(c.begin(new SnapshotFetchEncoder()))),
             new Case("LogFetch", "peer", ONLY, (t, c) ->
-                c.sendSealed(c.begin(new LogFetchEncoder()).formatVersion(99)
+                c.sendSealed(c.begin(new LogFetchEncoder())
                 .logId(t.fixture.broker().logId()), LogFetchEncoder.checksumEncodingOffset())),
             new Case("LogAck", "peer", ONLY, (t, c) ->
                 c.sendSealed(c.begin(new LogAckEncoder()), LogAckEncoder.checksumEncodingOffset())));

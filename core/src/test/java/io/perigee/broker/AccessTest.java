@@ -123,15 +123,6 @@ class AccessTest extends AccessFixture
         assertEquals(0, fixture.counter(BrokerCounters.TYPE_POLICY_VERSION));
     }
 
-    @Test
-    void shouldHoldPolicyBehindTheVersionGate()
-    {
-        settings = (ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, 4);
-        fixture.startWithNewLog();
-        fixture.pass(7 * SECOND_NS);
-        expect(ErrorCode.POLICY_UNSUPPORTED, ADMIN, (admin) -> admin.sendPolicy(Policy.EMPTY.encode()));
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldRefuseOnlyTheForbiddenMessageOfRun(final boolean isFirst)

@@ -1,10 +1,8 @@
 package io.perigee.broker;
 
-import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.journal.queue.ConsumeQueueEntry;
-import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.PullEndDecoder;
@@ -37,9 +35,7 @@ class DamagedQueueTest
     private static final Path FILE = Path.of("/data/consumequeue/orders/0/00000000000000000000");
 
     private final List<String> notices = new ArrayList<>();
-    /** Its blocks are not packed, so each entry has a known place. */
-    private final BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC,
-        (ctx) -> ctx.set(BrokerContext.FOUNDING_VERSION, RecordFormat.PACKED_VERSION - 1).noticeHandler(notices::add));
+    private final BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC, (ctx) -> ctx.noticeHandler(notices::add));
     private TestClient consumer;
 
     @BeforeEach
@@ -48,7 +44,8 @@ class DamagedQueueTest
         final TestClient producer = TestClient.connected(fixture, Lane.REQUEST);
         for (int i = 0; i < MESSAGES; i++)
         {
-            producer.send(1, 0, "message " + i);
+            // A block with so many tags is not packed, so each entry has a known place.
+            producer.send(1, 0, ("message " + i).getBytes(), i);
             producer.reply();
         }
         // Until the full blocks are written.

@@ -13,8 +13,6 @@ import io.perigee.protocol.SendAckDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -39,12 +37,11 @@ class DeletedRowsTest
     @Test
     void shouldForgetDeletedTopicsButNotReuseTheirIdsOrDirectories()
     {
-        start(0);
+        start();
         create("again");
         delete("again");
         send(create("again"));
         send(1);
-        assertEquals(5, context.versions().committed());
         churnTopics();
 
         fixture.killAndStart();
@@ -59,7 +56,7 @@ class DeletedRowsTest
     @Test
     void shouldForgetDeletedGroupsButNotReuseTheirIds()
     {
-        start(0);
+        start();
         for (int i = 0; i < COUNT; i++)
         {
             join("g" + i);
@@ -76,24 +73,9 @@ class DeletedRowsTest
     }
 
     @Test
-    void shouldKeepTheRowsThatAnOlderVersionNeeds()
+    void shouldVerifyTheQueuesOfATopicThatWasCreatedAgain()
     {
-        start(5);
-        churnTopics();
-
-        assertTrue(snapshotLengthAtRestart() > 12 * COUNT);
-        assertEquals(5, context.versions().committed());
-        assertEquals(COUNT + 2, create("t0"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, COUNT})
-    void shouldVerifyTheQueuesOfATopicThatWasCreatedAgain(final int maxRows)
-    {
-        fixture = new BrokerFixture(
-            FlushMode.SYNC, (ctx) -> context = ctx.set(BrokerContext.MAX_DELETED_ROWS, maxRows)
-            .set(BrokerContext.FOUNDING_VERSION, 5));
-        client = new TestMember(fixture, 1);
+        start();
         send(1);
         create("again");
         delete("again");
@@ -106,11 +88,9 @@ class DeletedRowsTest
             .verify(true, InspectionListener.NONE).defects().stream().map(JournalDefect::file).toList());
     }
 
-    private void start(final int maxVersion)
+    private void start()
     {
-        fixture = new BrokerFixture(
-            FlushMode.SYNC, (ctx) -> context = ctx.set(BrokerContext.MAX_RECORD_VERSION, maxVersion)
-            .set(BrokerContext.FOUNDING_VERSION, 5));
+        fixture = new BrokerFixture(FlushMode.SYNC, (ctx) -> context = ctx);
         client = new TestMember(fixture, 1);
     }
 

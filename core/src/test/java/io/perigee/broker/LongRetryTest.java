@@ -3,22 +3,18 @@ package io.perigee.broker;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.journal.log.LogReader;
-import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import java.nio.file.Path;
 import java.util.List;
 
 import static io.perigee.broker.BrokerFixture.MAX_MESSAGE_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Retries of messages that leave no room for their origin. */
@@ -27,48 +23,14 @@ class LongRetryTest extends RetryFixture
     private static final int MAX_PAYLOAD_LENGTH = MAX_MESSAGE_LENGTH + 1024;
     private static final String ID = "ORIGIN_MESSAGE_ID";
 
-    private boolean isUpgraded;
-
-    /** With timers, every retry raises the version. */
-    @Override
-    int maxRecordVersion()
-    {
-        return isUpgraded ? 3 : RecordFormat.FIRST_VERSION;
-    }
-
-    @BeforeEach
-    void upgrade()
-    {
-        isUpgraded = true;
-        fixture.stop();
-        fixture.start();
-        join();
-    }
-
     @Test
-    void shouldRaiseTheVersionOnlyForARetryThatIsLongerThanAnyMessage()
+    void shouldKeepTheOriginInARetryThatIsLongerThanAnyMessage()
     {
-        assertNotNull(deadLetter(200).property(ID));
-        assertEquals(RecordFormat.FIRST_VERSION, version());
-
-        assertNotNull(deadLetter(40).property(ID));
-        assertEquals(RecordFormat.LONG_RETRIES_VERSION, version());
-    }
-
-    @Test
-    void shouldShortenTheOriginWhileAnOlderReplicaMayTakeOver()
-    {
-        fixture.stop();
-        // Without the list of slaves, as after a run of 0.2, they have some seconds to connect after a start.
-        fixture.storage.delete(Path.of("/data/aside/slaves"));
-        fixture.start();
-        join();
         final RecordView letter = deadLetter(40);
 
         assertEquals("orders", letter.property("RETRY_TOPIC"));
-        assertNull(letter.property(ID));
-        assertTrue(letter.keysLength() + letter.propertiesLength() + letter.bodyLength() <= MAX_PAYLOAD_LENGTH);
-        assertEquals(RecordFormat.FIRST_VERSION, version());
+        assertNotNull(letter.property(ID));
+        assertTrue(letter.keysLength() + letter.propertiesLength() + letter.bodyLength() > MAX_PAYLOAD_LENGTH);
     }
 
     @Test
@@ -84,11 +46,6 @@ class LongRetryTest extends RetryFixture
             assertEquals(List.of(), lowered.errors);
             assertTrue(lowered.positions().append().get() > 3 * MAX_MESSAGE_LENGTH);
         }
-    }
-
-    private int version()
-    {
-        return fixture.broker().monitor().recordVersion();
     }
 
     /** Send a message that is some bytes shorter than both limits together. */

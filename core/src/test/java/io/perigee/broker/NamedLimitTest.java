@@ -41,7 +41,7 @@ class NamedLimitTest
     {
         assertEquals(
             List.<Setting<?>>of(BrokerContext.MAX_TOPICS, BrokerContext.MAX_QUEUES, BrokerContext.MAX_QUEUES_PER_TOPIC,
-                BrokerContext.MAX_GROUPS, BrokerContext.MAX_OFFSETS, BrokerContext.MAX_DELAYED_MESSAGES,
+                BrokerContext.MAX_GROUPS, BrokerContext.MAX_OFFSETS,
                 NameServerContext.MAX_BROKERS, NameServerContext.MAX_TOPICS, BrokerContext.MAX_LAST_VALUES_LENGTH)
                 .stream().map(Object::toString).toList(),
             Arrays.stream(Limit.values()).filter((limit) -> Limit.HEAP != limit).map(Limit::setting).toList());
@@ -73,13 +73,10 @@ class NamedLimitTest
     @Test
     void shouldNameTheLimitThatRefusesARetry()
     {
-        start((ctx) -> ctx.set(BrokerContext.MAX_TOPICS, 3).set(BrokerContext.MAX_DELAYED_MESSAGES, 8)
-            .set(BrokerContext.MAX_RECORD_VERSION, 3));
-        final long delayed = Limit.DELAYED_MESSAGES.field(8);
+        start((ctx) -> ctx.set(BrokerContext.MAX_TOPICS, 2));
 
-        assertEquals(List.of(0L, 0L, 0L, 0L, delayed), sendBack("first", 5));
-        assertEquals(List.of(0L, 0L, delayed), sendBack("second", 3));
-        assertEquals(List.of(Limit.TOPICS.field(3)), sendBack("third", 1));
+        assertEquals(List.of(0L, 0L), sendBack("first", 2));
+        assertEquals(List.of(Limit.TOPICS.field(2)), sendBack("second", 1));
     }
 
     @Test

@@ -86,8 +86,8 @@ class PeerAccessTest extends AccessFixture
         final AccessClient client = connect(identity, Lane.PEER);
         client.authorize(TOKEN);
         client.send(client.begin(new PeerHelloEncoder()).receiverId(1).level(AckLevel.DURABLE.ordinal())
-            .segmentLengthBytes(BrokerFixture.SEGMENT_LENGTH).formatVersion(99).sender(SENDER).members(MEMBERS));
-        client.sendSealed(client.begin(new LogFetchEncoder()).formatVersion(99).logId(logId).fetchId(1)
+            .segmentLengthBytes(BrokerFixture.SEGMENT_LENGTH).sender(SENDER).members(MEMBERS));
+        client.sendSealed(client.begin(new LogFetchEncoder()).logId(logId).fetchId(1)
             .term(fixture.broker().term()).damagedPosition(-1), LogFetchEncoder.checksumEncodingOffset());
         client.sendSealed(client.begin(new LogAckEncoder()), LogAckEncoder.checksumEncodingOffset());
         client.sendSealed(

@@ -1,6 +1,5 @@
 package io.perigee.broker;
 
-import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;
@@ -22,7 +21,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import static io.perigee.broker.config.BrokerContext.CHECKPOINT_INTERVAL;
-import static io.perigee.broker.config.BrokerContext.MAX_DELAYED_MESSAGES;
 import static io.perigee.journal.JournalContext.RETENTION_INTERVAL;
 import static io.perigee.journal.JournalContext.RETENTION_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -31,7 +29,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 abstract class RetryFixture
 {
     static final int RETRIES = 16;
-    static final int MAX_DELAYED = 300;
     static final int NEXT_LEVEL = 0;
     static final int DEAD_LETTER = -1;
     static final int TOPIC = 1;
@@ -44,8 +41,7 @@ abstract class RetryFixture
     {
         ctx.journal().set(RETENTION_LENGTH, 3L * BrokerFixture.SEGMENT_LENGTH)
             .set(RETENTION_INTERVAL, TimeUnit.MILLISECONDS.toNanos(5));
-        ctx.set(CHECKPOINT_INTERVAL, TimeUnit.MILLISECONDS.toNanos(20)).set(MAX_DELAYED_MESSAGES, 2 * MAX_DELAYED)
-            .set(BrokerContext.MAX_RECORD_VERSION, maxRecordVersion());
+        ctx.set(CHECKPOINT_INTERVAL, TimeUnit.MILLISECONDS.toNanos(20));
     });
     TestMember member = new TestMember(fixture, 1);
 
@@ -55,12 +51,6 @@ abstract class RetryFixture
         fixture.close();
         assertEquals(List.of(), fixture.errors);
         assertEquals(List.of(), fixture.terminations);
-    }
-
-    /** 0 for any. */
-    int maxRecordVersion()
-    {
-        return 0;
     }
 
     int join()

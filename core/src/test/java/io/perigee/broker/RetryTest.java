@@ -150,7 +150,7 @@ class RetryTest extends RetryFixture
     void shouldNotCopyManyDelayedMessagesAllTheTime()
     {
         final int groupId = join();
-        for (int i = 0; i < MAX_DELAYED; i++)
+        for (int i = 0; i < 300; i++)
         {
             assertEquals(ErrorCode.OK, sendBack(groupId, TOPIC, send("x".repeat(1000)), 18, RETRIES));
         }
@@ -234,12 +234,6 @@ class RetryTest extends RetryFixture
         assertEquals(ErrorCode.MESSAGE_NOT_FOUND, sendBack(groupId, TOPIC, 0, NEXT_LEVEL, RETRIES));
         assertEquals(ErrorCode.MESSAGE_NOT_FOUND, sendBack(groupId, 9, position, NEXT_LEVEL, RETRIES));
         assertEquals(ErrorCode.OK, sendBack(groupId, TOPIC, position, Integer.MAX_VALUE, RETRIES));
-        for (int i = 1; i < MAX_DELAYED; i++)
-        {
-            assertEquals(ErrorCode.OK, sendBack(groupId, TOPIC, send("next"), NEXT_LEVEL, RETRIES));
-        }
-        assertEquals(0 == maxRecordVersion() ? ErrorCode.OK : ErrorCode.LIMIT_REACHED,
-            sendBack(groupId, TOPIC, send("last"), NEXT_LEVEL, RETRIES));
     }
 
     @Test

@@ -43,7 +43,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class RunTest
 {
-    private static final int WITHOUT_BATCH_RECORDS = 2;
     private static final long BORN_MS = 1_700_000_000_000L;
     private static final int OK = ErrorCode.OK.status();
 
@@ -52,22 +51,18 @@ class RunTest
     void shouldAnswerAndDeliverAsIfEachMessageHadComeAlone(final long seed)
     {
         final List<Send> sends = sends(new Random(seed), seed % 2 * 77);
-        try (Side alone = new Side(0); Side runs = new Side(0); Side gated = new Side(WITHOUT_BATCH_RECORDS))
+        try (Side alone = new Side(); Side runs = new Side())
         {
             final List<Ack> expected = alone.send(sends, () -> 1);
             final Random bursts = new Random(seed);
-            for (final Side side : List.of(runs, gated))
+            final List<Ack> acks = runs.send(sends, () -> 1 + bursts.nextInt(40));
+            assertEquals(outcomes(expected), outcomes(acks), "seed " + seed);
+            for (int queueId = 0; queueId < 2; queueId++)
             {
-                final List<Ack> acks = side.send(sends, () -> 1 + bursts.nextInt(40));
-                assertEquals(outcomes(expected), outcomes(acks), "seed " + seed);
-                for (int queueId = 0; queueId < 2; queueId++)
-                {
-                    assertEquals(alone.read(queueId, expected), side.read(queueId, acks), "seed " + seed);
-                }
+                assertEquals(alone.read(queueId, expected), runs.read(queueId, acks), "seed " + seed);
             }
 
             assertTrue(runs.length() < alone.length(), "batch records are shorter");
-            assertEquals(alone.length(), gated.length());
         }
     }
 
@@ -76,7 +71,7 @@ class RunTest
     void shouldGiveOldClientsTheRowsThatPlacesStandFor(final long seed)
     {
         final List<Send> sends = sends(new Random(seed), seed % 2 * 77);
-        try (Side current = new Side(0); Side old = new Side(0))
+        try (Side current = new Side(); Side old = new Side())
         {
             old.schemaVersion = RunPlace.SCHEMA_VERSION - 1;
             for (final Side side : List.of(current, old))
@@ -95,7 +90,7 @@ class RunTest
     @Test
     void shouldAnswerRunOfSeveralQueuesWithOneFrame()
     {
-        try (Side side = new Side(0))
+        try (Side side = new Side())
         {
             side.send(alternating(30), () -> 30);
             side.runAckCount = 0;
@@ -108,7 +103,7 @@ class RunTest
     @Test
     void shouldKeepPlacesWhileLinkIsFullAndDivideThemAmongFrames()
     {
-        try (Side side = new Side(0))
+        try (Side side = new Side())
         {
             side.window = 1000;
             side.connect();
@@ -130,17 +125,14 @@ class RunTest
     void shouldJoinMessagesThatComeInParts(final int partLength)
     {
         final List<Send> sends = sends(new Random(partLength), partLength % 2 * 77);
-        try (Side alone = new Side(0); Side runs = new Side(0); Side gated = new Side(WITHOUT_BATCH_RECORDS))
+        try (Side alone = new Side(); Side runs = new Side())
         {
             final List<Ack> expected = alone.send(sends, () -> 1);
-            for (final Side side : List.of(runs, gated))
-            {
-                side.partLength = partLength;
-                final List<Ack> acks = side.send(sends, () -> 30);
-                assertEquals(outcomes(expected), outcomes(acks));
-                assertEquals(alone.read(0, expected), side.read(0, acks));
-                assertEquals(alone.read(1, expected), side.read(1, acks));
-            }
+            runs.partLength = partLength;
+            final List<Ack> acks = runs.send(sends, () -> 30);
+            assertEquals(outcomes(expected), outcomes(acks));
+            assertEquals(alone.read(0, expected), runs.read(0, acks));
+            assertEquals(alone.read(1, expected), runs.read(1, acks));
 
             assertTrue(runs.length() < alone.length(), "batch records are shorter");
         }
@@ -153,7 +145,7 @@ class RunTest
         final List<Send> sends = sends(new Random(seed), seed % 2 * 77);
         for (final int burstLength : new int[]{1, 30})
         {
-            try (Side full = new Side(0); Side shortened = new Side(0))
+            try (Side full = new Side(); Side shortened = new Side())
             {
                 shortened.isShortening = true;
                 final List<Ack> acks = full.send(sends, () -> burstLength);
@@ -171,7 +163,7 @@ class RunTest
     void shouldReadDamagedShortSendInRunAsAlone(final long seed)
     {
         final Set<List<String>> distinct = new HashSet<>();
-        try (Side alone = new Side(0); Side runs = new Side(0))
+        try (Side alone = new Side(); Side runs = new Side())
         {
             for (int round = 0; round < 150; round++)
             {
@@ -187,7 +179,7 @@ class RunTest
     @Test
     void shouldEndSessionAtShortSendWithoutModelOrAfterGap()
     {
-        try (Side side = new Side(0))
+        try (Side side = new Side())
         {
             final Send send = new Send(1, 0, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[10]);
             side.producer.deliver(side.encodeShort(send, send));
@@ -205,7 +197,7 @@ class RunTest
     @Test
     void shouldStoreMessagesOfTwoFramesInOneRecord()
     {
-        try (Side side = new Side(0))
+        try (Side side = new Side())
         {
             side.partLength = 1200;
             final Send send = new Send(1, 0, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[2048]);
@@ -224,7 +216,7 @@ class RunTest
         {
             sends.add(new Send(1, i / 20, 0, 0, BORN_MS, 77, i, 0, 0, new byte[10]));
         }
-        try (Side side = new Side(0))
+        try (Side side = new Side())
         {
             final List<Ack> acks = side.send(sends, () -> 10);
             assertEquals(24, acks.get(19).position - acks.get(18).position);
@@ -249,7 +241,7 @@ class RunTest
             (send) -> send.payloadLengthBytes(900).buffer().putInt(send.limit() - 14, 900));
         for (final Consumer<SendEncoder> fault : faults)
         {
-            try (Side side = new Side(0))
+            try (Side side = new Side())
             {
                 final Send send = new Send(1, 0, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[10]);
                 side.write(send, (encoder) -> {});
@@ -267,7 +259,7 @@ class RunTest
     @Test
     void shouldAnswerEachMessageOfRunThatSlavesLack()
     {
-        try (Side side = new Side(0))
+        try (Side side = new Side())
         {
             final List<Send> sends = List.of(
                 new Send(1, 0, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[8]),
@@ -370,10 +362,9 @@ class RunTest
         long modelSequence;
         int partLength = Integer.MAX_VALUE;
 
-        Side(final int maxVersion)
+        Side()
         {
-            fixture = new BrokerFixture(FlushMode.SYNC, (ctx) -> ctx
-                .set(BrokerContext.MAX_RECORD_VERSION, maxVersion).set(BrokerContext.TRACE_INTERVAL, 0));
+            fixture = new BrokerFixture(FlushMode.SYNC, (ctx) -> ctx.set(BrokerContext.TRACE_INTERVAL, 0));
             connect();
         }
 

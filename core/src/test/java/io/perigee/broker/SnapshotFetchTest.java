@@ -4,7 +4,6 @@ import com.sun.management.ThreadMXBean;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.checkpoint.SnapshotWriter;
-import io.perigee.journal.record.RecordFormat;
 import io.perigee.protocol.SnapshotFetchEncoder;
 import io.perigee.protocol.SnapshotPartDecoder;
 import io.perigee.transport.Lane;
@@ -92,8 +91,7 @@ class SnapshotFetchTest
     private void request()
     {
         replica.deliver(new SnapshotFetchEncoder().wrapAndApplyHeader(replica.buffer, 0, replica.header)
-            .sessionId(replica.sessionId).sequence(replica.nextSequence++)
-            .formatVersion(RecordFormat.CURRENT.version()).encodedLength());
+            .sessionId(replica.sessionId).sequence(replica.nextSequence++).encodedLength());
         fixture.step(DELIVERY_AGENT);
     }
 

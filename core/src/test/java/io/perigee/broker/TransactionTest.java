@@ -33,13 +33,12 @@ class TransactionTest
     private static final int GIVEN_UP_TOPIC = 2;
     private static final int MAX_OPEN = 8;
 
-    private int maxRecordVersion;
     private final BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC, (ctx) ->
     {
         ctx.journal().set(JournalContext.RETENTION_LENGTH, 3L * BrokerFixture.SEGMENT_LENGTH)
             .set(JournalContext.RETENTION_INTERVAL, MILLISECONDS.toNanos(5));
         ctx.set(BrokerContext.CHECKPOINT_INTERVAL, MILLISECONDS.toNanos(20))
-            .set(BrokerContext.MAX_TRANSACTIONS, MAX_OPEN).set(BrokerContext.MAX_RECORD_VERSION, maxRecordVersion);
+            .set(BrokerContext.MAX_TRANSACTIONS, MAX_OPEN);
     });
     private final TestTransactions shop = new TestTransactions(fixture, "shop");
     private final TestTransactions bank = new TestTransactions(fixture, "bank");
@@ -256,17 +255,6 @@ class TransactionTest
         assertEquals(ErrorCode.TRANSACTION_NOT_FOUND, shop.read(id + 1, 0));
         assertEquals(ErrorCode.TRANSACTION_NOT_FOUND, shop.commit(0));
         assertEquals(List.of(id), shop.list());
-    }
-
-    @Test
-    void shouldRefuseHalfMessagesWhileTheRecordVersionIsHeld()
-    {
-        maxRecordVersion = 3;
-        fixture.startWithNewLog();
-        fixture.pause(SECONDS.toNanos(10));
-
-        assertEquals(ErrorCode.TRANSACTIONS_UNSUPPORTED, shop.prepare("new", null));
-        assertEquals(3, fixture.broker().monitor().recordVersion());
     }
 
     /** Send so many kilobytes to another queue. */

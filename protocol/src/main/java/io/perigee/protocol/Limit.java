@@ -16,9 +16,6 @@ public enum Limit
     GROUPS("perigee.broker.max.groups", "consumer groups"),
     /** Offsets of all groups. */
     OFFSETS("perigee.broker.max.offsets", "offsets, one for each queue of each group"),
-    /** Messages that wait for a retry. */
-    DELAYED_MESSAGES("perigee.broker.max.delayed.messages",
-        "waiting retries, and one group half of those that the other groups leave"),
     /** Brokers of a NameServer. */
     REGISTERED_BROKERS("perigee.nameserver.max.brokers", "brokers"),
     /** Topics of a NameServer. */

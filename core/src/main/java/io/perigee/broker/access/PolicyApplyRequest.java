@@ -145,7 +145,7 @@ public final class PolicyApplyRequest extends AccessQueryRequest
         final long end = writer.appendMetadata(RecordType.POLICY, 0, body, body.capacity());
         if (end < 0)
         {
-            return RecordWriter.TOO_OLD == end ? finish(ErrorCode.POLICY_UNSUPPORTED) : refuseAppend(end);
+            return refuseAppend(end);
         }
 
         uncommitted.onChange(end);

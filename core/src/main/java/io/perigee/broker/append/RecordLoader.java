@@ -24,7 +24,7 @@ public final class RecordLoader implements Duty
     /** The record is in memory. The other results differ from those of the {@link RecordWriter}. */
     public static final int LOADED = 0;
     /** The record is being read: ask again later. */
-    public static final int LOADING = RecordWriter.TOO_OLD - 1;
+    public static final int LOADING = RecordWriter.STORAGE_FULL - 1;
     /** The record is damaged, and another replica may have it: ask again later. */
     public static final int REPAIRING = LOADING - 1;
     /** The record was removed, or is damaged at every replica. */

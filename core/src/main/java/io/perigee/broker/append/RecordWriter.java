@@ -22,8 +22,6 @@ public final class RecordWriter
     public static final int NOT_READY = LogAppender.NOT_READY;
     /** Nothing was claimed: the disk is full. */
     public static final int STORAGE_FULL = NOT_READY - 1;
-    /** Nothing was claimed: a replica may be too old for the record, or the operator holds the version back. */
-    public static final int TOO_OLD = NOT_READY - 2;
 
     /** Store times stand still after a step back of the clock up to this long, and follow a longer one. */
     static final long MAX_HOLD_MS = 2_000;
@@ -36,7 +34,6 @@ public final class RecordWriter
     private final AppendBudget space;
     private final UncommittedMetadata uncommitted;
     private final RecordVersions versions;
-    private final VersionGate gate;
     private final WaitingSpace waiting;
     private final TableSpace tableSpace;
     private final BrokerPositions positions;
@@ -71,16 +68,9 @@ public final class RecordWriter
         epochClock = ctx.epochClock();
         clock = new ClockRecorder(ctx, this, clockTable);
         versions = ctx.versions();
-        gate = new VersionGate(ctx, this);
         waiting = new WaitingSpace(ctx, log.retention(), this);
         tableSpace = new TableSpace(ctx.get(BrokerContext.TABLES_HEAP));
         lastStoreTimestampMs = log.lastStoreTimestampMs();
-    }
-
-    /** Must admit a record of a newer version before it is claimed. {@link #appendMetadata} does that itself. */
-    public VersionGate gate()
-    {
-        return gate;
     }
 
     public WaitingSpace waiting()
@@ -113,10 +103,6 @@ public final class RecordWriter
     /** Append in another term. */
     public void term(final long newTerm)
     {
-        if (newTerm != term)
-        {
-            gate.onTerm(0 == appender.appendPosition());
-        }
         term = newTerm;
         windowLimit = 0;
         appender.term(newTerm);
@@ -282,7 +268,7 @@ public final class RecordWriter
 
     /**
      * Append a record without a payload and then such a copy, as one batch: the log keeps both or none. They may not
-     * use the reserve of a full disk. The message is last, because the producer table of every version takes the
+     * use the reserve of a full disk. The message is last, because the producer table takes the
      * message after a continued one for a part of the same send.
      */
     public long appendCopy(final LoadedMessage source, final RecordFields message, final RecordFields companion)
@@ -329,7 +315,7 @@ public final class RecordWriter
      * @param topicId that it is about, or 0.
      * @param body    holds its body from offset 0.
      * @param length  of the body.
-     * @return end of the record, {@link #NOT_READY}, {@link #STORAGE_FULL}, or for a newer type {@link #TOO_OLD}.
+     * @return end of the record, {@link #NOT_READY} or {@link #STORAGE_FULL}.
      */
     public long appendMetadata(final int type, final int topicId, final DirectBuffer body, final int length)
     {
@@ -342,8 +328,7 @@ public final class RecordWriter
         {
             return STORAGE_FULL;
         }
-        final int admitted = gate.admit(type);
-        final int record = admitted < 0 ? admitted : claimMetadata(type, topicId, length);
+        final int record = claimMetadata(type, topicId, length);
         if (record < 0)
         {
             return record;
@@ -365,17 +350,18 @@ public final class RecordWriter
         return publish();
     }
 
-    /** Append the record that raises the version; it may use the reserve of a full disk. */
-    long appendVersion(final int version)
+    /**
+     * Raise the log to the version of this broker's records, unless a committed record has done so. The record may use
+     * the reserve of a full disk.
+     *
+     * @return false if the log does not take the record now.
+     */
+    public boolean tryRaiseVersion()
     {
-        final int record = claimMetadata(RecordType.VERSION, version, 0);
-        if (record < 0)
-        {
-            return record;
-        }
-        versions.onAppend(version);
+        final int version = versions.format().version();
 
-        return publishMetadata();
+        return version == versions.committed() ||
+            claimMetadata(RecordType.VERSION, version, 0) >= 0 && publishMetadata() > 0;
     }
 
     /** Append a TERM record with the fields of {@link ClockTable}; it may use the reserve of a full disk. */

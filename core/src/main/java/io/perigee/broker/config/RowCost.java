@@ -19,9 +19,7 @@ public enum RowCost
     /** A byte that is reserved, whether it is used or not. */
     LAST_VALUE_BYTE(BrokerContext.MAX_LAST_VALUES_LENGTH, 4),
     /** An open one. */
-    TRANSACTION(BrokerContext.MAX_TRANSACTIONS, 900),
-    /** One that was stored before the log had timers. */
-    RETRY(BrokerContext.MAX_DELAYED_MESSAGES, 500);
+    TRANSACTION(BrokerContext.MAX_TRANSACTIONS, 900);
 
     private final Setting<Integer> limit;
     private final long bytesEach;

@@ -301,7 +301,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
 
             case WindowRequestDecoder.TEMPLATE_ID:
                 windowDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-                passes.onWindowRequest(session, windowDecoder.epoch(), windowDecoder.actingVersion(), nowNs());
+                passes.onWindowRequest(session, windowDecoder.epoch(), nowNs());
                 break;
 
             case DirectReportDecoder.TEMPLATE_ID:

@@ -4,7 +4,6 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.delivery.queue.WakeQueue;
 import io.perigee.broker.lastvalue.LastValueFeed;
 import io.perigee.broker.latency.LatencyTracer;
-import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.broker.state.PlainMessages;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.topic.Topic;
@@ -53,7 +52,6 @@ public final class Dispatcher implements Duty
     private final ReplicaState replica;
     private final Position dispatch;
     private final PlainMessages plainMessages;
-    private final RecordVersions versions;
     private final LatencyTracer tracer;
     private final ArrayList<TopicQueue> passedQueues = new ArrayList<>();
     private final AtomicLong messageCount = new AtomicLong();
@@ -83,7 +81,6 @@ public final class Dispatcher implements Duty
         this.replica = ctx.replica();
         this.dispatch = ctx.positions().dispatch();
         this.plainMessages = ctx.positions().plainMessages();
-        this.versions = ctx.versions();
         this.tracer = ctx.tracer();
         plainPosition = startPosition;
         plainMessages.set(plainPosition, lastPosition);
@@ -173,10 +170,6 @@ public final class Dispatcher implements Duty
         final int type = RecordLayout.type(buffer, offset);
         if (RecordType.isBatch(type))
         {
-            if (RecordType.PACKED_BATCH == type)
-            {
-                versions.onPackedRecord();
-            }
             return enterBatch(buffer, offset);
         }
         if (!RecordLayout.isPlainMessage(buffer, offset))

@@ -90,7 +90,6 @@ final class GroupJoinRequest extends GroupRequest
             return true;
         }
 
-        coordinator.writer.gate().onDeletedRows(groups.lastId() - groups.count());
         final int id = groups.lastId() + groups.created().count() + 1;
         final int length = GroupRecords.putGroup(coordinator.scratch, 0, id, name.getBytes(StandardCharsets.UTF_8));
         final long end = coordinator.writer.appendMetadata(RecordType.GROUP, 0, coordinator.scratch, length);

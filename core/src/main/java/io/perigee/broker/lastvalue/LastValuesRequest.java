@@ -166,7 +166,7 @@ public final class LastValuesRequest extends Request
         final long end = writer.appendMetadata(RecordType.LAST_VALUES, topic.id(), body, body.capacity());
         if (end < 0)
         {
-            return RecordWriter.TOO_OLD == end ? finish(ErrorCode.LAST_VALUES_UNSUPPORTED) : refuseAppend(end);
+            return refuseAppend(end);
         }
         uncommitted.onChange(end);
         endPosition = end;

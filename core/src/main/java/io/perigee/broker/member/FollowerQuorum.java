@@ -47,7 +47,6 @@ final class FollowerQuorum implements FetchRule
     {
         final FetchSession.Start start = fetch.start;
         fetch.brokerId = ((PeerSession)fetch.session).member.id();
-        fetch.formatVersion = ((PeerSession)fetch.session).formatVersion;
         if (null == node.leadership() || fetch.term != node.term() || start.logId() != commitLog.logId() ||
             cutter.isCutting())
         {
@@ -70,12 +69,6 @@ final class FollowerQuorum implements FetchRule
     public boolean isAtRest()
     {
         return true;
-    }
-
-    @Override
-    public int requiredVersion()
-    {
-        return raft.requiredVersion();
     }
 
     @Override

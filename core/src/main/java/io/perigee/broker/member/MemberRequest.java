@@ -112,7 +112,7 @@ public final class MemberRequest extends Request
 
         return new MemberState(ownId, leaderId, node.term(), node.isRecovering(), log.endPosition(),
             log.durablePosition(), ctx.positions().commit().get(), ctx.get(BrokerContext.LEVEL),
-            raft.requiredVersion(), log.members().toString(),
+            ctx.versions().committed(), log.members().toString(),
             log.lastTerms(SHOWN_ELECTIONS).stream().filter((start) -> 0 != start.leaderId())
                 .map((start) -> new MemberState.Election(start.term(), start.leaderId(), start.timestampMs()))
                 .toList(),

@@ -2,7 +2,6 @@ package io.perigee.broker.member;
 
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.broker.replication.RecordCopier;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
@@ -41,9 +40,7 @@ final class MembersRecords implements RecordCopier.Listener
     private final RaftLog log;
     private final long logId;
     private final int segmentLength;
-    private final RecordVersions versions;
-    /** Of the records that a broker has written before it has founded the group. */
-    private int inheritedVersion;
+    private final RecordFormat format;
 
     /** Read the outline from the body in a snapshot, and from the records after that. */
     MembersRecords(final BrokerContext ctx, final CommitLog commitLog, final RecordWriter writer, final byte[] last)
@@ -51,7 +48,7 @@ final class MembersRecords implements RecordCopier.Listener
         this.writer = writer;
         logId = commitLog.logId();
         segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
-        versions = ctx.versions();
+        format = ctx.versions().format();
         long position = next(commitLog.replayedFrom());
         log = new RaftLog(Members.parse(ctx.get(BrokerContext.MEMBERS)), position);
         if (last.length > 0)
@@ -81,11 +78,6 @@ final class MembersRecords implements RecordCopier.Listener
         return log;
     }
 
-    int requiredVersion()
-    {
-        return Math.max(log.members().version(), Math.max(inheritedVersion, versions.committed()));
-    }
-
     /** Two positions name the end of a segment's last record; Raft uses the higher one. */
     long next(final long position)
     {
@@ -103,10 +95,6 @@ final class MembersRecords implements RecordCopier.Listener
         {
             read(new UnsafeBuffer(
                 buffer, RecordLayout.bodyOffset(buffer, offset), RecordLayout.bodyLength(buffer, offset)), position);
-        }
-        else if (RecordType.VERSION == RecordLayout.type(buffer, offset) && !log.isFounded())
-        {
-            inheritedVersion = RecordFormat.raisedVersion(buffer, offset);
         }
     }
 
@@ -138,7 +126,7 @@ final class MembersRecords implements RecordCopier.Listener
     private int write(final Members members, final List<RaftLog.TermStart> terms)
     {
         body.putLong(0, logId, LITTLE_ENDIAN);
-        body.putInt(8, members.version(), LITTLE_ENDIAN);
+        body.putInt(8, format.version(), LITTLE_ENDIAN);
         body.putInt(12, members.lastId(), LITTLE_ENDIAN);
         body.putInt(16, terms.size(), LITTLE_ENDIAN);
         int offset = TERMS_OFFSET;
@@ -162,9 +150,9 @@ final class MembersRecords implements RecordCopier.Listener
             return;
         }
         final int version = bytes.getInt(8, LITTLE_ENDIAN);
-        if (version > versions.format().version())
+        if (version > format.version())
         {
-            throw new JournalException(JournalException.Kind.INVALID, versions.format().refusal(version));
+            throw new JournalException(JournalException.Kind.INVALID, format.refusal(version));
         }
 
         int offset = TERMS_OFFSET;
@@ -178,6 +166,6 @@ final class MembersRecords implements RecordCopier.Listener
             }
         }
         final Members listed = Members.parse(bytes.getStringWithoutLengthAscii(offset, bytes.capacity() - offset));
-        log.onMembers(position, new Members(listed.all(), bytes.getInt(12, LITTLE_ENDIAN), version));
+        log.onMembers(position, new Members(listed.all(), bytes.getInt(12, LITTLE_ENDIAN)));
     }
 }

@@ -86,7 +86,6 @@ final class Peer
                 .receiverId(member.id())
                 .level(ctx.get(BrokerContext.LEVEL).ordinal())
                 .segmentLengthBytes(ctx.journal().get(JournalContext.SEGMENT_LENGTH))
-                .formatVersion(ctx.versions().format().version())
                 .sender(configured.find(ctx.replica().brokerId()).toString())
                 .members(configured.toString())
                 .limit());

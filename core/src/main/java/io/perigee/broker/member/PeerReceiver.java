@@ -26,7 +26,6 @@ import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
 import io.perigee.transport.LinkAcceptor;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.Int2IntHashMap;
 
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -37,7 +36,6 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final RaftMessage.Type[] TYPES = RaftMessage.Type.values();
 
-    private final Int2IntHashMap founderVersions = new Int2IntHashMap(0);
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final PeerMessageDecoder messageDecoder = new PeerMessageDecoder();
     private final RaftMessage message = new RaftMessage();
@@ -79,8 +77,6 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
         if (nowNs - nextTickNs >= 0)
         {
             nextTickNs = nowNs + TICK_NS;
-            ctx.replica().membersVersion = raft.commonVersion();
-            ctx.replica().membersSchemaVersion = commonSchemaVersion();
             publisher.closeLingering(nowNs);
             checkSessions();
             for (int i = 0; i < sessions().size(); i++)
@@ -90,10 +86,6 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
                     null == log.members().find(session.member.id()))
                 {
                     end(session, ErrorCode.NOT_IN_GROUP);
-                }
-                else if (null != session.member && session.formatVersion < raft.requiredVersion())
-                {
-                    end(session, refuse(session.member, tooOld(session.formatVersion)));
                 }
                 else if (null == session.member && nowNs - session.openedNs > BrokerContext.HANDSHAKE_TIMEOUT_NS)
                 {
@@ -107,20 +99,6 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
         }
 
         return workCount;
-    }
-
-    /** Highest version of the records that a member supports; 0 while it is not connected. */
-    int formatVersion(final int memberId)
-    {
-        final PeerSession session = find(memberId);
-
-        return null == session ? 0 : session.formatVersion;
-    }
-
-    /** The same for a member that has connected while the log was empty, also if it has left since. */
-    int founderVersion(final int memberId)
-    {
-        return founderVersions.get(memberId);
     }
 
     void close()
@@ -148,9 +126,7 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
     public FrameAction onRequest(
         final PeerSession session, final int templateId, final DirectBuffer buffer, final int offset)
     {
-        final ErrorCode status =
-            header.wrap(buffer, offset).version() < FrameChecksum.FIRST_VERSION ? ErrorCode.VERSION_UNSUPPORTED :
-            null == session.member ? introduce(session, templateId, buffer, offset) :
+        final ErrorCode status = null == session.member ? introduce(session, templateId, buffer, offset) :
             onMemberFrame(session, templateId, buffer, offset);
         if (ErrorCode.OK != status)
         {
@@ -180,22 +156,6 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
             sessions().stream().map((session) -> session.member)
                 .filter((member) -> null != member && null == connected.find(member.id())).limit(Members.MAX_COUNT))
             .toList());
-    }
-
-    private int commonSchemaVersion()
-    {
-        int version = MessageHeaderDecoder.SCHEMA_VERSION;
-        for (int i = 0; i < log.members().all().size(); i++)
-        {
-            final int id = log.members().all().get(i).id();
-            final PeerSession session = find(id);
-            if (id != ctx.replica().brokerId())
-            {
-                version = Math.min(version, null == session ? 0 : session.schemaVersion);
-            }
-        }
-
-        return version;
     }
 
     private PeerSession find(final int memberId)
@@ -257,17 +217,10 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
     {
         final Member sender = Member.parse(hello.sender());
         session.members = Members.parse(hello.members()).toString();
-        session.formatVersion = hello.formatVersion();
-        session.schemaVersion = header.version();
         final String difference = difference(sender, hello);
         if (null != difference)
         {
             return refuse(sender, difference);
-        }
-
-        if (0 == raft.log().endPosition() && null != raft.log().members().find(sender.id()))
-        {
-            founderVersions.put(sender.id(), session.formatVersion);
         }
 
         final PeerSession older = find(sender.id());
@@ -305,13 +258,7 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
             return "it has another " + JournalContext.SEGMENT_LENGTH;
         }
 
-        return hello.formatVersion() < raft.requiredVersion() ? tooOld(hello.formatVersion()) : null;
-    }
-
-    private String tooOld(final int version)
-    {
-        return "its version of Perigee is too old, as it supports records up to version " + version +
-            " and the log has version " + raft.requiredVersion();
+        return null;
     }
 
     private ErrorCode onMessage(final PeerSession session, final PeerMessageDecoder frame)
@@ -342,8 +289,8 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
             message.position = frame.position();
             message.round = frame.round();
             message.recoveryId = frame.recoveryId();
-            // Older members send neither. The checksum leaves them out: the next heartbeat corrects a wrong value.
-            message.limitPosition = frame.limitPosition() < 0 ? Long.MAX_VALUE : frame.limitPosition();
+            // The checksum leaves these two out: the next heartbeat corrects a wrong value.
+            message.limitPosition = frame.limitPosition();
             message.isUnfit = 1 == frame.unfit();
             node.onMessage(session.member.id(), message, nowNs());
         }

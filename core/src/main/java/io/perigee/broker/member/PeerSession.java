@@ -11,8 +11,6 @@ final class PeerSession extends Session
     Member member;
     /** As that member is configured. */
     String members;
-    int formatVersion;
-    int schemaVersion;
     boolean hasToken;
 
     final long openedNs;

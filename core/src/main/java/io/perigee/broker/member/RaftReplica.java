@@ -2,7 +2,6 @@ package io.perigee.broker.member;
 
 import io.perigee.broker.append.FlushGate;
 import io.perigee.broker.append.RecordWriter;
-import io.perigee.broker.append.VersionGate;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.replication.DamageRepairs;
 import io.perigee.broker.replication.LogShipper;
@@ -26,7 +25,7 @@ import io.perigee.transport.LinkAcceptor;
 import java.util.Locale;
 
 /** Connects the {@link RaftNode} of a broker to its peers, its vote file and its log. Stepped by the sequencer. */
-public final class RaftReplica implements RaftNode.Effects, VersionGate.Group, AutoCloseable
+public final class RaftReplica implements RaftNode.Effects, AutoCloseable
 {
     // Its text is made on the conductor's thread.
     private record Transition(long term, RaftRole role, int leaderId, String reason)
@@ -91,7 +90,6 @@ public final class RaftReplica implements RaftNode.Effects, VersionGate.Group, A
         freshness = new Freshness(positions.dispatch(), ctx.journal().get(JournalContext.SEGMENT_LENGTH),
             Staleness.NO_LEADER, ctx.nanoClock().nanoTime());
         replica.freshness = freshness;
-        writer.gate().group(this);
         replica.memberCount = log.members().all().size();
         if (0 == log.endPosition())
         {
@@ -191,54 +189,6 @@ public final class RaftReplica implements RaftNode.Effects, VersionGate.Group, A
     public long appendMembers(final Members members)
     {
         return records.append(members, replica.brokerId());
-    }
-
-    /** The members for the first record of a term. In an empty log they get the highest version that all support. */
-    Members firstMembers(final int maxVersion)
-    {
-        final Members members = log.members();
-        if (positions.append().get() > 0)
-        {
-            return members;
-        }
-
-        final int version = members.all().stream().filter((member) -> member.id() != replica.brokerId())
-            .mapToInt((member) -> receiver.founderVersion(member.id())).reduce(maxVersion, Math::min);
-        return new Members(members.all(), members.lastId(), Math.max(members.version(), version));
-    }
-
-    /** The version of the records that a member needs for the whole log, with its uncommitted end. */
-    @Override
-    public int requiredVersion()
-    {
-        return records.requiredVersion();
-    }
-
-    @Override
-    public int commonVersion()
-    {
-        int version = Integer.MAX_VALUE;
-        for (int i = 0; i < log.members().all().size(); i++)
-        {
-            final int id = log.members().all().get(i).id();
-            version = id == replica.brokerId() ? version : Math.min(version, receiver.formatVersion(id));
-        }
-
-        return Math.max(version, requiredVersion());
-    }
-
-    /** The record of the members takes effect when it is appended, so every later leader has it in time. */
-    @Override
-    public long require(final int version)
-    {
-        final Members members = log.members();
-        if (version <= members.version())
-        {
-            return 0;
-        }
-
-        return node.leadership().mayChangeMembers() ?
-            appendMembers(new Members(members.all(), members.lastId(), version)) : RecordWriter.NOT_READY;
     }
 
     /** Report a sentence to the operator, unless it repeats a recent one. */

@@ -186,7 +186,7 @@ public final class RaftSequencer implements Duty
 
         writer.term(node.term());
         writer.continueStoreTime();
-        if (raft.appendMembers(raft.firstMembers(writer.gate().foundingVersion())) > 0)
+        if (raft.appendMembers(log.members()) > 0)
         {
             transition(State.COMMITTING, nowNs);
         }

@@ -8,8 +8,7 @@ import io.perigee.journal.storage.JournalException;
 import java.util.List;
 
 /**
- * The version of the records in a log, and the version that its slaves support. Any thread reads; the owner of the
- * metadata writes, unless a method says otherwise.
+ * The version of the records in a log. Any thread reads; the owner of the metadata writes.
  * <pre>
  *   row VERSION   id: the version; the first row, and left out for version 1
  * </pre>
@@ -18,14 +17,10 @@ public final class RecordVersions implements ReplicatedTable
 {
     private final RecordFormat format;
     private volatile int committed = RecordFormat.FIRST_VERSION;
-    private volatile int appended = RecordFormat.FIRST_VERSION;
-    private volatile int ofSlaves;
-    private volatile boolean hasPackedRecords;
 
     public RecordVersions(final RecordFormat format)
     {
         this.format = format;
-        ofSlaves = format.version();
     }
 
     /** The records that this broker supports. */
@@ -34,55 +29,15 @@ public final class RecordVersions implements ReplicatedTable
         return format;
     }
 
-    /** The version that the log uses. Every replica that is served supports its records and frames. */
+    /** The version of the committed records. It is that of {@link #format()} once this broker has led a term. */
     public int committed()
     {
         return committed;
     }
 
-    /** Whether every version that opens the log reads packed blocks of consume queues. */
     public boolean allowsPacking()
     {
-        return committed >= RecordFormat.PACKED_VERSION;
-    }
-
-    /** Whether a packed batch record was dispatched since the start. */
-    public boolean hasPackedRecords()
-    {
-        return hasPackedRecords;
-    }
-
-    /** Called by the dispatcher. */
-    public void onPackedRecord()
-    {
-        if (!hasPackedRecords)
-        {
-            hasPackedRecords = true;
-        }
-    }
-
-    /** The version that a replica needs for the whole log. It rises before the record that raises it can be read. */
-    public int required()
-    {
-        return Math.max(appended, committed);
-    }
-
-    /** The highest version that this broker and all known slaves and mirrors support, absent ones too. */
-    public int ofSlaves()
-    {
-        return ofSlaves;
-    }
-
-    /** Written by the thread of the prefetcher. */
-    public void ofSlaves(final int version)
-    {
-        ofSlaves = version;
-    }
-
-    /** A record that raises the version is about to be published. */
-    public void onAppend(final int version)
-    {
-        appended = version;
+        return true;
     }
 
     /**
@@ -90,7 +45,7 @@ public final class RecordVersions implements ReplicatedTable
      *
      * @throws JournalException of kind INVALID if this broker does not support it.
      */
-    public void onCommit(final int version)
+    private void onCommit(final int version)
     {
         if (version > format.version())
         {
@@ -105,15 +60,6 @@ public final class RecordVersions implements ReplicatedTable
         if (RecordType.VERSION == record.type())
         {
             onCommit(RecordFormat.raisedVersion(record.buffer(), record.offset()));
-        }
-    }
-
-    @Override
-    public void revert(final RecordView record, final long position)
-    {
-        if (RecordType.VERSION == record.type())
-        {
-            appended = committed;
         }
     }
 

@@ -93,8 +93,7 @@ public final class Fetch implements AutoCloseable
     {
         origin = new Origin();
         limitPosition = -1;
-        request = () -> new SnapshotFetchEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder)
-            .formatVersion(ctx.versions().format().version()).limit();
+        request = () -> new SnapshotFetchEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder).limit();
     }
 
     /** Null until its headers have arrived. */
@@ -123,7 +122,6 @@ public final class Fetch implements AutoCloseable
             final int length = new LogFetchEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder)
                 .logId(logId).position(records.position()).lastTerm(lastTerm).limitPosition(limitPosition)
                 .lastCrc(lastCrc).brokerId(brokerId).fetchId(id).term(term).damagedPosition(damagedPosition)
-                .formatVersion(ctx.versions().format().version())
                 .replicaId(session.hasAlternatives() ? KnownSlaves.MEMBER : ctx.replica().brokerId()).limit();
             FrameChecksum.seal(session.request(), 0, LogFetchEncoder.checksumEncodingOffset());
             damagedPosition = damagedPosition < records.position() ? -1 : damagedPosition;

@@ -20,9 +20,6 @@ public interface FetchRule
     /** Whether nothing is to be updated while there are no fetches. */
     boolean isAtRest();
 
-    /** The version of the records that a replica needs for the log, as far as that was shipped before this call. */
-    int requiredVersion();
-
     /** On the thread of the loader, after it has decided about these fetches. May wait. */
     default void onLoaded(final FetchSession[] fetches, final long nowNs)
     {

@@ -24,8 +24,7 @@ public final class FetchSession
     public boolean isEager = true;
     public boolean isHeld;
     public long releasedNs;
-    /** Highest version of the records that the replica supports, and its id as of {@link KnownSlaves}. */
-    public int formatVersion;
+    /** Id of the replica, as of {@link KnownSlaves}. */
     int replicaId = KnownSlaves.MEMBER;
     long limitPosition;
     public long acknowledgedPosition;
@@ -47,8 +46,6 @@ public final class FetchSession
     volatile ErrorCode status;
     /** Loader: up to here the log before the tail window is in memory. */
     volatile long loadedPosition;
-    /** Loader: whether its version was noted. */
-    boolean isKnown;
     /** Loader: when the copy rate allows the next read. */
     long nextLoadNs = Long.MIN_VALUE;
     /** Loader, before the status: the length of the log's identity, and that with the snapshot after it. */

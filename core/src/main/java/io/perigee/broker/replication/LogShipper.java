@@ -8,7 +8,6 @@ import io.perigee.broker.state.ReplicaState;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
-import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.Position;
@@ -113,8 +112,7 @@ public final class LogShipper
                 onAck(find(session), ackDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
             case LogFetchDecoder.TEMPLATE_ID ->
                 onFetch(session, fetchDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-            case SnapshotFetchDecoder.TEMPLATE_ID -> open(new FetchSession(session, null),
-                new SnapshotFetchDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder).formatVersion());
+            case SnapshotFetchDecoder.TEMPLATE_ID -> open(new FetchSession(session, null));
             case AuthorizeDecoder.TEMPLATE_ID ->
             {
                 authorizeDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
@@ -152,12 +150,7 @@ public final class LogShipper
         for (final FetchSession fetch : open)
         {
             final ErrorCode status = fetch.status;
-            // Read after the position and the status, so it covers the records and the snapshot that would be sent.
-            if (null != status && fetch.formatVersion < quorum.requiredVersion())
-            {
-                refuse(fetch, ErrorCode.VERSION_UNSUPPORTED);
-            }
-            else if (ErrorCode.OK == status)
+            if (ErrorCode.OK == status)
             {
                 workCount +=
                     null == fetch.start ? sendSnapshot(fetch) : fetch.isHeld ? 0 : sendLog(fetch, durablePosition);
@@ -212,7 +205,7 @@ public final class LogShipper
         {
             remove(session);
         }
-        final ErrorCode status = open(fetch, frame.formatVersion());
+        final ErrorCode status = open(fetch);
         if (ErrorCode.OK == status && frame.damagedPosition() >= position)
         {
             log.repairs().request(frame.damagedPosition());
@@ -220,9 +213,8 @@ public final class LogShipper
         return status;
     }
 
-    private ErrorCode open(final FetchSession fetch, final int formatVersion)
+    private ErrorCode open(final FetchSession fetch)
     {
-        fetch.formatVersion = Math.max(RecordFormat.FIRST_VERSION, formatVersion);
         final boolean isRepair = null != fetch.start && KnownSlaves.MEMBER == fetch.replicaId;
         final ErrorCode status = !quorum.ships() && !isRepair ? ErrorCode.NOT_MASTER :
             !fetch.session.isPeer() && !authorization.isGranted(fetch.session) ? ErrorCode.NOT_AUTHORIZED :

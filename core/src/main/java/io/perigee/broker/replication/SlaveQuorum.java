@@ -1,7 +1,6 @@
 package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.ReplicaDisks;
@@ -18,7 +17,6 @@ public final class SlaveQuorum implements FetchRule
     private final ReplicaState replica;
     private final BrokerCounters counters;
     private final BrokerPositions positions;
-    private final RecordVersions versions;
     private final KnownSlaves knownSlaves;
     private final long timeoutNs;
     private final Position shipped;
@@ -38,11 +36,7 @@ public final class SlaveQuorum implements FetchRule
     private long timedNs;
 
     private SlaveQuorum(
-        final BrokerContext ctx,
-        final Position shipped,
-        final boolean ships,
-        final boolean countsSlaves,
-        final long lastTerm)
+        final BrokerContext ctx, final Position shipped, final boolean ships, final boolean countsSlaves)
     {
         this.shipped = shipped;
         this.ships = ships;
@@ -50,33 +44,28 @@ public final class SlaveQuorum implements FetchRule
         replica = ctx.replica();
         counters = ctx.counters();
         positions = ctx.positions();
-        versions = ctx.versions();
-        knownSlaves = new KnownSlaves(ctx, lastTerm);
+        knownSlaves = new KnownSlaves(ctx);
         timeoutNs = ctx.get(BrokerContext.SLAVE_TIMEOUT);
         requiredSlaves = replica.requiredSlaves;
         isStarting = requiredSlaves > 0;
         startNs = ctx.nanoClock().nanoTime();
     }
 
-    /**
-     * A master ships durable records, so that a slave is never cut.
-     *
-     * @param lastTerm of its log at the start.
-     */
-    public static SlaveQuorum ofMaster(final BrokerContext ctx, final long lastTerm)
+    /** A master ships durable records, so that a slave is never cut. */
+    public static SlaveQuorum ofMaster(final BrokerContext ctx)
     {
-        return new SlaveQuorum(ctx, ctx.positions().durable(), true, true, lastTerm);
+        return new SlaveQuorum(ctx, ctx.positions().durable(), true, true);
     }
 
     /** A Raft group ships committed records to mirrors, and counts no slaves. */
     public static SlaveQuorum ofMember(final BrokerContext ctx)
     {
-        return new SlaveQuorum(ctx, ctx.positions().commit(), true, false, KnownSlaves.NO_TERM);
+        return new SlaveQuorum(ctx, ctx.positions().commit(), true, false);
     }
 
     public static SlaveQuorum ofSlave(final BrokerContext ctx)
     {
-        return new SlaveQuorum(ctx, ctx.positions().durable(), false, false, KnownSlaves.NO_TERM);
+        return new SlaveQuorum(ctx, ctx.positions().durable(), false, false);
     }
 
     @Override
@@ -91,12 +80,6 @@ public final class SlaveQuorum implements FetchRule
         fetch.brokerId = countsSlaves ? fetch.brokerId : 0;
 
         return null;
-    }
-
-    @Override
-    public int requiredVersion()
-    {
-        return versions.required();
     }
 
     @Override

@@ -147,8 +147,7 @@ public abstract class Request
     /** Refuse the request after a negative result of the {@link RecordWriter}; false if it can be tried again. */
     public final boolean refuseAppend(final long result)
     {
-        return RecordWriter.NOT_READY != result &&
-            finish(RecordWriter.TOO_OLD == result ? ErrorCode.VERSION_UNSUPPORTED : ErrorCode.STORAGE_FULL);
+        return RecordWriter.NOT_READY != result && finish(ErrorCode.STORAGE_FULL);
     }
 
     final void release()

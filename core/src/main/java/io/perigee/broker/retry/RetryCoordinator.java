@@ -5,9 +5,7 @@ import io.perigee.broker.append.RecordFields;
 import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.RowCost;
 import io.perigee.broker.delay.DelayedMessages;
-import io.perigee.broker.delay.DelayedRecords;
 import io.perigee.broker.group.Group;
 import io.perigee.broker.group.GroupCoordinator;
 import io.perigee.broker.group.GroupTable;
@@ -18,15 +16,12 @@ import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicCoordinator;
 import io.perigee.broker.topic.TopicTable;
-import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.Limit;
 
-import static io.perigee.broker.config.BrokerContext.MAX_DELAYED_MESSAGES;
 import static io.perigee.broker.group.FailedMessageCounts.DEAD_LETTER_TOPIC_PREFIX;
 import static io.perigee.broker.group.FailedMessageCounts.RETRY_TOPIC_PREFIX;
 import static io.perigee.journal.JournalContext.MAX_PAYLOAD_LENGTH;
@@ -37,8 +32,7 @@ import static io.perigee.journal.JournalContext.MAX_PAYLOAD_LENGTH;
  * <pre>
  *    message ──sent back──► delayed message ──due──► message of %RETRY%GROUP ──sent back──► … ──► %DLQ%GROUP
  * </pre>
- * The delayed message is a timer of the {@link TimerCoordinator}. While the log cannot have timers, it is a record of
- * type DELAYED, for the {@link io.perigee.broker.delay.DelayCoordinator}. Part of the sequencer.
+ * The delayed message is a timer of the {@link TimerCoordinator}. Part of the sequencer.
  */
 public final class RetryCoordinator implements Feature
 {
@@ -56,8 +50,6 @@ public final class RetryCoordinator implements Feature
     private final RecordFields fields = new RecordFields();
     private final Position commit;
     private final RetryOrigin origin;
-    private final int maxDelayed;
-    private final int maxPayloadLength;
     private final int maxRecordPayloadLength;
 
     public RetryCoordinator(
@@ -78,9 +70,7 @@ public final class RetryCoordinator implements Feature
         this.loader = loader;
         this.failed = loader.newMessage();
         this.commit = ctx.positions().commit();
-        this.maxDelayed = ctx.get(MAX_DELAYED_MESSAGES);
         this.origin = new RetryOrigin(ctx.get(BrokerContext.NAME));
-        this.maxPayloadLength = ctx.maxPayloadLength();
         this.maxRecordPayloadLength = ctx.journal().get(MAX_PAYLOAD_LENGTH);
     }
 
@@ -167,34 +157,27 @@ public final class RetryCoordinator implements Feature
 
     private boolean delay(final SendBackRequest request, final Group group)
     {
-        final int originLength = encodeOrigin(failed.view(), request.position, topics.byId(request.topicId).name());
-        if (originLength < 0)
-        {
-            return request.refuseAppend(originLength);
-        }
-
         final int admitted = timers.admit();
-        if (RecordWriter.NOT_READY == admitted)
+        if (admitted < 0)
         {
-            return false;
+            return request.refuseAppend(admitted);
         }
 
-        final boolean isTimer = 0 == admitted;
+        final int originLength = encodeOrigin(failed.view(), request.position, topics.byId(request.topicId).name());
         final boolean isDead = request.delayLevel < 0 || failed.view().reconsumeCount() >= request.maxReconsumeCount;
-        final User user = isTimer && !isDead ? request.session.user : null;
+        final User user = isDead ? null : request.session.user;
         origin.retry(fields, failed.view(), request.position, originLength);
         if (!isDead && !writer.waiting().hasRoom(user, fields.recordLength()))
         {
             return request.finish(request.session.refuseWaiting(request.kind.action(), request.topicName()));
         }
 
-        return timers.isWithinQuota(user, false) ? store(request, group, user, isTimer, isDead) :
+        return timers.isWithinQuota(user, false) ? store(request, group, user, isDead) :
             request.finish(ErrorCode.QUOTA_EXCEEDED);
     }
 
     /** @param user whose quota the copy counts for; null for none. */
-    private boolean store(
-        final SendBackRequest request, final Group group, final User user, final boolean isTimer, final boolean isDead)
+    private boolean store(final SendBackRequest request, final Group group, final User user, final boolean isDead)
     {
         final String name = (isDead ? DEAD_LETTER_TOPIC_PREFIX : RETRY_TOPIC_PREFIX) + group.name();
         final boolean isNew = null == topics.byName(name);
@@ -203,22 +186,12 @@ public final class RetryCoordinator implements Feature
         {
             return TopicCoordinator.NO_ROOM == topicId || request.refuseAppend(topicId);
         }
-        // A topic takes no more places than it leaves free, so that one group cannot stop the others.
-        if (!isTimer && delayed.count(topicId) >= maxDelayed - delayed.count())
-        {
-            return request.refuse(Limit.DELAYED_MESSAGES, maxDelayed);
-        }
-        if (!isTimer && !request.requireHeap(writer, RowCost.RETRY, 1))
-        {
-            return true;
-        }
 
         final long level =
             0 == request.delayLevel ? (long)FIRST_LEVEL + failed.view().reconsumeCount() : request.delayLevel;
         final long delayMs = isDead ? 0 : timers.levelMs(level);
         final int room = writer.room(fields.inQueue(topicId, 0, 0).recordLength(), 1);
-        final long end = room < 0 ? room : isTimer ? timers.appendCopy(failed, fields, delayMs, user) :
-            writer.appendCopy(failed, DelayedRecords.delayed(fields, writer.storeTimestampMs() + delayMs));
+        final long end = room < 0 ? room : timers.appendCopy(failed, fields, delayMs, user);
         if (end < 0)
         {
             return request.refuseAppend(end);
@@ -229,31 +202,18 @@ public final class RetryCoordinator implements Feature
         return true;
     }
 
-    /**
-     * Encode as much of the origin as a copy has room for. A replica of version 0.2 ends when it copies a record that
-     * is longer than its longest message, so such a record passes the version gate.
-     *
-     * @return its length; 0 for none; or why the gate does not open yet, as of {@link RecordWriter}.
-     */
+    /** Encode as much of the origin as a copy has room for, and return that length. */
     private int encodeOrigin(final RecordView message, final long position, final String topic)
     {
         final int length = origin.encode(message, position, topic, topic.startsWith(RETRY_TOPIC_PREFIX));
         final int ownLength = message.propertiesLength() - message.originLength();
         final int payloadLength = message.keysLength() + ownLength + message.bodyLength();
-        final int recordRoom = Math.min(RecordLayout.U16_MAX - ownLength, maxRecordPayloadLength - payloadLength);
-        final int messageRoom = Math.min(recordRoom, maxPayloadLength - payloadLength);
-        if (length <= messageRoom)
+        final int room = Math.min(RecordLayout.U16_MAX - ownLength, maxRecordPayloadLength - payloadLength);
+        if (length <= room)
         {
             return length;
         }
 
-        final int admitted = length > recordRoom ?
-            RecordWriter.TOO_OLD : writer.gate().admitVersion(RecordFormat.LONG_RETRIES_VERSION);
-        if (RecordWriter.TOO_OLD == admitted)
-        {
-            return 0 == message.originLength() && origin.topicLength() <= messageRoom ? origin.topicLength() : 0;
-        }
-
-        return admitted < 0 ? admitted : length;
+        return 0 == message.originLength() && origin.topicLength() <= room ? origin.topicLength() : 0;
     }
 }

@@ -47,6 +47,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * Invariants:
  * <ul>
  * <li>The terms in which a broker leads rise and never overlap, and each new record bears the current one.
+ * <li>Features and clients append only after the raise, so a cut that removes the raise removes their records too.
  * <li>A leader commits only records that it has published, and only while its term lasts.
  * <li>The commit position never goes back, and committed records are never reverted.
  * <li>Features append nothing while a chain is open.
@@ -79,6 +80,7 @@ public final class LogSequencer
     /** The Raft leader state of the last term in which this broker has led; null without a Raft group. */
     private Leadership leadership;
     private boolean hasTermRecord;
+    private boolean isRaised;
 
     public LogSequencer(
         final BrokerContext ctx,
@@ -197,26 +199,29 @@ public final class LogSequencer
         server = null == leadership ? Server.MASTER : Server.LEADER;
         term = positions.term();
         hasTermRecord = false;
+        isRaised = false;
         writer.term(term.number());
     }
 
     /**
-     * Append the first records of a new term: the TERM record, and then the initial records of the broker's components
-     * (its {@link Feature}s). If the log has no space for all of them, a later call continues.
+     * Append the first records of a new term: the TERM record, the raise of an older log to this broker's record
+     * version, and then the initial records of the broker's components (its {@link Feature}s). If the log has no space
+     * for all of them, a later call continues.
      */
     public int appendFirstRecords(final long nowNs)
     {
         Invariant.check(!term.hasBegun(), "the first records of a term are appended once");
+        final long startPosition = writer.appendPosition();
         writer.readClock();
         hasTermRecord = hasTermRecord || writer.clock().tryAppend(termBody);
-        if (hasTermRecord && writer.gate().beginTerm() &&
-            Stream.of(features).allMatch((feature) -> feature.beginTerm(nowNs)))
+        isRaised = isRaised || hasTermRecord && writer.tryRaiseVersion();
+        if (isRaised && Stream.of(features).allMatch((feature) -> feature.beginTerm(nowNs)))
         {
             term.begin(writer.appendPosition());
         }
         publish();
 
-        return 1;
+        return term.hasBegun() || writer.appendPosition() > startPosition ? 1 : 0;
     }
 
     public void standIn(final long nowNs)

@@ -26,7 +26,7 @@ import static io.perigee.broker.sequencer.AppendResult.NOT_READY;
  * Appends a run, which is consecutive sends of one session, as one batch record. Part of the sequencer.
  * <ol>
  * <li>{@link SendAdmission} checks the first message. All queues must then be writable, the keys must fit the
- *     last-value limits, the log's format version must allow batch records, and the disk must have space.
+ *     last-value limits, and the disk must have space.
  * <li>The entries are copied from the ring's buffer of payloads, and shared properties are stored only once if that
  *     makes them shorter.
  * <li>Each message gets its queue offset and its result, and the record is published.
@@ -95,7 +95,6 @@ final class RunAppender
         final TopicQueue first = firstQueue(run);
         final boolean isBatch = null != first && (run.stride > 0 || findQueues(run, first)) &&
             lastValues.fitsRun(run, entries, slab.offset(run.slabPosition)) &&
-            0 == writer.gate().admit(RecordType.BATCH) &&
             0 == writer.room(RecordLayout.maxRecordLength(run.payloadLength), 1);
         final int length = isBatch && 0 == run.stride ? pack(run) : run.payloadLength;
         final int record = isBatch ? writer.claim(RecordLayout.EXTENSION_LENGTH + length) : 0;
@@ -152,15 +151,14 @@ final class RunAppender
     /**
      * Decide whether a run (consecutive sends of one session) is stored packed, with the properties that its messages
      * share written only once, and return the number of bytes that its messages will take in the log. Packing is used
-     * only if it saves space and all replicas are known to support it.
+     * only if it saves space.
      */
     private int pack(final BrokerEvent run)
     {
         final int length =
             packer.plan(entries, slab.offset(run.slabPosition), run.payloadLength, run.topicId, run.queueId);
 
-        return length < run.payloadLength && 0 == writer.gate().admit(RecordType.PACKED_BATCH) ?
-            length : run.payloadLength;
+        return Math.min(length, run.payloadLength);
     }
 
     private void appendBatch(final BrokerEvent run, final TopicQueue first, final int record, final int length)

@@ -8,7 +8,6 @@ import io.perigee.broker.topic.TopicQueue;
 import io.perigee.invariant.Invariant;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.BatchLayout;
-import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.BatchEntry;
@@ -170,12 +169,7 @@ final class StepAppender
         {
             return SendAdmission.refuse(step, status);
         }
-        final int admitted = writer.gate().admitVersion(RecordFormat.STEPS_VERSION);
-        if (RecordWriter.TOO_OLD == admitted)
-        {
-            return SendAdmission.refuse(step, ErrorCode.STEPS_UNSUPPORTED);
-        }
-        final AppendResult room = 0 == admitted ? checkRoom(step) : SendAdmission.onNoRoom(step, admitted);
+        final AppendResult room = checkRoom(step);
 
         return DONE == room && !isPlain(step) ? appendOffsets(step) : room;
     }

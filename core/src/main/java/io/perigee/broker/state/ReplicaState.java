@@ -31,8 +31,6 @@ public final class ReplicaState
     public volatile long lastStoreTimestampMs;
     /** Whether an operator has promoted this slave. The sequencer. */
     public volatile boolean isPromoted;
-    /** Whether this master is known to have had no slave or mirror in its last run. */
-    public volatile boolean wasAlone;
     /** Slaves and mirrors that may have the log, also absent ones; -1 for unknown ones. The fetch loader. */
     public volatile List<Integer> slaveIds = List.of();
 
@@ -42,10 +40,6 @@ public final class ReplicaState
     /** Members of the Raft group. The sequencer. */
     public volatile String members = "";
     public volatile int memberCount;
-    /** The highest record version that all other members are known to support. */
-    public volatile int membersVersion;
-    /** The lowest schema version of the other members' frames; 0 while one of them is not connected. */
-    public volatile int membersSchemaVersion;
     /** Its leader; 0 if none is known. The sequencer. */
     public volatile int leaderId;
     /** Whether this member cannot yet replace another one in a majority. The sequencer. */

@@ -15,7 +15,6 @@ import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.log.CommitLog;
-import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.collections.IntHashSet;
@@ -124,8 +123,7 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
      */
     public int admit()
     {
-        final int admitted = writer.gate().admit(RecordType.TIMER);
-        return admitted < 0 ? admitted : (int)Math.min(0, advance());
+        return (int)Math.min(0, advance());
     }
 
     /** The same with the result of {@link SendKind#admit}. */
@@ -135,7 +133,6 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
         {
             case 0 -> ErrorCode.OK;
             case RecordWriter.NOT_READY -> null;
-            case RecordWriter.TOO_OLD -> ErrorCode.DELAY_UNSUPPORTED;
             default -> ErrorCode.STORAGE_FULL;
         };
     }

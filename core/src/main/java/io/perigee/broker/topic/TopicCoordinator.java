@@ -163,7 +163,6 @@ public final class TopicCoordinator implements Feature
     /** Refuses the request if there is no room. */
     boolean hasRoomForTopic(final Request request, final int queueCount)
     {
-        writer.gate().onDeletedRows(topics.deletedCount());
         final int max = ctx.get(MAX_TOPICS);
         return request.require(topics.count() + topics.created().count() < max, Limit.TOPICS, max) &&
             hasRoomForQueues(request, queueCount) && request.requireHeap(writer, RowCost.TOPIC, 1);

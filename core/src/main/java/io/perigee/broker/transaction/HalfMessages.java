@@ -6,7 +6,6 @@ import io.perigee.broker.config.RowCost;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.SendKind;
 import io.perigee.broker.topic.TopicTable;
-import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.HalfSend;
 import io.perigee.protocol.access.Right;
@@ -62,12 +61,6 @@ final class HalfMessages implements SendKind
             !writer.tableSpace().hasRoom(RowCost.TRANSACTION, 1))
         {
             return ErrorCode.TOO_MANY_TRANSACTIONS;
-        }
-        final int admitted = writer.gate().admit(RecordType.HALF);
-        if (admitted < 0)
-        {
-            return RecordWriter.NOT_READY == admitted ? null :
-                RecordWriter.TOO_OLD == admitted ? ErrorCode.TRANSACTIONS_UNSUPPORTED : ErrorCode.STORAGE_FULL;
         }
 
         // After a cut or a restore a position is used again, and an end that comes late must not meet its new message.

@@ -1,6 +1,5 @@
 package io.perigee.broker.simulation;
 
-import io.perigee.broker.InventedRecord;
 import io.perigee.client.DirectReadState;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
@@ -170,17 +169,6 @@ class DirectReadTest extends SubscriberCluster
 
         assertReceived(sent);
         assertTrue(subscriber.directReadState().isAvailable());
-    }
-
-    @Test
-    void shouldReadDirectlyAtABrokerThatSupportsNewerRecords()
-    {
-        node.format = InventedRecord.FORMAT;
-        node.stop();
-        node.restart();
-        mapper.followRestart();
-
-        subscribeActive(UnaryOperator.identity());
     }
 
     @Test

@@ -1,31 +1,22 @@
 package io.perigee.broker.simulation;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.client.DirectReadState;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
-import io.perigee.client.Step;
 import io.perigee.client.StoredMessage;
-import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.inspect.InspectionListener;
 import io.perigee.journal.inspect.JournalInspector;
-import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.DirectoryLayout;
-import io.perigee.protocol.DirectStartDecoder;
-import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.WindowReplyDecoder;
-import io.perigee.protocol.WindowRequestDecoder;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -40,29 +31,24 @@ import java.util.stream.IntStream;
 
 import static io.perigee.journal.storage.StoragePages.PAGE_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Messages that share their properties in a record take less space, and read as they were sent. */
 class PackedBatchTest extends SubscriberCluster
 {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    private static final int UNPACKED_VERSION = RecordFormat.PACKED_VERSION - 1;
     private static final int BURST = 256;
     private static final int COUNT = 900;
     private static final int MANY = 30_000;
     private static final String WIDE = "wide";
 
     private Node node;
-    private int foundingVersion = UNPACKED_VERSION;
-    private int directStarts;
     private long foundPosition;
 
-    @ParameterizedTest
-    @ValueSource(ints = {UNPACKED_VERSION, RecordFormat.PACKED_VERSION})
-    void shouldServeEachReaderWhatWasSent(final int maxVersion)
+    @Test
+    void shouldServeEachReaderWhatWasSent()
     {
-        start(maxVersion);
+        start();
         final List<String> pulled = read(queueZero());
         final List<String> direct = read(directly());
         final List<String> filtered = read(queueZero().sql("UNIQ_KEY = '" + id(700) + "' AND TAGS = 't1'"));
@@ -71,7 +57,6 @@ class PackedBatchTest extends SubscriberCluster
 
         send(TOPIC, COUNT, PackedBatchTest::order);
 
-        assertEquals(maxVersion, node.context().versions().committed());
         assertRead(sent, pulled);
         assertRead(sent, direct);
         assertRead(List.of(describe(order(700))), filtered);
@@ -84,7 +69,7 @@ class PackedBatchTest extends SubscriberCluster
         node.stop();
         final JournalInspector inspector = new JournalInspector(node.storage, directory);
         assertEquals(List.of(), inspector.verify(true, InspectionListener.NONE).defects());
-        assertEquals(UNPACKED_VERSION == maxVersion ? RecordType.BATCH : RecordType.PACKED_BATCH,
+        assertEquals(RecordType.PACKED_BATCH,
             RecordLayout.type(inspector.record(inspector.record(foundPosition).enclosingPosition()).record(), 0));
 
         files(DirectoryLayout.CONSUME_QUEUES).forEach(node.storage::lose);
@@ -96,14 +81,13 @@ class PackedBatchTest extends SubscriberCluster
     @Test
     void shouldKeepLastValues()
     {
-        start(0);
+        start();
         node.administer((admin) -> admin.keepLastValues(TOPIC, 10, 256));
         final IntFunction<OutgoingMessage> values = (i) -> withKey(order(i).queueId(0), "k" + i % 2);
         final List<String> last = List.of(describe(values.apply(COUNT - 2)), describe(values.apply(COUNT - 1)));
 
         send(TOPIC, COUNT, values);
 
-        assertTrue(node.context().versions().hasPackedRecords());
         assertRead(last, read(new Subscription().topic(TOPIC).conflate()));
         node.kill();
         node.restart();
@@ -111,69 +95,19 @@ class PackedBatchTest extends SubscriberCluster
     }
 
     @Test
-    void shouldPackQueuesOfANewLogWithoutProperties()
+    void shouldPackQueuesWithoutProperties()
     {
-        foundingVersion = RecordFormat.PACKED_VERSION;
-        start(0);
+        start();
         final int count = 10 * COUNT;
         final IntFunction<OutgoingMessage> messages = (i) -> withKey(message(0, "m".repeat(i % 50)), "k" + i);
         final List<String> sent = IntStream.range(0, count).mapToObj((i) -> describe(messages.apply(i))).toList();
 
         send(TOPIC, count, messages);
 
-        assertFalse(node.context().versions().hasPackedRecords());
         node.stop();
         assertTrue(diskLength(DirectoryLayout.CONSUME_QUEUES) < 10 * count);
         node.restart();
         assertRead(sent, read(queueZero()));
-    }
-
-    @Test
-    void shouldLeaveLogAndQueuesUnpackedWithoutProperties()
-    {
-        start(0);
-
-        send(TOPIC, COUNT, (i) -> withKey(message(i % 2, "m".repeat(i % 50)), "k" + i).tagHash(i % 3));
-
-        assertEquals(UNPACKED_VERSION, node.context().versions().committed());
-        node.stop();
-        assertTrue(diskLength(DirectoryLayout.CONSUME_QUEUES) > 20 * COUNT);
-        files(DirectoryLayout.CONSUME_QUEUES)
-            .forEach((file) -> assertTrue(node.storage.content(file).length <= 10 * COUNT, file::toString));
-    }
-
-    @Test
-    void shouldStopHandingPullsToDirectReaderThatCannotUnpack()
-    {
-        foundingVersion = RecordFormat.STEPS_VERSION;
-        start(0);
-        network.tap((sender, receiver, buffer, offset, length) ->
-        {
-            final int templateId = new MessageHeaderDecoder().wrap(buffer, offset).templateId();
-            directStarts += DirectStartDecoder.TEMPLATE_ID == templateId ? 1 : 0;
-            if (WindowReplyDecoder.TEMPLATE_ID == templateId)
-            {
-                assertEquals(UNPACKED_VERSION, new WindowReplyDecoder()
-                    .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder()).recordVersion());
-            }
-            if (WindowRequestDecoder.TEMPLATE_ID == templateId)
-            {
-                new UnsafeBuffer(buffer).putShort(offset + MessageHeaderDecoder.versionEncodingOffset(), (short)12);
-            }
-        });
-        final Subscriber subscriber = new Member(this::directly).connect(node).subscribers.get(0);
-        await(() -> DirectReadState.READY == subscriber.directReadState());
-        node.send("plain");
-        await(() -> 1 == directStarts);
-        final Publisher steps = node.client.addPublisher(TOPIC, node.name, 0);
-        steps.awaitConnected(TIMEOUT);
-        steps.offer(new Step().send(steps.topic(), order(0)).send(steps.topic(), order(3)));
-        await(() -> 3 == received.size());
-
-        send(TOPIC, COUNT, (i) -> order(i).queueId(0));
-
-        await(() -> COUNT + 3 == received.size());
-        assertEquals(1, directStarts);
     }
 
     /** With four queues, their first and last blocks take 2 of these bytes. */
@@ -195,7 +129,7 @@ class PackedBatchTest extends SubscriberCluster
 
     private void assertDiskLength(final int maxLength, final IntFunction<OutgoingMessage> messages)
     {
-        start(0);
+        start();
         send(WIDE, MANY, messages);
         passMs(100);
         node.stop();
@@ -205,12 +139,12 @@ class PackedBatchTest extends SubscriberCluster
         assertTrue(length <= maxLength, length + " bytes for a message");
     }
 
-    private void start(final int maxVersion)
+    private void start()
     {
-        settings = (ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, maxVersion).initialTopic(WIDE, 16)
+        settings = (ctx) -> ctx.initialTopic(WIDE, 16)
             .set(BrokerContext.MAX_IN_FLIGHT, BURST).set(BrokerContext.SLAB_LENGTH, 1 << 20)
             .set(BrokerContext.CHECKPOINT_LENGTH, 1L << 26).set(BrokerContext.CHECKPOINT_INTERVAL, TIMEOUT.toNanos())
-            .set(BrokerContext.MAX_MESSAGE_LENGTH, 1 << 15).set(BrokerContext.FOUNDING_VERSION, foundingVersion)
+            .set(BrokerContext.MAX_MESSAGE_LENGTH, 1 << 15)
             .journal().set(JournalContext.SEGMENT_LENGTH, 1 << 20).set(JournalContext.QUEUE_FILE_ENTRIES, MANY);
         node = new Node("b1");
     }

@@ -1,21 +1,16 @@
 package io.perigee.broker.simulation;
 
 import io.perigee.broker.LogAccess;
-import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
 import io.perigee.client.Step;
-import io.perigee.journal.JournalContext;
-import io.perigee.journal.record.RecordFormat;
-import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.Simulation;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,10 +31,6 @@ class StepReplicaTest extends RaftFixture
     private static final BrokerSwarm SWARM = new BrokerSwarm(NetworkSettings.calm(), FlushMode.SYNC, 256 * 1024, 64,
         16 * 1024, 32, 1, 2, 1, 1, false, 64 * 1024, 200, 0, 0, 0, 0, SECOND_NS / 10, 64 * 1024, 0, 1 << 20,
         SECOND_NS / 10);
-    /** The records of Perigee 0.3. */
-    private static final RecordFormat OLD_FORMAT = RecordFormat.FIRST.next(RecordType.VERSION).next(RecordType.BATCH)
-        .next(RecordType.TIMER, RecordType.TIMER_COPY, RecordType.TIMER_MARK, RecordType.HALF,
-        RecordType.TRANSACTION_END, RecordType.LAST_VALUES).next(RecordType.POLICY, RecordType.TIMER_USAGE);
 
     private final List<ErrorCode> answers = new ArrayList<>();
     private PerigeeClient client;
@@ -80,28 +71,6 @@ class StepReplicaTest extends RaftFixture
         final List<Integer> ends = ends();
         assertTrue(List.of(COUNT, COUNT).equals(ends) || !isIdempotent && List.of(COUNT / 2, COUNT / 2).equals(ends),
             ends::toString);
-    }
-
-    @Test
-    void shouldRefuseStepsUntilTheLastMemberIsUpgraded()
-    {
-        configure(3, (ctx) -> ctx.journal().set(JournalContext.RECORD_FORMAT, OLD_FORMAT));
-        connect(true);
-        offer(0);
-        assertTrue(steps.awaitAnswers(TIMEOUT));
-        assertEquals(List.of(ErrorCode.STEPS_UNSUPPORTED), answers);
-        assertEquals(List.of(0, 0), ends());
-
-        set.settings = (ctx) -> {};
-        final long connectNs = 4 * leader.context().get(BrokerContext.SLAVE_TIMEOUT);
-        set.members.get(2).close();
-        set.pass(connectNs);
-        connect(true);
-        offer(0);
-        assertTrue(steps.awaitAnswers(TIMEOUT));
-
-        assertEquals(List.of(COUNT / 2, COUNT / 2), ends());
-        assertEquals(RecordFormat.STEPS_VERSION, MixedVersions.version(set.awaitEqualLogs()));
     }
 
     private static boolean hasPart(final SimulatedReplica member)

@@ -12,7 +12,6 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.journal.JournalContext;
-import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
@@ -107,7 +106,6 @@ abstract class SubscriberCluster
         final SimulatedClock clock = newClock();
         final SimulatedStorageIo storage = new SimulatedStorageIo();
         final PerigeeClient client;
-        RecordFormat format = RecordFormat.CURRENT;
 
         Node(final String name)
         {
@@ -150,7 +148,7 @@ abstract class SubscriberCluster
         @Override
         protected void configure(final BrokerContext ctx)
         {
-            ctx.journal().storageIo(storage).epochClock(clock).set(JournalContext.RECORD_FORMAT, format)
+            ctx.journal().storageIo(storage).epochClock(clock)
                 .set(JournalContext.SEGMENT_LENGTH, ReplicationFixture.SEGMENT_LENGTH);
             ReplicationFixture.CALM.apply(ctx.epochClock(clock).set(BrokerContext.NAME, name)
                 .errorHandler(Assertions::fail).terminationHook((code) -> fail(name + " has ended: " + code)));

@@ -5,11 +5,8 @@ import io.perigee.client.TransactionDecision;
 import io.perigee.client.TransactionHandler;
 import io.perigee.client.TransactionInfo;
 import io.perigee.client.TransactionPublisher;
-import io.perigee.journal.JournalContext;
-import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.ReplicaRole;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -38,20 +35,6 @@ class TransactionReplicaTest extends ReplicationFixture implements ClientProcess
         set.await(() -> events.size() > 2, "there is no check");
 
         assertEquals(List.of("prepared", "check", "ended OK"), events);
-    }
-
-    @Test
-    void shouldRefuseAHalfMessageWhileASlaveIsTooOld()
-    {
-        set.settings = (ctx) -> ctx.journal().set(JournalContext.RECORD_FORMAT, RecordFormat.FIRST);
-        set.await(master::isReady, "the master does not start");
-        set.settings = (ctx) -> {};
-        master.close();
-        set.add(ReplicaRole.SLAVE, (ctx) -> ctx.journal().set(JournalContext.RECORD_FORMAT, RecordFormat.FIRST));
-        set.awaitEqualLogs();
-        prepare();
-
-        assertEquals(List.of("TRANSACTIONS_UNSUPPORTED"), events);
     }
 
     @Override

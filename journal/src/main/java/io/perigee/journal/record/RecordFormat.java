@@ -8,30 +8,23 @@ import java.util.Arrays;
  * The record types that a build supports, each with the version of the records that has introduced it. A log starts in
  * version 1, and a record of type {@link RecordType#VERSION} raises that.
  * <p>
- * <b>To add types</b>, append {@code .next(TYPES)} to {@link #CURRENT}. The broker's writer then holds them back until
- * every replica supports them. A new frame between replicas, or a new use of an old type, takes a version too. A
+ * <b>To add types</b>, append {@code .next(TYPES)} to {@link #CURRENT}. A broker reads all older versions, and
+ * writes only this one: the first records of its term raise the log. A new use of an old type takes a version too. A
  * version that was released never changes.
  */
 public final class RecordFormat
 {
     /** The version of a log without a record of type {@link RecordType#VERSION}. */
     public static final int FIRST_VERSION = 1;
-    /** From this version on the origin of a retry may exceed the longest payload of a message. */
-    public static final int LONG_RETRIES_VERSION = 2;
     /** From this version on snapshots have no rows of deleted topics and groups. */
     public static final int SPARSE_IDS_VERSION = 6;
-    /** From this version on batch records and blocks of consume queues may be packed. */
-    public static final int PACKED_VERSION = 6;
-    /** From this version on a record of offsets may start a step, and continue with its messages. */
-    public static final int STEPS_VERSION = 6;
 
-    /** The records of Perigee 0.2. */
-    public static final RecordFormat FIRST = new RecordFormat().next(
+    /** The records of this build. */
+    public static final RecordFormat CURRENT = new RecordFormat().next(
         RecordType.MESSAGE, RecordType.PADDING, RecordType.TERM, RecordType.TOPIC, RecordType.GROUP, RecordType.OFFSETS,
         RecordType.TOPIC_ALTER, RecordType.TOPIC_DELETE, RecordType.BROKER_ALTER, RecordType.LEASES, RecordType.DELAYED,
-        RecordType.GROUP_DELETE, RecordType.MEMBERS);
-    /** The records of this build. */
-    public static final RecordFormat CURRENT = FIRST.next(RecordType.VERSION).next(RecordType.BATCH)
+        RecordType.GROUP_DELETE, RecordType.MEMBERS)
+        .next(RecordType.VERSION).next(RecordType.BATCH)
         .next(RecordType.TIMER, RecordType.TIMER_COPY, RecordType.TIMER_MARK,
         RecordType.HALF, RecordType.TRANSACTION_END, RecordType.LAST_VALUES)
         .next(RecordType.POLICY, RecordType.TIMER_USAGE).next(RecordType.PACKED_BATCH);

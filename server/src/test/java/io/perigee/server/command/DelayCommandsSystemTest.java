@@ -1,11 +1,8 @@
 package io.perigee.server.command;
 
-import io.perigee.broker.config.BrokerContext;
-import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
-import org.agrona.IoUtil;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -13,7 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.concurrent.TimeUnit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -41,21 +37,6 @@ class DelayCommandsSystemTest
             }
             assertEquals("kept,", run(server, "sub orders --count 1 -f %v,").expect(ExitCode.OK).out());
             assertTrue(run(server, "recall " + kept).expect(ExitCode.FAILED).err().contains("PG-1032"));
-        }
-    }
-
-    @Test
-    void shouldWaitWithTheFirstDelayedMessageUntilUnknownSlavesCouldConnect()
-    {
-        Servers.launch(Servers.context(directory).topic("orders", 1)).close();
-        IoUtil.delete(directory.resolve(DirectoryLayout.ASIDE).toFile(), true);
-
-        try (PerigeeServer server = Servers.launch(
-            Servers.context(directory).set(BrokerContext.SLAVE_TIMEOUT, TimeUnit.SECONDS.toNanos(1))))
-        {
-            final Commands.Result result = run(server, "pub orders first --delay 1h").expect(ExitCode.OK);
-
-            assertTrue(result.out().endsWith("published 1 messages, 0 failed\n"), result::out);
         }
     }
 

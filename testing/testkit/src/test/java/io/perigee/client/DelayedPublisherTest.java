@@ -1,6 +1,5 @@
 package io.perigee.client;
 
-import io.perigee.broker.config.BrokerContext;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.SendDelayedDecoder;
@@ -72,17 +71,6 @@ class DelayedPublisherTest extends ClientFixture implements AckHandler
 
         assertEquals(List.of("plain", "kept"), stored());
         assertEquals(ErrorCode.RECALL_TOO_LATE, answer(publisher.recall(kept.dueTime, kept.position)).code);
-    }
-
-    @Test
-    void shouldRefuseDelaysWhileTheRecordVersionIsHeldBack()
-    {
-        broker.restartEmpty((ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, 3));
-        connect();
-        passMs(7_000, publisher::poll);
-
-        assertEquals(ErrorCode.DELAY_UNSUPPORTED, answer(publisher.offer(with("delayed").delayMs(1))).code);
-        assertEquals(ErrorCode.OK, answer(publisher.offer(with("plain"))).code);
     }
 
     @Test

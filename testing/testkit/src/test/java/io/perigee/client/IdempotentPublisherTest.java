@@ -1,6 +1,5 @@
 package io.perigee.client;
 
-import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
@@ -67,19 +66,9 @@ class IdempotentPublisherTest extends ClientFixture
     }
 
     @Test
-    void shouldHaveTheWindowOfOtherPublishersUnlessTheBrokerMayBeDowngraded()
+    void shouldHaveTheWindowOfOtherPublishers()
     {
         assertEquals(16_384, publisher.maxInFlight());
-
-        broker.restartEmpty((ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, 6));
-        reconnect();
-
-        assertEquals(4096, publisher.maxInFlight());
-
-        broker.restartEmpty((ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, 5));
-        reconnect();
-
-        assertEquals(1024, publisher.maxInFlight());
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.perigee.client;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.request.Server;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;
@@ -225,15 +224,6 @@ class LastValueTest extends ClientFixture implements SubscriptionListener
         assertTrue(assertCode(ErrorCode.LIMIT_REACHED, () -> admin.keepLastValues("orders", 1_000_000, 0))
             .getMessage().contains("perigee.broker.max.last.values.length"));
         assertEquals(new LastValueInfo(3, 256, 2), admin.describeLastValues("orders"));
-    }
-
-    @Test
-    void shouldRefuseLastValuesWhileTheRecordVersionIsHeldBack()
-    {
-        final Server held = new Server(1);
-        held.restartEmpty((ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, 3));
-
-        assertCode(ErrorCode.LAST_VALUES_UNSUPPORTED, () -> held.admin().keepLastValues("orders", 1, 0));
     }
 
     @Test

@@ -139,10 +139,9 @@ public final class Passes
     }
 
     /** A client asks for the window, or names the epoch of the one that it has mapped. */
-    public void onWindowRequest(
-        final DeliverySession session, final long mappedEpoch, final int schemaVersion, final long nowNs)
+    public void onWindowRequest(final DeliverySession session, final long mappedEpoch, final long nowNs)
     {
-        window.onRequest(open(session, nowNs), mappedEpoch, schemaVersion);
+        window.onRequest(open(session, nowNs), mappedEpoch);
     }
 
     /** The pulls of the session were dropped. */

@@ -3,7 +3,6 @@ package io.perigee.broker.delivery.queue;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.delivery.pull.DeliverySession;
 import io.perigee.broker.delivery.pull.Prefetch;
-import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.queue.ConsumeQueue;
@@ -28,14 +27,11 @@ public final class WindowPublisher
 {
     static final long NO_POSITION = -1;
 
-    /** An older client would return its pulls at each packed batch record. */
-    private static final int PACKED_SCHEMA_VERSION = 13;
     private static final byte[] NO_PATH = {};
 
     private final CommitLog log;
     private final Position dispatch;
     private final int windowLength;
-    private final RecordVersions versions;
     private final byte[] path;
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
@@ -50,7 +46,6 @@ public final class WindowPublisher
         this.log = log;
         this.dispatch = ctx.positions().dispatch();
         this.windowLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
-        this.versions = ctx.versions();
         final byte[] name = ctx.journal().get(JournalContext.DIRECTORY).toAbsolutePath()
             .resolve(DirectoryLayout.WINDOW_FILE).toString().getBytes(StandardCharsets.UTF_8);
         this.path = name.length > FrameGuard.MAX_TEXT_LENGTH_BYTES ? NO_PATH : name;
@@ -70,9 +65,8 @@ public final class WindowPublisher
     }
 
     /** A client asks for the window, or names the epoch of the one that it has mapped. */
-    void onRequest(final Pass pass, final long mappedEpoch, final int schemaVersion)
+    void onRequest(final Pass pass, final long mappedEpoch)
     {
-        pass.readsPacked = schemaVersion >= PACKED_SCHEMA_VERSION;
         if (0 == mappedEpoch)
         {
             pass.insistsOnWindow = true;
@@ -114,18 +108,17 @@ public final class WindowPublisher
                 .sequence(session.nextSendSequence++)
                 .epoch(isOffered ? epoch : 0)
                 .lengthBytes(windowLength)
-                .recordVersion(versions.hasPackedRecords() ? WindowLayout.READER_VERSION :
-                Math.min(versions.required(), WindowLayout.UNPACKED_READER_VERSION))
+                .recordVersion(WindowLayout.READER_VERSION)
                 .putPath(shownPath, 0, shownPath.length);
             link.commit();
             pass.isWindowReplyDue = false;
         }
     }
 
-    /** Whether a client has mapped the window, and can read its records. */
+    /** Whether a client has mapped the window. */
     boolean isReadable(final Pass pass)
     {
-        return Pass.Window.MAPPED == pass.window && (pass.readsPacked || !versions.hasPackedRecords());
+        return Pass.Window.MAPPED == pass.window;
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.perigee.broker.everything.fault;
 
-import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.everything.check.Verdict;
 import io.perigee.client.Admin;
 import io.perigee.protocol.ErrorCode;
@@ -30,9 +29,6 @@ final class AdminChange extends Fault
 
     static Fault deleteTopic(final Scene scene)
     {
-        // Record version 6 comes with the first topic, after one or two deletions, or never.
-        final int rows = List.of(0, 1, 2, Integer.MAX_VALUE).get(scene.world().simulation.random("rows").nextInt(4));
-        scene.world().cluster.addSettings((ctx) -> ctx.set(BrokerContext.MAX_DELETED_ROWS, rows));
         return new AdminChange(scene, Admin::deleteTopic, ErrorCode.TOPIC_NOT_FOUND);
     }
 

@@ -48,7 +48,6 @@ final class Relaying extends Workload
         final Publishing trades = new Publishing(world, World.TRADES, true);
         final RelayHistory history = new RelayHistory(world.checker, trades.broker, world.any(world.cluster.brokers));
         final long takeoverNs = MILLISECONDS.toNanos(world.random.nextInt(100, 1_500));
-        world.cluster.foundWithSteps();
         world.operator.requireTopic(World.TRADES, World.QUEUES);
         RelayHistory.TOPICS.forEach((topic) -> world.operator.requireTopic(topic.target(), World.QUEUES));
         return Stream.<Workload>concat(IntStream.range(0, world.random.nextInt(1, 4))

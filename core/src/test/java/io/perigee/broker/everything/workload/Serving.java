@@ -76,7 +76,6 @@ final class Serving extends Workload
         final Publishing inputs = new Publishing(world, topic, true);
         final ServiceHistory history =
             new ServiceHistory(world.checker, world.checker.log(inputs.broker), program.name, topic);
-        world.cluster.foundWithSteps();
         world.operator.requireTopic(history.outputs, World.QUEUES);
 
         return Stream.<Workload>concat(Stream.generate(() -> new Serving(world, inputs.broker, history, program))

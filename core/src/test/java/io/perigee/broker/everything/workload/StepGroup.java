@@ -34,7 +34,6 @@ final class StepGroup
         selection = world.any(List.of(Selection.ALL, Selection.ALL, Selection.TAGS, Selection.SQL));
         derivation = new Derivation(world.checker.group(program.name, World.ORDERS, selection), output);
         world.operator.requireTopic(output, Derivation.OUTPUTS);
-        world.cluster.foundWithSteps();
     }
 
     /** The members, and the senders that their trait needs. */

@@ -26,7 +26,6 @@ final class StepPublishing extends Publishing
     StepPublishing(final World world)
     {
         super(world, World.TRADES, world.random.nextInt(4) > 0);
-        world.cluster.foundWithSteps();
         world.operator.requireTopic(topic, World.QUEUES);
         checker.explain(ErrorCode.CONDITION_FAILED, ErrorCode.STEP_AFTER_REFUSAL);
     }

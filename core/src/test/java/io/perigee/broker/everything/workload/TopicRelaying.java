@@ -43,7 +43,6 @@ class TopicRelaying extends Workload implements BrokerLog.Tap
         this.target = checker.log(target);
         this.topic = topic;
         this.target.taps.add(this);
-        world.cluster.foundWithSteps();
     }
 
     @Override

@@ -12,7 +12,6 @@ import io.perigee.broker.simulation.ReplicaSet;
 import io.perigee.broker.simulation.SimulatedReplica;
 import io.perigee.broker.simulation.SimulatedSet;
 import io.perigee.journal.JournalContext;
-import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.storage.StoragePages;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.NetworkSettings;
@@ -96,12 +95,6 @@ public final class Cluster
         set.settings = set.settings.andThen(settings);
     }
 
-    /** Before the first start. Other logs start at the record version of 0.3, so that the raise meets faults. */
-    public void foundWithSteps()
-    {
-        addSettings((ctx) -> ctx.set(BrokerContext.FOUNDING_VERSION, RecordFormat.STEPS_VERSION));
-    }
-
     /** Check the rules of the topology, and observe the log, after each step of a new replica. */
     public void watch(final SimulatedReplica replica)
     {
@@ -165,7 +158,6 @@ public final class Cluster
             .set(JournalContext.KEY_INDEX_MEMORY, 1L << 20)
             .set(JournalContext.SCRUB_INTERVAL, SECONDS.toNanos(simulation.random("scrub").nextInt(1, 9)));
         ctx.set(BrokerContext.SKIPPED_TIME, simulation.queue()::skippedNs)
-            .set(BrokerContext.FOUNDING_VERSION, RecordFormat.PACKED_VERSION - 1)
             .set(BrokerContext.KEEP_ALIVE_INTERVAL, KEEP_ALIVE_NS)
             .set(BrokerContext.MAX_LONG_POLL, SECONDS.toNanos(1))
             .set(BrokerContext.CHECKPOINT_INTERVAL, 8 * swarm.checkpointIntervalNs())

@@ -1,10 +1,8 @@
 package io.perigee.server.command.console;
 
 import io.perigee.client.Admin;
-import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
 import io.perigee.client.TransactionInfo;
-import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.GroupSum;
 import io.perigee.server.command.admin.TopicSum;
 import io.perigee.server.command.print.ClusterTable;
@@ -82,7 +80,7 @@ record BrokerSample(
             }
 
             final List<Admin.Group> groups = lags.settle(admin.listGroups(), nowMs);
-            final List<TransactionInfo> open = transactions(admin);
+            final List<TransactionInfo> open = admin.listTransactions("", SHOWN_TRANSACTIONS);
             final Map<String, ServiceSample> services = ServiceSample.readAll(admin, listed, groups, previous.services);
 
             return new Content(nowMs, topics, topicNames, groups, open, services, new ClusterTable.Content(
@@ -91,22 +89,6 @@ record BrokerSample(
                 Math.round(topics.values().stream().mapToDouble(Topic::perSecond).sum()),
                 groups.stream().mapToLong((group) -> GroupSum.of(group).lag()).sum(),
                 admin.isBrokerDrained() ? ClusterTable.DRAINED : ClusterTable.ACTIVE));
-        }
-
-        private static List<TransactionInfo> transactions(final Admin admin)
-        {
-            try
-            {
-                return admin.listTransactions("", SHOWN_TRANSACTIONS);
-            }
-            catch (final PerigeeException ex)
-            {
-                if (ErrorCode.TRANSACTIONS_UNSUPPORTED != ex.code())
-                {
-                    throw ex;
-                }
-                return List.of();
-            }
         }
     }
 }

@@ -22,12 +22,10 @@ import org.agrona.concurrent.IdleStrategy;
 
 import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
@@ -42,16 +40,12 @@ public final class PublishRun
     private static final int SLOWEST_BYTES_PER_SECOND = 16 * 1024;
 
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** By default a broker waits 6 s for unknown replicas before it raises the version of its log. */
-    private static final long RAISE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(7);
-    private static final long PROBE_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int MAX_ERRORS = 10;
 
     private final IdleStrategy idleStrategy = new BackoffIdleStrategy(100, 10, 1_000, MAX_PARK_NS);
     private final Terminal terminal;
     private final TargetQueues queues;
     private final Map<TargetQueues.Broker, Results> results = new IdentityHashMap<>();
-    private final Set<TargetQueues.Broker> probed = new HashSet<>();
     private final Map<ErrorCode, Long> failedByCode = new EnumMap<>(ErrorCode.class);
     private final Set<ErrorCode> awaitedRefusals = EnumSet.noneOf(ErrorCode.class);
     private final long createdNs = System.nanoTime();
@@ -134,10 +128,6 @@ public final class PublishRun
         areDelayed = Delay.NONE != message.delayKind();
         final TargetQueues.Broker broker = queues.brokerOf(message.queueId());
         final Publisher publisher = broker.publisher();
-        if (areDelayed && probed.add(broker))
-        {
-            awaitDelays(broker);
-        }
 
         final long startNs = System.nanoTime();
         longestLength = Math.max(longestLength, Math.min(message.bodyLength(), maxMessageLengthBytes));
@@ -177,36 +167,6 @@ public final class PublishRun
         {
             onRejected(publisher, result, message.bodyLength());
         }
-    }
-
-    /** Wait while a broker that has just started or been elected refuses the first delayed message of its log. */
-    private void awaitDelays(final TargetQueues.Broker broker)
-    {
-        final long startNs = System.nanoTime();
-        boolean isRefused = refusesDelays(broker);
-        if (isRefused)
-        {
-            terminal.err().println("waiting up to " + TimeUnit.NANOSECONDS.toSeconds(RAISE_TIMEOUT_NS) + " s: " +
-                ErrorCode.DELAY_UNSUPPORTED.sentence());
-        }
-        while (isRefused && System.nanoTime() - startNs < RAISE_TIMEOUT_NS && !terminal.shutdownSignal().isRequested())
-        {
-            LockSupport.parkNanos(PROBE_PAUSE_NS);
-            isRefused = refusesDelays(broker);
-        }
-    }
-
-    /** A recall of nothing gets the same refusal as a delayed message, and is never stored. */
-    private boolean refusesDelays(final TargetQueues.Broker broker)
-    {
-        final int[] answer = {ErrorCode.OK.status()};
-        final Publisher publisher = broker.publisher();
-        publisher.ackHandler((sequence, count, status, queueId, offset, position, length) -> answer[0] = status);
-        publisher.recall(0, 0);
-        awaitResults(publisher);
-        publisher.ackHandler(results.get(broker));
-
-        return ErrorCode.DELAY_UNSUPPORTED.status() == answer[0];
     }
 
     /** One of several brokers has not been connected since the start. The messages for the others go on. */

@@ -65,7 +65,7 @@ final class ReplicationExperiment implements Experiment
         final int requiredSlaves = 0 == run.number() % 2 ? 1 : 0;
         final String transport = run.random().nextInt(4) > 0 ? "udp" : "auto";
         final Consumer<BrokerSettings> customizer = (settings) -> settings.option("--idle", "backoff")
-            .upgradeFrom(oldDistribution)
+            .distribution(oldDistribution)
             .property("perigee.broker.required.slaves", requiredSlaves)
             .property("perigee.broker.slave.read.lag", SEGMENT_LENGTH)
             .property("perigee.journal.segment.length", SEGMENT_LENGTH)

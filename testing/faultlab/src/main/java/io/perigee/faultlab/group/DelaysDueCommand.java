@@ -83,7 +83,6 @@ public final class DelaysDueCommand extends GroupFaultCommand
         {
             admin.createTopic(TOPIC, LoadSetup.QUEUE_COUNT);
         }
-        DelayedLoad.awaitSupport(rig.client(), TOPIC);
 
         final long withinMs = TimeUnit.NANOSECONDS.toMillis(withinNs);
         final long firstMs = System.currentTimeMillis() + LEAD_MS + messages / STORED_PER_MS;

@@ -77,7 +77,7 @@ final class GroupRig implements AutoCloseable
         topology = new Topology(1, nodes, this::host, credentials);
         cluster = new BrokerCluster(directory.path(), topology, fault.jvmOptions());
         IntStream.rangeClosed(1, nodes).forEach((id) -> cluster.add((all) -> all.member(id, NAME, options.level()),
-            (member) -> member.upgradeFrom(fault.firstDistribution())
+            (member) -> member.distribution(fault.firstDistribution())
             .prefix(null == network ? List.of() : network.prefix(id))
             .property("perigee.broker.admin.token", TOKEN)
             .property("perigee.raft.election.timeout", ELECTION_TIMEOUT_MS + "ms")

@@ -22,7 +22,6 @@ import io.perigee.protocol.OffsetReplyDecoder;
 import io.perigee.protocol.RunAckDecoder;
 import io.perigee.protocol.RunPlace;
 import io.perigee.protocol.SendAckDecoder;
-import io.perigee.protocol.SendBackEncoder;
 import io.perigee.protocol.SendEncoder;
 import io.perigee.protocol.TopicCreateEncoder;
 import io.perigee.protocol.TopicReplyDecoder;
@@ -48,12 +47,9 @@ import java.util.function.BooleanSupplier;
 final class FrameClient implements SessionFrameHandler, AutoCloseable
 {
     private static final int MAX_IN_FLIGHT = 500;
-    private static final int LAST_LEVEL = 18;
 
     /** Of the joins and leases, in their order. */
     final LongArrayList generations = new LongArrayList();
-    /** Of the sends. */
-    final LongArrayList positions = new LongArrayList();
     /** Of the last send. */
     long queueOffset;
 
@@ -131,13 +127,6 @@ final class FrameClient implements SessionFrameHandler, AutoCloseable
             .putPayload(payload, 0, payload.length).limit());
     }
 
-    /** Have a message of queue 0 retried after the longest delay. */
-    void sendBack(final int groupId, final int topicId, final long position)
-    {
-        write(new SendBackEncoder().wrapAndApplyHeader(frame, 0, header)
-            .groupId(groupId).topicId(topicId).position(position).delayLevel(LAST_LEVEL).maxReconsumeCount(1).limit());
-    }
-
     void addFilter(final int filterId, final String text)
     {
         write(new FilterPartEncoder().wrapAndApplyHeader(frame, 0, header).filterId(filterId).takesRefusal(1)
@@ -204,20 +193,17 @@ final class FrameClient implements SessionFrameHandler, AutoCloseable
         queueOffset = result.queueOffset() + result.runLength() - 1;
         for (int i = 0; i < result.runLength(); i++)
         {
-            positions.addLong(result.position() + (long)i * result.recordLengthBytes());
             onAnswer(result.status(), Limit.NONE);
         }
     }
 
     private void onSent(final RunAckDecoder ack)
     {
-        long position = ack.position();
         for (final RunAckDecoder.PlacesDecoder place : ack.places())
         {
             queueOffset = RunPlace.queueOffset(place.queueAndOffset()) + place.runLength() - 1;
-            for (int i = 0; i < place.runLength(); i++, position += place.recordLengthBytes())
+            for (int i = 0; i < place.runLength(); i++)
             {
-                positions.addLong(position);
                 onAnswer(ErrorCode.OK.status(), Limit.NONE);
             }
         }

@@ -31,7 +31,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import static io.perigee.broker.config.BrokerContext.MAX_DELAYED_MESSAGES;
 import static io.perigee.broker.config.BrokerContext.MAX_FILTERS_LENGTH;
 import static io.perigee.broker.config.BrokerContext.MAX_GROUPS;
 import static io.perigee.broker.config.BrokerContext.MAX_LAST_VALUES_LENGTH;
@@ -57,6 +56,7 @@ final class FullTables
     private static final int VALUE_OVERHEAD = 160;
     private static final int SPARE_VALUES = 1024;
     private static final int SENDS_OF_A_PRODUCER = 4;
+    private static final int DELAYED_MESSAGES = 100_000;
     /** The part of the key index that is in memory. */
     private static final int INDEXED_KEYS = 2_800_000;
     private static final int KEYS_OF_A_MESSAGE = 128;
@@ -71,7 +71,6 @@ final class FullTables
     private final double share;
     private final int producerCount;
     private long lastSendOffset;
-    private int retryTopicCount;
 
     FullTables(final double share)
     {
@@ -82,41 +81,9 @@ final class FullTables
     BrokerSettings limit(final BrokerSettings settings)
     {
         List.of(MAX_TOPICS, MAX_QUEUES, MAX_QUEUES_PER_TOPIC, MAX_GROUPS, MAX_OFFSETS, MAX_LAST_VALUES_LENGTH,
-            MAX_TRANSACTIONS, MAX_DELAYED_MESSAGES, MAX_SESSIONS, MAX_FILTERS_LENGTH)
+            MAX_TRANSACTIONS, MAX_SESSIONS, MAX_FILTERS_LENGTH)
             .forEach((setting) -> settings.property(setting.toString(), limit(setting)));
         return settings;
-    }
-
-    /** The first step. Only a log without timers puts retries into the heap, and they stay there after an upgrade. */
-    void fillRetries(final PerigeeClient client)
-    {
-        try (FrameClient frames = new FrameClient(client))
-        {
-            frames.createTopic(name(PLAIN_TOPIC), 1);
-            frames.createTopic(name(VALUES_TOPIC), 1);
-            frames.awaitAnswers();
-            IntStream.rangeClosed(0, limit(MAX_DELAYED_MESSAGES) / 2)
-                .forEach((i) -> frames.send(PLAIN_TOPIC, 0, 0, ""));
-            for (int free = limit(MAX_DELAYED_MESSAGES); free > 0; free /= 2)
-            {
-                frames.join(name(++retryTopicCount), 0);
-                frames.awaitAnswers();
-                IntStream.range(0, free - free / 2)
-                    .forEach((i) -> frames.sendBack(retryTopicCount, PLAIN_TOPIC, frames.positions.getLong(i)));
-            }
-            frames.awaitAnswers();
-            checkRefused(MAX_DELAYED_MESSAGES,
-                () -> frames.sendBack(retryTopicCount, PLAIN_TOPIC, frames.positions.getLong(1)), frames::awaitAnswers);
-        }
-    }
-
-    /** The second step, after a restart. It raises the record version, for which the broker may wait. */
-    void fillPolicy(final PerigeeClient client)
-    {
-        try (Admin admin = client.admin().timeout(TIMEOUT))
-        {
-            admin.applyPolicy(policy(userCount()));
-        }
     }
 
     /** Take a measurement while all sessions and SQL filters are in use, and one more of each is refused. */
@@ -140,6 +107,10 @@ final class FullTables
 
     void fill(final PerigeeClient client)
     {
+        try (Admin admin = client.admin().timeout(TIMEOUT))
+        {
+            admin.applyPolicy(policy(userCount()));
+        }
         fillTopics(client);
         fillGroups(client);
         // A group gets half of the free places.
@@ -148,7 +119,7 @@ final class FullTables
             prepare(client, name(free), free - free / 2);
         }
         final long dueMs = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(1);
-        DelayedLoad.send(client, name(PLAIN_TOPIC), limit(MAX_DELAYED_MESSAGES), (number) -> dueMs + number);
+        DelayedLoad.send(client, name(PLAIN_TOPIC), (long)(share * DELAYED_MESSAGES), (number) -> dueMs + number);
         fillMessages(client);
     }
 
@@ -174,22 +145,23 @@ final class FullTables
             checkRefused(MAX_LAST_VALUES_LENGTH, () -> admin.keepLastValues(name(VALUES_TOPIC), keyCount() + 1, 0));
             checkRefused(Policy.MAX_LENGTH_BYTES, () -> admin.applyPolicy(policy(userCount() + 1)));
             checkEqual("the digest of the policy", policy(userCount()).digest(), admin.accessStatus().policyDigest());
-            checkEqual("the number of delayed messages and retries",
-                2L * limit(MAX_DELAYED_MESSAGES), admin.describeReplica().storage().delayedMessages());
+            checkEqual("the number of delayed messages",
+                (long)(share * DELAYED_MESSAGES), admin.describeReplica().storage().delayedMessages());
         }
         checkRefused(MAX_TRANSACTIONS, () -> prepare(client, "more", 1));
     }
 
     private void fillTopics(final PerigeeClient client)
     {
-        final int existing = VALUES_TOPIC + retryTopicCount;
-        final int topicCount = limit(MAX_TOPICS) - existing;
-        final int queueCount = limit(MAX_QUEUES) - existing;
+        final int topicCount = limit(MAX_TOPICS) - VALUES_TOPIC;
+        final int queueCount = limit(MAX_QUEUES) - VALUES_TOPIC;
         try (FrameClient frames = new FrameClient(client); Admin admin = client.admin().timeout(TIMEOUT))
         {
+            frames.createTopic(name(PLAIN_TOPIC), 1);
+            frames.createTopic(name(VALUES_TOPIC), 1);
             for (int id = 1; id <= topicCount; id++)
             {
-                frames.createTopic(name(existing + id), (queueCount + id - 1) / topicCount);
+                frames.createTopic(name(VALUES_TOPIC + id), (queueCount + id - 1) / topicCount);
             }
             frames.awaitAnswers();
             admin.keepLastValues(name(VALUES_TOPIC), keyCount(), VALUE_LENGTH);

@@ -95,12 +95,8 @@ public final class LimitsCommand extends ExperimentCommand
         final FullTables tables = new FullTables(share);
         try (LimitsRig rig = new LimitsRig(tables))
         {
-            final long emptyMs = counted.applyAsLong("ms to start empty", rig.startCluster("data", 1));
+            final long emptyMs = counted.applyAsLong("ms to start empty", rig.startCluster("data"));
             final long emptyKib = rig.heapKib();
-            rig.use(tables::fillRetries);
-            rig.stop();
-            rig.start();
-            rig.use(tables::fillPolicy);
             final long fillMs = counted.applyAsLong("ms to fill", durationMs(() -> rig.use(tables::fill)));
             rig.use(tables::check);
             counted.applyAsLong("KiB of heap when filled", rig.heapKib());
@@ -121,7 +117,7 @@ public final class LimitsCommand extends ExperimentCommand
                 counted.applyAsLong("ms to add a replica", durationMs(() -> rig.use(rig::replaceByReplica)));
                 rig.use(tables::check);
                 counted.applyAsLong("KiB of heap of the promoted replica", rig.heapKib());
-                counted.applyAsLong("ms to start the backup", rig.startCluster("backup", 0));
+                counted.applyAsLong("ms to start the backup", rig.startCluster("backup"));
                 rig.use(tables::check);
             }
             return new Figures(emptyMs, fillMs, killedMs, stoppedMs, tablesKib);

@@ -1,6 +1,5 @@
 package io.perigee.faultlab.limits;
 
-import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
@@ -48,21 +47,14 @@ final class LimitsRig implements AutoCloseable
         this.tables = tables;
     }
 
-    /**
-     * Start a new NameServer, and a master with the data directory of this name. Returns its ms until it is ready.
-     *
-     * @param maxRecordVersion of this start only; 0 for any.
-     */
-    long startCluster(final String name, final int maxRecordVersion)
+    /** Start a new NameServer, and a master with the data directory of this name. Returns its ms until it is ready. */
+    long startCluster(final String name)
     {
         CloseHelper.close(cluster);
         topology = new Topology(1, 2);
         cluster = new BrokerCluster(directory.path(), topology, JVM_OPTIONS);
         settings = settings(name, (all) -> all.broker(1, "b1"));
-        settings.property(BrokerContext.MAX_RECORD_VERSION.toString(), maxRecordVersion);
-        final long readyMs = awaitMaster(cluster.add(settings));
-        settings.property(BrokerContext.MAX_RECORD_VERSION.toString(), 0);
-        return readyMs;
+        return awaitMaster(cluster.add(settings));
     }
 
     /** Start the master, and return the ms until it is ready. */

@@ -4,7 +4,6 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.RunException;
 import io.perigee.testkit.process.Shutdown;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -24,22 +23,6 @@ public final class DelayedLoad
 
     private DelayedLoad()
     {
-    }
-
-    /** Wait until the log can have delayed messages. A recall of nothing tests that, and stores no message. */
-    public static void awaitSupport(final PerigeeClient client, final String topic)
-    {
-        final int[] lastStatus = {ErrorCode.DELAY_UNSUPPORTED.status()};
-        try (Publisher publisher = client.addPublisher(topic, 0))
-        {
-            publisher.ackHandler((sequence, count, status, queue, offset, position, length) -> lastStatus[0] = status);
-            publisher.awaitConnected(TIMEOUT);
-            if (!Deadline.after(TIMEOUT).await(() -> publisher.recall(0, 0) > 0 && publisher.awaitAnswers(TIMEOUT) &&
-                ErrorCode.RECALL_INVALID.status() == lastStatus[0]))
-            {
-                throw new RunException("the broker takes no delayed message: " + ErrorCode.of(lastStatus[0]));
-            }
-        }
     }
 
     /** @param dueMs the time of the message with a number, in milliseconds since 1970. */

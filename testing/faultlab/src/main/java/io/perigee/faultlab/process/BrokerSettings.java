@@ -7,7 +7,6 @@ import io.perigee.testkit.process.JavaCommand;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.ChannelPreference;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +28,6 @@ public final class BrokerSettings
 
     private static final int MAX_ATTRIBUTES_LENGTH = 1024;
     private static final int MAX_IN_FLIGHT = 512;
-    /** The highest record version of each release that supports more than the first. */
-    private static final Map<String, Integer> RECORD_VERSIONS = Map.of("0.3.0", 5, "0.4.0", 6, "0.5.0", 6);
     private static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
 
     private final Map<String, String> properties = new TreeMap<>();
@@ -39,7 +36,6 @@ public final class BrokerSettings
     private final Path directory;
     private final Topology topology;
     private String classPath = OWN_CLASS_PATH;
-    private int maxRecordVersion;
 
     /** A broker with its own NameServer, on loopback. */
     public BrokerSettings(final Path directory)
@@ -94,19 +90,6 @@ public final class BrokerSettings
         return this;
     }
 
-    /**
-     * Start with an older distribution, and keep the log readable for it while this one runs.
-     *
-     * @param home null to start with this one, and hold nothing back.
-     */
-    public BrokerSettings upgradeFrom(final Path home)
-    {
-        maxRecordVersion = null == home ? 0 : RECORD_VERSIONS.entrySet().stream()
-            .filter((release) -> Files.exists(home.resolve("lib/perigee-core-" + release.getKey() + ".jar")))
-            .mapToInt(Map.Entry::getValue).findAny().orElse(1);
-        return distribution(home);
-    }
-
     /** Directory of the data, as the broker sees it. */
     public Path directory()
     {
@@ -154,10 +137,6 @@ public final class BrokerSettings
         }
         flags.addAll(jvmOptions);
         properties.forEach((name, value) -> flags.add("-D" + name + "=" + value));
-        if (0 != maxRecordVersion && OWN_CLASS_PATH.equals(classPath))
-        {
-            flags.add("-Dperigee.broker.max.record.version=" + maxRecordVersion);
-        }
         return Stream.concat(prefix.stream(), JavaCommand.of(classPath, flags, Topology.MAIN_CLASS, options).stream())
             .toList();
     }
