@@ -3,11 +3,10 @@ package io.perigee.transport.mux;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
-import io.perigee.transport.ClientProcess;
 import io.perigee.transport.ClientTransport;
+import io.perigee.transport.ForwardingTransport;
 import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
-import io.perigee.transport.idle.Doorbell;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.Arrays;
@@ -22,9 +21,8 @@ import java.util.stream.Stream;
  * If a broker turns out to have no trunks, the links that wait for it end with {@link ErrorCode#VERSION_UNSUPPORTED},
  * and further links to it are plain ones.
  */
-public final class MuxClientTransport implements ClientTransport
+public final class MuxClientTransport extends ForwardingTransport
 {
-    private final ClientTransport transport;
     private final NanoClock clock;
     private final TrunkPolicy policy;
     /** By host and port. A restarted broker, which may be newer, has another address. */
@@ -42,7 +40,7 @@ public final class MuxClientTransport implements ClientTransport
 
     MuxClientTransport(final ClientTransport transport, final NanoClock clock, final TrunkPolicy policy)
     {
-        this.transport = transport;
+        super(transport);
         this.clock = clock;
         this.policy = policy;
     }
@@ -79,7 +77,7 @@ public final class MuxClientTransport implements ClientTransport
     {
         if (address.equals(withoutTrunks.get(name)))
         {
-            return transport.connect(address, lane);
+            return target().connect(address, lane);
         }
         // Without a caller of poll(), nothing else would end the trunks that a lost broker has left.
         Arrays.stream(trunks).filter(ClientTrunk::isUnused).forEach(ClientTrunk::poll);
@@ -92,7 +90,7 @@ public final class MuxClientTransport implements ClientTransport
             }
         }
 
-        final ClientLink link = transport.connect(address, lane);
+        final ClientLink link = target().connect(address, lane);
         if (link.isClosed())
         {
             return link;
@@ -108,12 +106,6 @@ public final class MuxClientTransport implements ClientTransport
     {
         trunks = Stream.concat(Arrays.stream(trunks).filter((other) -> !other.hasEnded()), Stream.of(trunk))
             .toArray(ClientTrunk[]::new);
-    }
-
-    @Override
-    public ClientLink connectForBulk(final BrokerAddress address, final Lane lane)
-    {
-        return transport.connect(address, lane);
     }
 
     /**
@@ -132,28 +124,10 @@ public final class MuxClientTransport implements ClientTransport
     }
 
     @Override
-    public ClientProcess process()
-    {
-        return transport.process();
-    }
-
-    @Override
-    public boolean mayShareClock(final BrokerAddress address)
-    {
-        return transport.mayShareClock(address);
-    }
-
-    @Override
-    public Doorbell doorbell()
-    {
-        return transport.doorbell();
-    }
-
-    @Override
     public synchronized void close()
     {
         Arrays.stream(trunks).forEach(ClientTrunk::close);
         trunks = new ClientTrunk[0];
-        transport.close();
+        target().close();
     }
 }

@@ -2,11 +2,9 @@ package io.perigee.transport.mux;
 
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
-import io.perigee.transport.ClientProcess;
 import io.perigee.transport.ClientTransport;
+import io.perigee.transport.ForwardingTransport;
 import io.perigee.transport.Lane;
-import io.perigee.transport.PortProbe;
-import io.perigee.transport.idle.Doorbell;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.ArrayList;
@@ -18,7 +16,7 @@ import java.util.List;
  * than the copy that a branch makes. Links in shared memory have neither cost and are never shared. Nor are links
  * for bulk, because a branch would lower the throughput of a publisher. Thread-safe.
  */
-public final class OverflowTransport implements ClientTransport
+public final class OverflowTransport extends ForwardingTransport
 {
     static final int OWN_LINKS = 2;
 
@@ -26,7 +24,6 @@ public final class OverflowTransport implements ClientTransport
     {
     }
 
-    private final ClientTransport transport;
     private final MuxClientTransport trunks;
     private final List<OwnLink> ownLinks = new ArrayList<>();
 
@@ -35,7 +32,7 @@ public final class OverflowTransport implements ClientTransport
      */
     public OverflowTransport(final ClientTransport transport, final NanoClock clock)
     {
-        this.transport = transport;
+        super(transport);
         this.trunks = new MuxClientTransport(transport, clock, TrunkPolicy.OVERFLOW);
     }
 
@@ -48,45 +45,9 @@ public final class OverflowTransport implements ClientTransport
         {
             return trunks.connect(address, lane);
         }
-        final ClientLink link = transport.connect(address, lane);
+        final ClientLink link = target().connect(address, lane);
         ownLinks.add(new OwnLink(address, lane, link));
         return link;
-    }
-
-    @Override
-    public ClientLink connectForBulk(final BrokerAddress address, final Lane lane)
-    {
-        return transport.connectForBulk(address, lane);
-    }
-
-    @Override
-    public ClientProcess process()
-    {
-        return transport.process();
-    }
-
-    @Override
-    public boolean mayShareClock(final BrokerAddress address)
-    {
-        return transport.mayShareClock(address);
-    }
-
-    @Override
-    public boolean mayShareMemory()
-    {
-        return transport.mayShareMemory();
-    }
-
-    @Override
-    public PortProbe probe(final BrokerAddress address)
-    {
-        return transport.probe(address);
-    }
-
-    @Override
-    public Doorbell doorbell()
-    {
-        return transport.doorbell();
     }
 
     @Override

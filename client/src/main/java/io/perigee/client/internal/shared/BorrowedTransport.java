@@ -2,41 +2,36 @@ package io.perigee.client.internal.shared;
 
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
-import io.perigee.transport.ClientProcess;
 import io.perigee.transport.ClientTransport;
+import io.perigee.transport.ForwardingTransport;
 import io.perigee.transport.Lane;
+import io.perigee.transport.idle.Doorbell;
 
 /**
  * The transport of another client or of the process. It takes no links for bulk, which only one client of a process
- * gets.
- *
- * @param owner   of the links.
- * @param onClose runs instead of closing the owner.
+ * gets, and has no doorbell, which only one thread may arm.
  */
-public record BorrowedTransport(ClientTransport owner, Runnable onClose) implements ClientTransport
+public final class BorrowedTransport extends ForwardingTransport
 {
-    @Override
-    public ClientLink connect(final BrokerAddress address, final Lane lane)
+    private final Runnable onClose;
+
+    /** @param onClose runs instead of closing the owner. */
+    public BorrowedTransport(final ClientTransport owner, final Runnable onClose)
     {
-        return owner.connect(address, lane);
+        super(owner);
+        this.onClose = onClose;
     }
 
     @Override
-    public ClientProcess process()
+    public ClientLink connectForBulk(final BrokerAddress address, final Lane lane)
     {
-        return owner.process();
+        return connect(address, lane);
     }
 
     @Override
-    public boolean mayShareClock(final BrokerAddress address)
+    public Doorbell doorbell()
     {
-        return owner.mayShareClock(address);
-    }
-
-    @Override
-    public boolean mayShareMemory()
-    {
-        return owner.mayShareMemory();
+        return Doorbell.NONE;
     }
 
     @Override
