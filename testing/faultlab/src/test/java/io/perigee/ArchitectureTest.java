@@ -112,9 +112,36 @@ abstract class ArchitectureTest
     }
 
     @Test
+    void shouldKeepProtocolIndependent()
+    {
+        check(classes().that().resideInAPackage("io.perigee.protocol..")
+            .should().onlyDependOnClassesThat().resideInAnyPackage("io.perigee.protocol..", "org.agrona..", "java..")
+            .because("frames do not depend on what carries them"));
+    }
+
+    @Test
+    void shouldLetTheSimulationReplaceAeron()
+    {
+        check(noClasses().that().resideInAnyPackage("io.perigee.transport", "io.perigee.sim")
+            .should().dependOnClassesThat().resideInAnyPackage(
+                "io.perigee.transport.aeron..", "io.perigee.transport.mux", "io.perigee.transport.session",
+                "io.perigee.transport.tcp", "io.perigee.transport.tls", "io.perigee.transport.udp")
+            .because("both implement the interfaces of io.perigee.transport"));
+    }
+
+    @Test
+    void shouldKeepPerfIndependentOfTesting()
+    {
+        check(noClasses().that().resideInAnyPackage("io.perigee.perf..", "io.perigee.testkit.process")
+            .should().dependOnClassesThat()
+            .resideInAnyPackage("io.perigee.testkit", "io.perigee.sim..", "io.perigee.faultlab..")
+            .because("the distribution contains the rig, and faultlab is built on it"));
+    }
+
+    @Test
     void shouldKeepTransportIndependent()
     {
-        check(classes().that().resideInAnyPackage("io.perigee.transport..", "io.perigee.protocol..")
+        check(classes().that().resideInAPackage("io.perigee.transport..")
             .should().onlyDependOnClassesThat()
             .resideInAnyPackage(
                 "io.perigee.transport..", "io.perigee.protocol..", "io.perigee.settings",
