@@ -230,7 +230,7 @@ public final class BrokerMonitor
      */
     public long nextTimerMs()
     {
-        return Math.min(tables.delayed.nextDueMs(), timers.nextWorkMs());
+        return Math.min(tables.oldRetries.nextDueMs(), timers.nextWorkMs());
     }
 
     /** None at a slave or follower, which has no instances. */

@@ -8,7 +8,6 @@ import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.connection.ConnectionTable;
-import io.perigee.broker.delay.DelayCoordinator;
 import io.perigee.broker.group.GroupCoordinator;
 import io.perigee.broker.group.StepOffsets;
 import io.perigee.broker.lastvalue.LastValuesRequest;
@@ -17,6 +16,7 @@ import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.RequestTable;
 import io.perigee.broker.request.SendKind;
 import io.perigee.broker.request.StepInputs;
+import io.perigee.broker.retry.OldRetryDrain;
 import io.perigee.broker.retry.RetryCoordinator;
 import io.perigee.broker.search.SearchRequestPool;
 import io.perigee.broker.sequencer.LogSequencer;
@@ -78,12 +78,12 @@ final class Features
             ctx, writer, tables.topics, uncommitted, groups, (topicId) -> null != tables.lastValues.topic(topicId));
         services = new ServiceMonitor(ctx, tables, groups::memberCount, log);
         final RetryCoordinator retries =
-            new RetryCoordinator(ctx, writer, groups, tables.delayed, timers, topics, loader);
+            new RetryCoordinator(ctx, writer, groups, tables.oldRetries, timers, topics, loader);
         transactions = new TransactionCoordinator(ctx, log, writer, tables.transactions, tables.topics, topics, loader);
-        final DelayCoordinator delays = new DelayCoordinator(ctx, writer, tables.topics, tables.delayed, loader);
-        Stream.of(delays, timers, transactions).forEach(writer.waiting()::add);
+        final OldRetryDrain drain = new OldRetryDrain(ctx, writer, tables.topics, tables.oldRetries, loader);
+        Stream.of(drain, timers, transactions).forEach(writer.waiting()::add);
         connections = new ConnectionTable(tables.groups, ctx.epochClock());
-        all = List.of(groups, topics, retries, delays, searches, timers, transactions, connections);
+        all = List.of(groups, topics, retries, drain, searches, timers, transactions, connections);
     }
 
     SendKind.All sendKinds()

@@ -3,7 +3,6 @@ package io.perigee.broker;
 import io.perigee.broker.access.PolicyTable;
 import io.perigee.broker.append.ClockTable;
 import io.perigee.broker.config.RowCost;
-import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.group.GroupTable;
 import io.perigee.broker.lastvalue.LastValueKeys;
 import io.perigee.broker.lastvalue.LastValueTable;
@@ -11,6 +10,7 @@ import io.perigee.broker.member.MembersTable;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.broker.producer.ProducerTable;
+import io.perigee.broker.retry.OldRetryTable;
 import io.perigee.broker.timer.TimerTable;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.broker.transaction.TransactionTable;
@@ -25,7 +25,7 @@ final class Tables
     final ProducerTable producers;
     final TopicTable topics;
     final GroupTable groups;
-    final DelayedMessages delayed;
+    final OldRetryTable oldRetries;
     final TimerTable timers;
     final TransactionTable transactions;
     /** Only the sequencer's tables have keys in the place of values. */
@@ -45,10 +45,10 @@ final class Tables
         producers = new ProducerTable((int)(producersShare * ProducerTable.MAX_SENDS));
         topics = new TopicTable(consumeQueues, isServed);
         groups = new GroupTable(topics);
-        delayed = new DelayedMessages(topics);
+        oldRetries = new OldRetryTable(topics);
         timers = new TimerTable(topics, segmentLength);
         transactions = new TransactionTable(topics);
-        all = new Metadata(versions, clock, members, topics, groups, producers, delayed, timers, transactions,
+        all = new Metadata(versions, clock, members, topics, groups, producers, oldRetries, timers, transactions,
             isServed ? lastValues : new LastValueTable(), policy);
     }
 
@@ -69,12 +69,12 @@ final class Tables
     /** Delayed messages and retries that wait for a topic. Any thread. */
     long waiting(final int topicId)
     {
-        return delayed.count(topicId) + timers.count(topicId);
+        return oldRetries.count(topicId) + timers.count(topicId);
     }
 
     /** The same for all topics, without the recalled messages. */
     long waiting()
     {
-        return delayed.count() + timers.count();
+        return oldRetries.count() + timers.count();
     }
 }

@@ -1,10 +1,10 @@
 package io.perigee.broker;
 
-import io.perigee.broker.delay.DelayedMessage;
 import io.perigee.broker.group.GroupStart;
 import io.perigee.broker.metadata.RowReader;
 import io.perigee.broker.metadata.RowWriter;
 import io.perigee.broker.producer.Producer;
+import io.perigee.broker.retry.OldRetry;
 import io.perigee.broker.topic.Lease;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.protocol.Permission;
@@ -53,7 +53,7 @@ class SnapshotRowsTest
         assertEquals(299 * 100L, producer.position(299));
         assertEquals(300 * 100L, producer.endPosition(299));
         assertEquals(5, copy.producers.oldest().id());
-        assertEquals(List.of(new DelayedMessage(100, 64, 7, 2, 50)), List.copyOf(copy.delayed.all()));
+        assertEquals(List.of(new OldRetry(100, 64, 7, 2, 50)), List.copyOf(copy.oldRetries.all()));
         assertArrayEquals(bytes, encode(copy, 64 * 1024));
     }
 
@@ -202,7 +202,7 @@ class SnapshotRowsTest
         {
             tables.producers.add(77, 2, 1000 + send, send * 100L, send, 64, send * 100L + 100);
         }
-        tables.delayed.add(new DelayedMessage(100, 64, 7, 2, 50));
+        tables.oldRetries.add(new OldRetry(100, 64, 7, 2, 50));
         return tables;
     }
 
@@ -214,7 +214,7 @@ class SnapshotRowsTest
         tables.groups.add(1, "risk");
         tables.groups.byId(1).committed(1, 1).apply(2, 500);
         tables.producers.add(77, 2, 1000, 0, 0, 64, 100);
-        tables.delayed.add(new DelayedMessage(100, 64, 7, 1, 50));
+        tables.oldRetries.add(new OldRetry(100, 64, 7, 1, 50));
         return tables;
     }
 

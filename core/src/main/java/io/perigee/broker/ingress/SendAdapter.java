@@ -1,7 +1,6 @@
 package io.perigee.broker.ingress;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.ClientSession;
 import io.perigee.broker.request.EventKind;
@@ -9,6 +8,7 @@ import io.perigee.broker.request.LargePayload;
 import io.perigee.broker.request.LargePayloadPool;
 import io.perigee.broker.request.SendKind;
 import io.perigee.broker.request.SendModel;
+import io.perigee.broker.timer.TimerTable;
 import io.perigee.broker.transaction.TransactionTable;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.Delay;
@@ -332,7 +332,7 @@ public final class SendAdapter
         final long attributesLength = (long)event.keysLength + event.propertiesLength;
         if (event.keysLength < 0 || event.propertiesLength < 0 ||
             event.messageCount < 1 && EventKind.SEND_STEP != event.kind ||
-            DelayedMessages.PRODUCER_ID == event.producerId || TransactionTable.PRODUCER_ID == event.producerId)
+            TimerTable.PRODUCER_ID == event.producerId || TransactionTable.PRODUCER_ID == event.producerId)
         {
             return ErrorCode.REQUEST_INVALID;
         }

@@ -1,10 +1,10 @@
 package io.perigee.broker.producer;
 
-import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.metadata.ReplicatedTable;
 import io.perigee.broker.metadata.RowReader;
 import io.perigee.broker.metadata.RowType;
 import io.perigee.broker.metadata.RowWriter;
+import io.perigee.broker.timer.TimerTable;
 import io.perigee.broker.transaction.TransactionTable;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
@@ -42,7 +42,7 @@ public final class ProducerTable implements ReplicatedTable
     private static final int SENDS_PER_ROW = 128;
     private static final long NONE_FORGOTTEN = -1;
     /** No client may use it. */
-    private static final long INCOMPLETE_ID = DelayedMessages.PRODUCER_ID;
+    private static final long INCOMPLETE_ID = TimerTable.PRODUCER_ID;
 
     private final Long2ObjectHashMap<Producer> producers = new Long2ObjectHashMap<>();
     private final ArrayList<Producer> widened = new ArrayList<>();
@@ -154,7 +154,7 @@ public final class ProducerTable implements ReplicatedTable
         }
 
         final long producerId = record.producerId();
-        if (0 != producerId && DelayedMessages.PRODUCER_ID != producerId && TransactionTable.PRODUCER_ID != producerId)
+        if (0 != producerId && TimerTable.PRODUCER_ID != producerId && TransactionTable.PRODUCER_ID != producerId)
         {
             final long endPosition = position + record.length();
             if (RecordType.isBatch(type))

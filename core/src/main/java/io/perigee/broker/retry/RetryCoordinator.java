@@ -5,7 +5,6 @@ import io.perigee.broker.append.RecordFields;
 import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.group.Group;
 import io.perigee.broker.group.GroupCoordinator;
 import io.perigee.broker.group.GroupTable;
@@ -42,7 +41,7 @@ public final class RetryCoordinator implements Feature
     private final RecordWriter writer;
     private final TopicTable topics;
     private final GroupCoordinator groups;
-    private final DelayedMessages delayed;
+    private final OldRetryTable oldRetries;
     private final TimerCoordinator timers;
     private final TopicCoordinator topicCoordinator;
     private final RecordLoader loader;
@@ -56,7 +55,7 @@ public final class RetryCoordinator implements Feature
         final BrokerContext ctx,
         final RecordWriter writer,
         final GroupCoordinator groups,
-        final DelayedMessages delayed,
+        final OldRetryTable oldRetries,
         final TimerCoordinator timers,
         final TopicCoordinator topicCoordinator,
         final RecordLoader loader)
@@ -64,7 +63,7 @@ public final class RetryCoordinator implements Feature
         this.writer = writer;
         this.topics = groups.table().topics();
         this.groups = groups;
-        this.delayed = delayed;
+        this.oldRetries = oldRetries;
         this.timers = timers;
         this.topicCoordinator = topicCoordinator;
         this.loader = loader;
@@ -152,7 +151,8 @@ public final class RetryCoordinator implements Feature
 
     private boolean hasCopyIn(final Topic topic, final long position)
     {
-        return null != topic && (delayed.hasCopyOf(position, topic.id()) || timers.hasRetryOf(position, topic.id()));
+        return null != topic &&
+            (oldRetries.hasCopyOf(position, topic.id()) || timers.hasRetryOf(position, topic.id()));
     }
 
     private boolean delay(final SendBackRequest request, final Group group)

@@ -1,7 +1,6 @@
 package io.perigee.broker.timer;
 
 import io.perigee.broker.append.RecordFields;
-import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
@@ -55,7 +54,7 @@ public final class TimerRecords
 
     static boolean isDelivery(final RecordView record)
     {
-        return RecordType.MESSAGE == record.type() && DelayedMessages.PRODUCER_ID == record.producerId() &&
+        return RecordType.MESSAGE == record.type() && TimerTable.PRODUCER_ID == record.producerId() &&
             record.producerSequence() < 0;
     }
 
@@ -143,7 +142,7 @@ public final class TimerRecords
     static RecordFields delivery(final RecordFields message, final TimerKey key, final TimerKey cursor)
     {
         message.bornDelayMs = key.dueMs - cursor.dueMs;
-        message.producerId = DelayedMessages.PRODUCER_ID;
+        message.producerId = TimerTable.PRODUCER_ID;
         message.producerSequence = ~key.order;
         return message;
     }

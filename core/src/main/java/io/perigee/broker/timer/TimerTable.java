@@ -26,6 +26,12 @@ import java.util.stream.Stream;
  */
 public final class TimerTable implements ReplicatedTable
 {
+    /**
+     * Producer id of a record that takes the place of a waiting message, which its producer sequence names. The one
+     * record that delivers a message also ends its wait, so no crash can come in between.
+     */
+    public static final long PRODUCER_ID = -1;
+
     /** The timers up to this key are delivered or dropped. */
     final TimerKey cursor = new TimerKey().setBefore(0);
     /** The timers before this position have copies, if they still wait. */

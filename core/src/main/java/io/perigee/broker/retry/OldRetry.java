@@ -1,7 +1,7 @@
-package io.perigee.broker.delay;
+package io.perigee.broker.retry;
 
 /**
- * A message that waits for its time in the log. Sorted by time.
+ * A retry that waits in a record of type DELAYED. Sorted by time.
  *
  * @param position       of its record.
  * @param lengthBytes    of its record.
@@ -9,11 +9,11 @@ package io.perigee.broker.delay;
  * @param topicId        of the topic that gets it.
  * @param sourcePosition of the message that it is a copy of.
  */
-public record DelayedMessage(long position, int lengthBytes, long timeMs, int topicId, long sourcePosition)
-    implements Comparable<DelayedMessage>
+public record OldRetry(long position, int lengthBytes, long timeMs, int topicId, long sourcePosition)
+    implements Comparable<OldRetry>
 {
     @Override
-    public int compareTo(final DelayedMessage other)
+    public int compareTo(final OldRetry other)
     {
         return timeMs == other.timeMs ? Long.compare(position, other.position) : Long.compare(timeMs, other.timeMs);
     }

@@ -1,4 +1,4 @@
-package io.perigee.broker.delay;
+package io.perigee.broker.retry;
 
 import io.perigee.broker.metadata.IdMap;
 import io.perigee.broker.metadata.ReplicatedTable;
@@ -19,38 +19,36 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
+import static io.perigee.broker.timer.TimerTable.PRODUCER_ID;
+
 /**
- * The messages that wait for their time, as the committed records of the log say. One owner.
+ * The retries that still wait from the time when the log had a record version below 4, and so no timers. They are
+ * records of type DELAYED, and no new retry enters this table. One owner.
  * <p>
  * The time of a record is by a wall clock that may have been wrong. So the leader takes each message once to read its
- * delay, and then {@linkplain #schedule schedules} it by its own {@link SteadyClock}.
+ * delay, and then {@linkplain #schedule schedules} it by the steady clock of its {@link OldRetryDrain}.
  * <pre>
  *   row DELAYED   id: topicId; position i64, time i64, length of the record i32, position of its source i64
  * </pre>
  */
-public final class DelayedMessages implements ReplicatedTable
+public final class OldRetryTable implements ReplicatedTable
 {
-    /**
-     * Producer id of a record that takes the place of a delayed message. Its producer sequence is the position of that
-     * message: the one record that delivers a message also ends its delay, so no crash can come in between.
-     */
-    public static final long PRODUCER_ID = -1;
     /** Result of {@link #dueMs}. */
-    public static final long UNSCHEDULED = Long.MIN_VALUE;
+    static final long UNSCHEDULED = Long.MIN_VALUE;
 
-    private final TreeMap<Long, DelayedMessage> byPosition = new TreeMap<>();
+    private final TreeMap<Long, OldRetry> byPosition = new TreeMap<>();
     /** Copies that have the steady time, by position. */
-    private final Map<Long, DelayedMessage> scheduled = new HashMap<>();
+    private final Map<Long, OldRetry> scheduled = new HashMap<>();
     /** Those copies that were not taken. */
-    private final TreeSet<DelayedMessage> waiting = new TreeSet<>();
+    private final TreeSet<OldRetry> waiting = new TreeSet<>();
     /** Messages that are neither scheduled nor taken. */
-    private final TreeSet<DelayedMessage> unscheduled = new TreeSet<>();
+    private final TreeSet<OldRetry> unscheduled = new TreeSet<>();
     private final Set<Source> sources = new HashSet<>();
     private final TopicTable topics;
     private final IdMap<TopicTotal> countByTopic = new IdMap<>();
     private long lengthBytes;
 
-    public DelayedMessages(final TopicTable topics)
+    public OldRetryTable(final TopicTable topics)
     {
         this.topics = topics;
     }
@@ -69,13 +67,13 @@ public final class DelayedMessages implements ReplicatedTable
     }
 
     /** Length of all messages together. */
-    public long lengthBytes()
+    long lengthBytes()
     {
         return lengthBytes;
     }
 
     /** All messages in the order of their positions. */
-    public Collection<DelayedMessage> all()
+    public Collection<OldRetry> all()
     {
         return byPosition.values();
     }
@@ -110,7 +108,7 @@ public final class DelayedMessages implements ReplicatedTable
                 PRODUCER_ID == record.producerId() ? remove(record.producerSequence()) : record.producerSequence();
             if (null != topics.byId(record.topicId()))
             {
-                add(new DelayedMessage(position, record.length(), record.queueOffset(), record.topicId(), source));
+                add(new OldRetry(position, record.length(), record.queueOffset(), record.topicId(), source));
             }
         }
     }
@@ -143,24 +141,24 @@ public final class DelayedMessages implements ReplicatedTable
         final long timeMs = row.getLong();
         final int length = row.getInt();
         row.check(null != topics.byId(row.id()) && position >= 0 && timeMs >= 0 && length > 0);
-        add(new DelayedMessage(position, length, timeMs, row.id(), row.getLong()));
+        add(new OldRetry(position, length, timeMs, row.id(), row.getLong()));
 
         return true;
     }
 
-    public boolean contains(final DelayedMessage message)
+    boolean contains(final OldRetry message)
     {
         return byPosition.containsKey(message.position());
     }
 
     /** Whether a copy of the message at a position already waits for a topic. */
-    public boolean hasCopyOf(final long sourcePosition, final int topicId)
+    boolean hasCopyOf(final long sourcePosition, final int topicId)
     {
         return sources.contains(new Source(sourcePosition, topicId));
     }
 
     /** A committed record holds a message. */
-    public void add(final DelayedMessage message)
+    public void add(final OldRetry message)
     {
         if (null == byPosition.put(message.position(), message))
         {
@@ -182,7 +180,7 @@ public final class DelayedMessages implements ReplicatedTable
      */
     private long remove(final long position)
     {
-        final DelayedMessage removed = byPosition.remove(position);
+        final OldRetry removed = byPosition.remove(position);
         if (null == removed)
         {
             return position;
@@ -202,7 +200,7 @@ public final class DelayedMessages implements ReplicatedTable
     /** Forget the messages of a topic, which is deleted. */
     private void removeTopic(final int topicId)
     {
-        final List<DelayedMessage> ofTopic = byPosition.values().stream()
+        final List<OldRetry> ofTopic = byPosition.values().stream()
             .filter((message) -> topicId == message.topicId()).limit(count(topicId)).toList();
         ofTopic.forEach((message) -> remove(message.position()));
     }
@@ -214,9 +212,9 @@ public final class DelayedMessages implements ReplicatedTable
      * @param keptPosition before which the log should not have to keep messages, due or not.
      * @return null if there is none.
      */
-    public DelayedMessage take(final long timeMs, final long keptPosition)
+    OldRetry take(final long timeMs, final long keptPosition)
     {
-        for (final DelayedMessage message : byPosition.headMap(keptPosition).values())
+        for (final OldRetry message : byPosition.headMap(keptPosition).values())
         {
             if (withdraw(message))
             {
@@ -228,9 +226,9 @@ public final class DelayedMessages implements ReplicatedTable
     }
 
     /** When a message is due by the steady clock; {@link #UNSCHEDULED} before it is scheduled. */
-    public long dueMs(final DelayedMessage message)
+    long dueMs(final OldRetry message)
     {
-        final DelayedMessage copy = scheduled.get(message.position());
+        final OldRetry copy = scheduled.get(message.position());
 
         return null == copy ? UNSCHEDULED : copy.timeMs();
     }
@@ -242,10 +240,10 @@ public final class DelayedMessages implements ReplicatedTable
     }
 
     /** Let an unscheduled message that was taken wait until a steady time. */
-    public void schedule(final DelayedMessage message, final long dueMs)
+    void schedule(final OldRetry message, final long dueMs)
     {
         withdraw(message);
-        scheduled.put(message.position(), new DelayedMessage(
+        scheduled.put(message.position(), new OldRetry(
             message.position(), message.lengthBytes(), dueMs, message.topicId(), message.sourcePosition()));
         putBack(message.position());
     }
@@ -264,9 +262,9 @@ public final class DelayedMessages implements ReplicatedTable
     }
 
     /** Returns false if the message was taken already. */
-    private boolean withdraw(final DelayedMessage message)
+    private boolean withdraw(final OldRetry message)
     {
-        final DelayedMessage copy = scheduled.get(message.position());
+        final OldRetry copy = scheduled.get(message.position());
 
         return null == copy ? unscheduled.remove(message) : waiting.remove(copy);
     }
@@ -279,7 +277,7 @@ public final class DelayedMessages implements ReplicatedTable
      */
     private record Source(long position, int topicId)
     {
-        static Source of(final DelayedMessage message)
+        static Source of(final OldRetry message)
         {
             return new Source(message.sourcePosition(), message.topicId());
         }

@@ -1,4 +1,4 @@
-package io.perigee.broker.delay;
+package io.perigee.broker.retry;
 
 import io.perigee.broker.append.LoadedMessage;
 import io.perigee.broker.append.RecordFields;
@@ -9,8 +9,10 @@ import io.perigee.broker.append.WaitingSpace;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.session.User;
+import io.perigee.broker.timer.TimerTable;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 
 import java.util.ArrayDeque;
@@ -18,40 +20,46 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Delivers and moves the retries that were stored while the log could not have timers. Part of the sequencer. */
-public final class DelayCoordinator implements Feature.Timed, WaitingSpace.Holder
+/**
+ * Delivers the retries of the {@link OldRetryTable} when they are due, and moves those that keep a segment from being
+ * deleted. The queue offset of their records holds the due time, by the wall clock. Part of the sequencer.
+ */
+public final class OldRetryDrain implements Feature.Timed, WaitingSpace.Holder
 {
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** Bytes that are copied in one duty cycle; the last message may exceed them. */
     private static final int COPY_LENGTH = 256 * 1024;
     private static final int MAX_LOADS = 64;
+    /** The wall clock and the monotonic clock are not read at the same moment. */
+    private static final long MAX_JITTER_MS = 50;
 
-    private record Taken(DelayedMessage message, RecordLoad load)
+    private record Taken(OldRetry message, RecordLoad load)
     {
     }
 
     private final ArrayDeque<Taken> taken = new ArrayDeque<>();
     private final RecordFields fields = new RecordFields();
-    private final SteadyClock steadyClock = new SteadyClock();
     private final RecordWriter writer;
     private final TopicTable topics;
-    private final DelayedMessages delayed;
+    private final OldRetryTable retries;
     private final LoadedMessage stored;
     private final LongSupplier skippedNs;
     private final long lastLevelMs;
     private long nextNs;
+    /** The wall clock without its steps. It ticks together with that clock, so rounding never reorders two times. */
     private long steadyMs;
+    private long clockOffsetMs;
 
-    public DelayCoordinator(
+    public OldRetryDrain(
         final BrokerContext ctx,
         final RecordWriter writer,
         final TopicTable topics,
-        final DelayedMessages delayed,
+        final OldRetryTable retries,
         final RecordLoader loader)
     {
         this.writer = writer;
         this.topics = topics;
-        this.delayed = delayed;
+        this.retries = retries;
         stored = loader.newMessage();
         skippedNs = ctx.get(BrokerContext.SKIPPED_TIME);
         final List<Long> levelsNs = ctx.get(BrokerContext.DELAY_LEVELS);
@@ -67,7 +75,7 @@ public final class DelayCoordinator implements Feature.Timed, WaitingSpace.Holde
     @Override
     public boolean isDue(final long nowNs)
     {
-        return delayed.count() > 0 && nowNs - nextNs >= 0;
+        return retries.count() > 0 && nowNs - nextNs >= 0;
     }
 
     @Override
@@ -78,7 +86,7 @@ public final class DelayCoordinator implements Feature.Timed, WaitingSpace.Holde
             return 0;
         }
         nextNs = nowNs + INTERVAL_NS;
-        steadyMs = steadyClock.timeMs(writer.clockMs(), nowNs + skippedNs.getAsLong());
+        readSteadyClock(nowNs + skippedNs.getAsLong());
         takeDue();
 
         int count = 0;
@@ -96,7 +104,7 @@ public final class DelayCoordinator implements Feature.Timed, WaitingSpace.Holde
     @Override
     public long waitingLength()
     {
-        return delayed.lengthBytes();
+        return retries.lengthBytes();
     }
 
     /** A log without timers has no policy either. */
@@ -106,11 +114,21 @@ public final class DelayCoordinator implements Feature.Timed, WaitingSpace.Holde
         return 0;
     }
 
+    private void readSteadyClock(final long nowNs)
+    {
+        final long offsetMs = writer.clockMs() - TimeUnit.NANOSECONDS.toMillis(nowNs);
+        if (Math.abs(offsetMs - clockOffsetMs) > MAX_JITTER_MS)
+        {
+            clockOffsetMs = offsetMs;
+        }
+        steadyMs = writer.clockMs() - clockOffsetMs;
+    }
+
     private void takeDue()
     {
-        final long keptPosition = writer.waiting().earlyMovePosition(delayed.lengthBytes());
-        DelayedMessage due;
-        while (taken.size() < MAX_LOADS && null != (due = delayed.take(steadyMs, keptPosition)))
+        final long keptPosition = writer.waiting().earlyMovePosition(retries.lengthBytes());
+        OldRetry due;
+        while (taken.size() < MAX_LOADS && null != (due = retries.take(steadyMs, keptPosition)))
         {
             taken.add(new Taken(due, new RecordLoad(() -> "a delayed message")));
             stored.prefetch(taken.getLast().load, due.position());
@@ -118,9 +136,9 @@ public final class DelayCoordinator implements Feature.Timed, WaitingSpace.Holde
     }
 
     /** Append a message to its queue, schedule it, or move it to the end of the log; false to try again later. */
-    private boolean isAppended(final DelayedMessage due, final RecordLoad load)
+    private boolean isAppended(final OldRetry due, final RecordLoad load)
     {
-        if (!delayed.contains(due))
+        if (!retries.contains(due))
         {
             // Its topic was deleted.
             return true;
@@ -131,16 +149,16 @@ public final class DelayCoordinator implements Feature.Timed, WaitingSpace.Holde
             return RecordLoader.LOST == result && isDropped(due);
         }
 
-        final long dueMs = delayed.dueMs(due);
-        if (DelayedMessages.UNSCHEDULED == dueMs && remainingMs(stored.view()) > 0)
+        final long dueMs = retries.dueMs(due);
+        if (OldRetryTable.UNSCHEDULED == dueMs && remainingMs(stored.view()) > 0)
         {
-            delayed.schedule(due, steadyMs + remainingMs(stored.view()));
+            retries.schedule(due, steadyMs + remainingMs(stored.view()));
             return true;
         }
-        DelayedRecords.replacing(fields.copyOf(stored.view()), due.position());
+        replacing(fields.copyOf(stored.view()), due.position());
         if (dueMs > steadyMs)
         {
-            DelayedRecords.delayed(fields, writer.storeTimestampMs() + dueMs - steadyMs);
+            waitingUntil(fields, writer.storeTimestampMs() + dueMs - steadyMs);
             return writer.appendCopy(stored, fields) > 0;
         }
 
@@ -154,7 +172,7 @@ public final class DelayCoordinator implements Feature.Timed, WaitingSpace.Holde
     /** The time until a message is due by the wall clock, at most its delay. */
     private long remainingMs(final RecordView message)
     {
-        final long timeMs = DelayedRecords.dueMs(message);
+        final long timeMs = message.queueOffset();
         // Version 0.2 counts the delay from its clock, also while its store times stand still far ahead of that.
         final long delayMs = timeMs < message.storeTimestampMs() ?
             lastLevelMs : timeMs - message.storeTimestampMs();
@@ -163,10 +181,25 @@ public final class DelayCoordinator implements Feature.Timed, WaitingSpace.Holde
     }
 
     /** End the delay of a lost message, by a record without a topic. */
-    private boolean isDropped(final DelayedMessage lost)
+    private boolean isDropped(final OldRetry lost)
     {
-        final RecordFields end = DelayedRecords.replacing(new RecordFields(), lost.position());
+        final RecordFields end = replacing(new RecordFields(), lost.position());
         end.bornTimestampMs = writer.storeTimestampMs();
-        return writer.claim(DelayedRecords.delayed(end, 0), 0, 0, 0) >= 0 && writer.publishMetadata() > 0;
+        return writer.claim(waitingUntil(end, 0), 0, 0, 0) >= 0 && writer.publishMetadata() > 0;
+    }
+
+    /** Let a record take the place of the retry at a position. */
+    private static RecordFields replacing(final RecordFields fields, final long position)
+    {
+        fields.producerId = TimerTable.PRODUCER_ID;
+        fields.producerSequence = position;
+        return fields;
+    }
+
+    private static RecordFields waitingUntil(final RecordFields fields, final long dueMs)
+    {
+        fields.type = RecordType.DELAYED;
+        fields.queueOffset = dueMs;
+        return fields;
     }
 }
