@@ -41,7 +41,8 @@ public final class RealRocketMq
         final boolean isBroker, final String jars, final List<String> flags, final String main, final List<String> args)
     {
         final String kit = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter((entry) -> entry.matches(".*(perigee-process-[^/]*|/process/target/classes)")).findFirst().orElseThrow();
+            .filter((entry) -> entry.matches(".*(perigee-process-[^/]*|/process/target/classes)"))
+            .findFirst().orElseThrow();
         return JavaCommand.of(
             jars + File.pathSeparator + kit, Stream.concat(FLAGS.stream(), flags.stream()).toList(), main, args);
     }
