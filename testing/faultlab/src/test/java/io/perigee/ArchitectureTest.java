@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
@@ -22,6 +24,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
  * The dependencies that DESIGN allows between packages.
@@ -402,6 +405,23 @@ abstract class ArchitectureTest
         check(noClasses().that().resideOutsideOfPackages("io.perigee.transport.aeron..", "io.perigee.perf..")
             .should().dependOnClassesThat().resideInAPackage("io.aeron..")
             .because("tests replace Aeron by a simulated network everywhere else"));
+    }
+
+    /** Besides the two lists of members, the transport looks up only the fields VERSION and {@code Agent.doWork}. */
+    @Test
+    void shouldReflectOnAeronInOnePlace()
+    {
+        final String lookup = "java\\.lang\\.(Class|ClassLoader|.*Lookup)\\." +
+            "(forName|loadClass|bind|find\\w+|get(Declared)?(Field|Method|Constructor)s?)\\(.*";
+
+        assertEquals(
+            Set.of("AeronVersions getField", "DriverSockets findVirtual"),
+            ProductionCode.ALL.that(resideInAPackage("io.perigee.transport.aeron..")).stream()
+            .filter((type) -> !type.getSimpleName().matches("(Aeron|Jdk)Member"))
+            .flatMap((type) -> type.getAccessesFromSelf().stream())
+            .filter((call) -> call.getTarget().getFullName().matches(lookup))
+            .map((call) -> call.getOriginOwner().getSimpleName() + " " + call.getName())
+            .collect(Collectors.toSet()));
     }
 
     @Test
