@@ -791,10 +791,10 @@ class RelayTest extends ClientFixture
         assertTrue(bytesPerCopy(400) <= 300, bytesPerCopy(400) + " bytes");
     }
 
-    /** Version 0.5 creates such a topic, and continues only if the key "bookmark" has the last message of it. */
+    /** Version 0.5 has created such topics. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldStoreOnlyFullBookmarksUntilTheOperatorAddsAKey(final boolean mayManage)
+    void shouldStoreOnlyFullBookmarksUntilItsTopicHasRoomForTwoKeys(final boolean mayManage)
     {
         target.admin().createTopic("b0%bookmark", 1);
         target.admin().keepLastValues("b0%bookmark", 1, 256);
@@ -802,9 +802,8 @@ class RelayTest extends ClientFixture
         copyLive(100);
 
         assertEquals(100, relay.status().copiedCount());
-        assertEquals(List.of("bookmark"), bookmarkKeys().stream().distinct().toList());
+        assertEquals(mayManage ? 2 : 1, bookmarkKeys().stream().distinct().count());
         assertEquals(mayManage ? 512 : 256, target.admin().describeLastValues("b0%bookmark").maxLengthBytes());
-        assertTrue(relay.status().notice().contains("b0%bookmark --max-keys 2"), relay.status().notice());
 
         relay.close();
         target.admin().keepLastValues("b0%bookmark", 2, 0);

@@ -32,7 +32,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
  *   68  target log ids     i64  each: those that the target has had, the newest last
  * </pre>
  * The property {@code values} has the code of a {@link ValueState} for each topic, in the order of their names at the
- * source. Topics past its end are unmanaged. Version 0.5 ignores the property.
+ * source. Topics past its end are unmanaged.
  * <p>
  * A relay that keeps up sends a step for each message, so most steps end with a <i>short</i> bookmark. It has the key
  * {@link #SHORT_KEY}, and takes all other fields from the last full bookmark. Its key and body fill 8 bytes:
@@ -64,7 +64,7 @@ public final class BookmarkMessage
     private static final int LOG_IDS_OFFSET = 68;
     private static final int SHORT_LENGTH = 7;
     private static final int MAX_DISTANCE = 0xFFFF;
-    /** A standby of version 0.5 reads only full bookmarks, and needs one in its takeover time. */
+    /** The longest time of the source between two full bookmarks. */
     private static final long MAX_LATER_MS = 1000;
     /** As the log id, term and instance of a short bookmark that is read without its full one. */
     private static final long OF_FULL = Long.MAX_VALUE;

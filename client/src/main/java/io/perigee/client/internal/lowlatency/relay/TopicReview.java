@@ -103,12 +103,6 @@ final class TopicReview
         knownPosition = bookmark.position;
         sessions.atTarget((it) -> TopicSetup.takesShortBookmarks(setup, isFirstRun), (mayBeShort) ->
         {
-            if (isFirstRun && !mayBeShort)
-            {
-                status.onNotice("the bookmarks stay readable for version 0.5; to save space once all instances are " +
-                    "newer, run 'perigee topics last-values " + setup.bookmarkTopic() + " --max-keys 2' at the " +
-                    "target, and restart the relay");
-            }
             isFirstRun = false;
             bookmark.mayBeShort = mayBeShort;
             mend();

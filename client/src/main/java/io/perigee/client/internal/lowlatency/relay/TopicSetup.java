@@ -75,10 +75,10 @@ final class TopicSetup
     }
 
     /**
-     * Whether the bookmark's topic has room for short bookmarks. Version 0.5 has created it with one key, and cannot
-     * continue after a short bookmark. So only the operator adds the second key, once no such instance is left.
+     * Whether the bookmark's topic has room for short bookmarks.
      *
-     * @param raises whether to try to raise the length that version 0.5 has set, which has no room for value states.
+     * @param raises whether to try to make room: version 0.5 has created it with one key, and without room for the
+     *               states of values.
      */
     static Call<Boolean> takesShortBookmarks(final RelaySetup setup, final boolean raises)
     {
@@ -86,9 +86,10 @@ final class TopicSetup
         return lastValues(topic).then((limits) ->
         {
             final boolean hasRoom = limits.maxKeys() >= BOOKMARK_KEYS;
-            return raises && limits.maxKeys() > 0 && limits.maxLengthBytes() < BOOKMARK_LENGTH ?
-                tolerant(TopicCalls.lastValues(topic, limits.maxKeys(), BOOKMARK_LENGTH)).map((result) -> hasRoom) :
-                Call.value(hasRoom);
+            final boolean isSmall = !hasRoom || limits.maxLengthBytes() < BOOKMARK_LENGTH;
+            return !raises || !isSmall || 0 == limits.maxKeys() ? Call.value(hasRoom) : tolerant(TopicCalls.lastValues(
+                topic, Math.max(limits.maxKeys(), BOOKMARK_KEYS), Math.max(limits.maxLengthBytes(), BOOKMARK_LENGTH)))
+                .map((result) -> hasRoom || result.isOk());
         }).about(topic);
     }
 
