@@ -1,6 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.protocol.MessageFieldsEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.SendEncoder;
 import org.agrona.MutableDirectBuffer;
@@ -13,7 +14,7 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class MessageClaim
 {
-    private static final int BLOCK_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
+    private static final int FIELDS_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH + SendEncoder.messageEncodingOffset();
 
     private Owner owner;
     private MutableDirectBuffer buffer;
@@ -60,8 +61,8 @@ public final class MessageClaim
      */
     public MessageClaim tagHash(final long tagHash)
     {
-        final int offset = frameOffset + BLOCK_OFFSET + SendEncoder.tagHashEncodingOffset();
-        buffer.putLong(offset, tagHash, SendEncoder.BYTE_ORDER);
+        final int offset = frameOffset + FIELDS_OFFSET + MessageFieldsEncoder.tagHashEncodingOffset();
+        buffer.putInt(offset, (int)tagHash, SendEncoder.BYTE_ORDER);
         return this;
     }
 
@@ -73,7 +74,7 @@ public final class MessageClaim
      */
     public MessageClaim userFlag(final int userFlag)
     {
-        final int offset = frameOffset + BLOCK_OFFSET + SendEncoder.userFlagEncodingOffset();
+        final int offset = frameOffset + FIELDS_OFFSET + MessageFieldsEncoder.userFlagEncodingOffset();
         buffer.putInt(offset, userFlag, SendEncoder.BYTE_ORDER);
         return this;
     }

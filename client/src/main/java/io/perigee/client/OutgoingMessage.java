@@ -27,6 +27,7 @@ public final class OutgoingMessage
     private int userFlag;
     private long tagHash;
     private boolean hasTagHash;
+    private boolean isHalf;
     private int delayKind;
     private long delay;
     private DirectBuffer keys = EMPTY;
@@ -52,6 +53,7 @@ public final class OutgoingMessage
         isByKey = false;
         userFlag = 0;
         hasTagHash = false;
+        isHalf = false;
         delayKind = Delay.NONE;
         return keys(EMPTY, 0, 0).properties(EMPTY, 0, 0).body(EMPTY, 0, 0);
     }
@@ -277,6 +279,21 @@ public final class OutgoingMessage
         delayKind = kind;
         delay = value;
         return this;
+    }
+
+    /** Let the message start a transaction. Such a message has no delay. */
+    @Internal
+    public OutgoingMessage isHalf(final boolean isHalf)
+    {
+        this.isHalf = isHalf;
+        return this;
+    }
+
+    /** Whether the message starts a transaction. */
+    @Internal
+    public boolean isHalf()
+    {
+        return isHalf;
     }
 
     /** Whether the message has no delay, or a delivery time that has passed. */

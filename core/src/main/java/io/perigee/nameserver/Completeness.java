@@ -48,8 +48,7 @@ final class Completeness
     /**
      * A process has registered for the first time.
      *
-     * @param lastBrokerCount in the last reply that it got from this address; 0 for none, negative if it is too old to
-     *                        report that.
+     * @param lastBrokerCount in the last reply that it got from this address; 0 for none.
      * @param lastIntervalMs  in that reply.
      */
     void onBroker(final int topicCount, final int lastBrokerCount, final int lastIntervalMs)

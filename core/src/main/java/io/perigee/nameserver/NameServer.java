@@ -8,6 +8,7 @@ import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.IdentityReplyDecoder;
 import io.perigee.protocol.Limit;
 import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.RouteQueryDecoder;
 import io.perigee.protocol.RouteScope;
 import io.perigee.protocol.access.SecurityMode;
@@ -47,8 +48,6 @@ public final class NameServer implements Agent
     private static final long MAX_CYCLE_NS = TimeUnit.SECONDS.toNanos(1);
     /** Of each kind of warning, because any host can cause them. */
     private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
-    /** The default of the brokers whose frames, before version 12, do not contain their interval. */
-    private static final int OLD_BEAT_INTERVAL_MS = 30_000;
     private static final long REVOCATION_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -77,6 +76,7 @@ public final class NameServer implements Agent
     private long nextRevocationNs;
     private long nextRefusalWarningNs;
     private long nextReplacementWarningNs;
+    private long nextProtocolWarningNs;
     private long lastCycleNs;
     /** The monotonic clock without pauses of the process. */
     private long nowNs;
@@ -111,6 +111,7 @@ public final class NameServer implements Agent
         nextScanNs = startNs + scanIntervalNs;
         nextRefusalWarningNs = startNs;
         nextReplacementWarningNs = startNs;
+        nextProtocolWarningNs = startNs;
     }
 
     @Override
@@ -175,7 +176,8 @@ public final class NameServer implements Agent
                 case BrokerRegisterDecoder.TEMPLATE_ID -> onRegister(sender, buffer, offset);
                 case BrokerUnregisterDecoder.TEMPLATE_ID -> onUnregister(sender, buffer, offset);
                 case IdentityReplyDecoder.TEMPLATE_ID -> onIdentityReply(sender, buffer, offset);
-                default -> onInvalid(sender, buffer, offset, length, templateId);
+                case FrameGuard.UNSUPPORTED -> onOtherProtocol(sender, buffer, offset, length);
+                default -> onInvalid(sender, buffer, offset, length, ErrorCode.FRAME_INVALID);
             }
         }
         catch (final RuntimeException ex)
@@ -189,7 +191,6 @@ public final class NameServer implements Agent
     {
         routeQuery.wrapAndApplyHeader(buffer, offset, header);
         final long correlationId = routeQuery.correlationId();
-        // Older clients have no such field and get the first page.
         final int firstBroker = Math.max(0, routeQuery.firstBroker());
         final String topicName = routeQuery.topicName();
         counters.onQuery();
@@ -320,7 +321,7 @@ public final class NameServer implements Agent
             nextReplacementWarningNs = nowNs + WARNING_INTERVAL_NS;
             warningHandler.accept("broker " + entry.printableName() + " with log " + Long.toHexString(entry.logId()) +
                 " no longer answers at " + text(entry.sender()) + " and is replaced by the process at " + text(rival) +
-                " with log " + Long.toHexString(logId()));
+                " with log " + Long.toHexString(brokerRegister.logId()));
         }
 
         return IdentityCheck.Verdict.ACCEPT == verdict;
@@ -369,10 +370,9 @@ public final class NameServer implements Agent
             completeness.onBroker(
                 brokerRegister.topicCount(), brokerRegister.lastBrokerCount(), brokerRegister.lastBeatIntervalMs());
         }
-        entry.onBeat(sender, incarnation, logId(), term, cluster(), address, nowNs);
+        entry.onBeat(sender, incarnation, brokerRegister.logId(), term, cluster(), address, nowNs);
 
-        entry.beatIntervalMs(
-            brokerRegister.beatIntervalMs() < 0 ? OLD_BEAT_INTERVAL_MS : brokerRegister.beatIntervalMs());
+        entry.beatIntervalMs(brokerRegister.beatIntervalMs());
         entry.peer(port.peer());
         entry.lineage(lineage());
         entry.onLeaderTerm(brokerRegister.leaderTerm());
@@ -410,18 +410,9 @@ public final class NameServer implements Agent
         return status;
     }
 
-    /** Frames before version 4 have none. */
-    private long logId()
-    {
-        final long logId = brokerRegister.logId();
-        return BrokerRegisterDecoder.logIdNullValue() == logId ? 0 : logId;
-    }
-
-    /** Frames before version 9 have none. */
     private Lineage lineage()
     {
-        return brokerRegister.epoch() < 0 ?
-            Lineage.NONE : new Lineage(brokerRegister.lineage(), brokerRegister.epoch());
+        return new Lineage(brokerRegister.lineage(), brokerRegister.epoch());
     }
 
     private String cluster()
@@ -443,12 +434,39 @@ public final class NameServer implements Agent
         send(sender, reply.unregistered(correlationId, status));
     }
 
+    /** A client gets its route, because only a broker's refusal has a text that every protocol prints. */
+    private void onOtherProtocol(
+        final InetSocketAddress sender, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (FrameGuard.hasLayoutOf(RouteQueryDecoder.TEMPLATE_ID, buffer, offset, length))
+        {
+            onRouteQuery(sender, buffer, offset);
+            return;
+        }
+
+        if (FrameGuard.hasLayoutOf(BrokerRegisterDecoder.TEMPLATE_ID, buffer, offset, length))
+        {
+            brokerRegister.wrapAndApplyHeader(buffer, offset, header);
+            send(sender, reply.unregistered(brokerRegister.correlationId(), ErrorCode.VERSION_UNSUPPORTED));
+        }
+        else
+        {
+            onInvalid(sender, buffer, offset, length, ErrorCode.VERSION_UNSUPPORTED);
+        }
+        if (nowNs - nextProtocolWarningNs >= 0)
+        {
+            nextProtocolWarningNs = nowNs + WARNING_INTERVAL_NS;
+            warningHandler.accept(ErrorCode.VERSION_UNSUPPORTED.label() + ": " +
+                ProtocolVersion.mismatch("the program at " + text(sender), buffer, offset, "this NameServer"));
+        }
+    }
+
     private void onInvalid(
         final InetSocketAddress sender,
         final DirectBuffer buffer,
         final int offset,
         final int length,
-        final int verdict)
+        final ErrorCode status)
     {
         counters.onInvalidDatagram();
         if (length < MessageHeaderDecoder.ENCODED_LENGTH)
@@ -462,7 +480,7 @@ public final class NameServer implements Agent
             final int questionLength = MessageHeaderDecoder.ENCODED_LENGTH + Long.BYTES;
             final long correlationId = length < questionLength ?
                 0 : buffer.getLong(offset + MessageHeaderDecoder.ENCODED_LENGTH, ByteOrder.LITTLE_ENDIAN);
-            send(sender, reply.error(correlationId, ErrorCode.of(-verdict)));
+            send(sender, reply.error(correlationId, status));
         }
     }
 

@@ -9,6 +9,7 @@ import io.perigee.protocol.IdentityReplyEncoder;
 import io.perigee.protocol.Limit;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.RegisterReplyDecoder;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.DatagramHandler;
@@ -298,7 +299,11 @@ final class Registration implements AutoCloseable
         final InetSocketAddress sender, final DirectBuffer datagram, final int offset, final int length)
     {
         final int templateId = FrameGuard.check(datagram, offset, length);
-        if (IdentityQueryDecoder.TEMPLATE_ID == templateId)
+        if (FrameGuard.UNSUPPORTED == templateId)
+        {
+            onOtherProtocol(datagram, offset);
+        }
+        else if (IdentityQueryDecoder.TEMPLATE_ID == templateId)
         {
             identityQuery.wrapAndApplyHeader(datagram, offset, headerDecoder);
             onIdentityQuery(identityQuery.correlationId());
@@ -321,6 +326,19 @@ final class Registration implements AutoCloseable
                 }
                 onReply(ErrorCode.of(reply.status()), reply.topicsHeld());
             }
+        }
+    }
+
+    /** The registration is repeated until a NameServer of this protocol has taken that address. */
+    private void onOtherProtocol(final DirectBuffer datagram, final int offset)
+    {
+        unansweredCount = 0;
+        isRegistered = false;
+        if (ErrorCode.VERSION_UNSUPPORTED != lastRefusal)
+        {
+            lastRefusal = ErrorCode.VERSION_UNSUPPORTED;
+            context.warningHandler().accept(lastRefusal.label() + ": " + ProtocolVersion.mismatch(
+                "NameServer " + NameServer.text(nameServer), datagram, offset, "this broker"));
         }
     }
 

@@ -6,7 +6,6 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.KeepAliveEncoder;
 import io.perigee.protocol.PolicyApplyEncoder;
-import io.perigee.protocol.ProtocolVersion;
 import io.perigee.transport.Lane;
 import org.agrona.MutableDirectBuffer;
 import org.junit.platform.commons.support.ReflectionSupport;
@@ -42,7 +41,7 @@ final class AccessClient extends TestClient
     AccessClient(final BrokerFixture fixture, final Lane lane)
     {
         super(fixture, lane);
-        connect(ProtocolVersion.CURRENT, lane, 4096);
+        connect(lane, 4096);
         final ConnectReplyDecoder reply = new ConnectReplyDecoder().wrapAndApplyHeader(reply(), 0, replyHeader());
         sessionId = reply.sessionId();
         connectStatus = ErrorCode.of(reply.status());

@@ -210,7 +210,7 @@ class AccessFramesTest extends AccessFixture
     private void fill()
     {
         message = expect(OK, ADMIN, (admin) -> admin.sendKeyed(0, "k", null, "m")).field("position");
-        final AccessClient delayed = expect(OK, ADMIN, (admin) -> admin.sendDelayed(1, "m", Delay.AFTER, 60_000, 0));
+        final AccessClient delayed = expect(OK, ADMIN, (admin) -> admin.sendDelayed(1, "m", Delay.AFTER, 60_000));
         timer = delayed.field("position");
         dueMs = delayed.field("queueOffset");
         transaction = new TestTransactions(fixture, "risk").open("m");
@@ -240,9 +240,9 @@ class AccessFramesTest extends AccessFixture
             new Case("SendStep of a member", "groups:risk read:orders", ONLY, (t, c) ->
                 new StepClient(c).member(1, t.generation).input(1, 0, -1, 1).send()),
             new Case("SendPart", "write:orders", ONLY, (t, c) -> c.sendInParts(new byte[3000], 1000, 3)),
-            new Case("SendDelayed", "write:orders", ONLY, (t, c) -> c.sendDelayed(1, "m", Delay.AFTER, 9000, 0)),
-            new Case("SendDelayed of a recall", "write:orders", ONLY, (t, c) ->
-                c.sendDelayed(1, "", Delay.RECALL, t.dueMs, t.timer)),
+            new Case("SendDelayed", "write:orders", ONLY, (t, c) -> c.sendDelayed(1, "m", Delay.AFTER, 9000)),
+            new Case("Recall", "write:orders", ONLY, (t, c) -> c.recall(1, t.dueMs, t.timer)),
+            new Case("SendHalf", "groups:risk write:orders", ONLY, (t, c) -> c.sendHalf("risk")),
             new Case("TransactionEnd", "groups:risk write:orders", ONLY, (t, c) ->
                 c.send(c.begin(new TransactionEndEncoder()).transactionId(t.transaction).wanted(1).groupName("risk"))),
             new Case("TransactionEnd by force", "manage:risk read:orders", ANY, (t, c) ->

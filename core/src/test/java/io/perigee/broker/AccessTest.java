@@ -295,7 +295,7 @@ class AccessTest extends AccessFixture
         reader.pullQueue(3, 0);
         assertEquals(ACCESS_DENIED, reader.status());
 
-        final PullEncoder pull = reader.begin(new PullEncoder()).topicId(3).creditLimitBytes(9000).takesExcerpts(1);
+        final PullEncoder pull = reader.begin(new PullEncoder()).topicId(3).creditLimitBytes(9000);
         pull.longPollMs(1000).tagHashesCount(1).next().tagHash(2);
         reader.send(pull);
         assertEquals(OK, reader.status());
@@ -308,15 +308,15 @@ class AccessTest extends AccessFixture
     {
         final int topicId = isOwn ? 1 : 2;
         allow(ORDINARY);
-        final AccessClient sent = expect(OK, BOB, (bob) -> bob.sendDelayed(topicId, "m", Delay.AFTER, 2000, 0));
+        final AccessClient sent = expect(OK, BOB, (bob) -> bob.sendDelayed(topicId, "m", Delay.AFTER, 2000));
         for (int i = 0; i < 150; i++)
         {
             expect(OK, BOB, (bob) -> bob.send(1, 1, new byte[1000], 0));
         }
 
         expect(isOwn ? OK : ErrorCode.RECALL_INVALID, ANN,
-            (ann) -> ann.sendDelayed(1, "", Delay.RECALL, sent.field("queueOffset"), sent.field("position")));
-        expect(OK, BOB, (bob) -> bob.sendDelayed(topicId, "later", Delay.AFTER, 2100, 0));
+            (ann) -> ann.recall(1, sent.field("queueOffset"), sent.field("position")));
+        expect(OK, BOB, (bob) -> bob.sendDelayed(topicId, "later", Delay.AFTER, 2100));
         restart(false);
         fixture.pass(3 * SECOND_NS);
         assertEquals(isOwn ? 1 : 2, messageCount(topicId));

@@ -83,7 +83,7 @@ class BackgroundWakeTest
     @Test
     void shouldWakeHousekeepingForTheRecallOfADelayedMessage()
     {
-        client.sendDelayed(1, "later", Delay.AFTER, TimeUnit.HOURS.toMillis(1), 0);
+        client.sendDelayed(1, "later", Delay.AFTER, TimeUnit.HOURS.toMillis(1));
         final SendAckDecoder.ResultsDecoder ack =
             new SendAckDecoder().wrapAndApplyHeader(client.reply(), 0, client.replyHeader()).results().next();
         final long dueTime = ack.queueOffset();
@@ -92,7 +92,7 @@ class BackgroundWakeTest
         fixture.start();
 
         final TestClient recaller = connect(Lane.REQUEST);
-        recaller.sendDelayed(0, "", Delay.RECALL, dueTime, position);
+        recaller.recall(0, dueTime, position);
         recaller.reply();
         assertTrue(housekeeping.isWoken());
     }

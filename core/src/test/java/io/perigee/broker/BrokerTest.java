@@ -4,9 +4,9 @@ import io.perigee.broker.config.FlushMode;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.OffsetReplyDecoder;
-import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.PullEndDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.RecordsDecoder;
@@ -16,6 +16,8 @@ import io.perigee.transport.Lane;
 import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -383,14 +385,20 @@ class BrokerTest
         assertEquals(ErrorCode.OK.status(), ack().status());
     }
 
-    @Test
-    void shouldRefuseAnotherVersion()
+    @ParameterizedTest
+    @CsvSource({
+        "16, 1 (Perigee 0.6 or older), the program that connects", "300, 3 (a newer Perigee), broker b0"})
+    void shouldRefuseAnotherProtocol(final int version, final String protocol, final String older)
     {
-        final TestClient old = new TestClient(fixture, Lane.REQUEST);
-        old.connect(ProtocolVersion.CURRENT + 0x10000, Lane.REQUEST, 8);
-        final ConnectReplyDecoder reply = new ConnectReplyDecoder();
-        reply.wrapAndApplyHeader(old.reply(), 0, old.replyHeader());
+        final TestClient other = new TestClient(fixture, Lane.REQUEST);
+        other.version = version;
+        other.connect(Lane.REQUEST, 8);
+
+        final ErrorReplyDecoder reply =
+            new ErrorReplyDecoder().wrapAndApplyHeader(other.reply(), 0, other.replyHeader());
         assertEquals(ErrorCode.VERSION_UNSUPPORTED.status(), reply.status());
+        assertEquals("the protocol version is not supported: the program that connects speaks protocol " + protocol +
+            " and broker b0 speaks protocol 2 (Perigee 0.7), so upgrade " + older, reply.explanation());
     }
 
     @Test
@@ -399,7 +407,7 @@ class BrokerTest
         for (final Lane lane : List.of(Lane.REQUEST, Lane.DELIVERY))
         {
             final TestClient client = new TestClient(fixture, lane);
-            client.connect(ProtocolVersion.CURRENT, lane, 8);
+            client.connect(lane, 8);
             final ConnectReplyDecoder reply = new ConnectReplyDecoder();
             reply.wrapAndApplyHeader(client.reply(), 0, client.replyHeader());
             assertEquals(BrokerFixture.MAX_MESSAGE_LENGTH, reply.maxMessageLengthBytes());

@@ -2,7 +2,6 @@ package io.perigee.broker;
 
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.LastValuesRequestEncoder;
-import io.perigee.protocol.ProtocolVersion;
 import io.perigee.transport.Lane;
 
 import java.util.Arrays;
@@ -23,7 +22,7 @@ final class KeyedProducer extends TestClient
     {
         super(fixture, Lane.REQUEST);
         this.fixture = fixture;
-        connect(ProtocolVersion.CURRENT, Lane.REQUEST, 1024);
+        connect(Lane.REQUEST, 1024);
         sessionId = new ConnectReplyDecoder().wrapAndApplyHeader(reply(), 0, replyHeader()).sessionId();
     }
 

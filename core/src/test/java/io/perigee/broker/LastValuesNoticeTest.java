@@ -2,7 +2,6 @@ package io.perigee.broker;
 
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.LastValuesRequestEncoder;
-import io.perigee.protocol.TopicWatch;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -15,7 +14,8 @@ class LastValuesNoticeTest extends AccessFixture
     void shouldNotifyABlockedWatcherOfEachTopic()
     {
         final AccessClient watcher = connect(TestIdentities.ADMIN);
-        watcher.describeTopic("orders", TopicWatch.TOPIC_ID);
+        watcher.watchesLastValues = true;
+        watcher.describeTopic("orders", 0);
         assertEquals(ErrorCode.OK, watcher.status());
         watcher.link().room(0);
         keep("orders", 4);

@@ -7,7 +7,6 @@ import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.OffsetReplyDecoder;
-import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.PullEndDecoder;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.transport.Lane;
@@ -55,7 +54,7 @@ class LogChangeTest
         for (final Lane lane : List.of(Lane.REQUEST, Lane.DELIVERY))
         {
             final TestClient other = new TestClient(fixture, lane);
-            other.connect(ProtocolVersion.CURRENT, lane, 8);
+            other.connect(lane, 8);
             final ConnectReplyDecoder reply = new ConnectReplyDecoder();
             reply.wrapAndApplyHeader(other.reply(), 0, other.replyHeader());
             assertEquals(1, reply.logId());

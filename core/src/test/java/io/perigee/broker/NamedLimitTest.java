@@ -8,7 +8,6 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.Limit;
 import io.perigee.protocol.OffsetReplyDecoder;
-import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.SendAckDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.settings.Setting;
@@ -107,7 +106,7 @@ class NamedLimitTest
         start((ctx) -> ctx.set(BrokerContext.MAX_SESSIONS, 1));
         final TestClient refused = new TestClient(fixture, Lane.REQUEST);
 
-        refused.sendConnect(ProtocolVersion.CURRENT, Lane.REQUEST, 16);
+        refused.sendConnect(Lane.REQUEST, 16);
 
         final ConnectReplyDecoder reply =
             new ConnectReplyDecoder().wrapAndApplyHeader(refused.reply(), 0, refused.replyHeader());

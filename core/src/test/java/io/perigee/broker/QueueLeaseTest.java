@@ -226,7 +226,6 @@ class QueueLeaseTest
         member.joinGroup("desk");
         final GroupReplyDecoder reply = groupReply(member);
         assertEquals(ErrorCode.OK.status(), reply.status());
-        assertEquals(1, reply.hasLeases());
         groupId = reply.groupId();
     }
 

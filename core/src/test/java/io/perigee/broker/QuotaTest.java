@@ -148,7 +148,7 @@ class QuotaTest extends AccessFixture
         apply(policy(ORDINARY, new Quotas(Quotas.UNSET, Quotas.UNSET, 2)));
         final long position = expect(OK, ANN, (ann) -> ann.send(1, 0, "m")).field("position");
         final long other = expect(OK, ANN, (ann) -> ann.send(1, 0, "m")).field("position");
-        final Consumer<AccessClient> delay = (client) -> client.sendDelayed(1, "m", Delay.AFTER, 1500, 0);
+        final Consumer<AccessClient> delay = (client) -> client.sendDelayed(1, "m", Delay.AFTER, 1500);
         expect(OK, ANN, delay);
         expect(OK, ANN, (ann) -> retry(ann, position));
         expect(QUOTA_EXCEEDED, ANN, delay);
@@ -233,7 +233,7 @@ class QuotaTest extends AccessFixture
     private ErrorCode filter(final Identity identity)
     {
         final AccessClient client = connect(identity, Lane.DELIVERY);
-        client.send(client.begin(new FilterPartEncoder()).filterId(1).lengthBytes(9).putSlice(new byte[1], 0, 1));
+        client.send(client.begin(new FilterPartEncoder()).filterId(1).lengthBytes(3).putSlice("a=1".getBytes(), 0, 3));
         return client.status();
     }
 

@@ -9,10 +9,8 @@ import io.perigee.protocol.CloseSessionDecoder;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderEncoder;
-import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.protocol.RunAckDecoder;
-import io.perigee.protocol.RunPlace;
 import io.perigee.protocol.SendEncoder;
 import io.perigee.protocol.ShortSendEncoder;
 import io.perigee.transport.Lane;
@@ -63,27 +61,6 @@ class RunTest
             }
 
             assertTrue(runs.length() < alone.length(), "batch records are shorter");
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
-    void shouldGiveOldClientsTheRowsThatPlacesStandFor(final long seed)
-    {
-        final List<Send> sends = sends(new Random(seed), seed % 2 * 77);
-        try (Side current = new Side(); Side old = new Side())
-        {
-            old.schemaVersion = RunPlace.SCHEMA_VERSION - 1;
-            for (final Side side : List.of(current, old))
-            {
-                final Random bursts = new Random(seed);
-                side.connect();
-                side.send(sends, () -> 1 + bursts.nextInt(40));
-            }
-
-            assertEquals(old.rows, current.rows, "seed " + seed);
-            assertTrue(current.runAckCount > 0);
-            assertEquals(0, old.runAckCount);
         }
     }
 
@@ -232,13 +209,14 @@ class RunTest
     void shouldStoreRunUpToInvalidFrame()
     {
         final List<Consumer<SendEncoder>> faults = List.of(
-            (send) -> send.keysLengthBytes(-1),
-            (send) -> send.keysLengthBytes(6).propertiesLengthBytes(5),
-            (send) -> send.keysLengthBytes(Integer.MAX_VALUE).propertiesLengthBytes(Integer.MAX_VALUE),
-            (send) -> send.payloadLengthBytes(9),
+            (send) -> send.message().keysLengthBytes(-1),
+            (send) -> send.message().keysLengthBytes(6).propertiesLengthBytes(5),
+            (send) -> send.message().keysLengthBytes(Integer.MAX_VALUE).propertiesLengthBytes(Integer.MAX_VALUE),
+            (send) -> send.head().payloadLengthBytes(9),
+            (send) -> send.head().producerSequence(-1),
             (send) -> send.sessionId(-5),
             (send) -> send.sequence(1),
-            (send) -> send.payloadLengthBytes(900).buffer().putInt(send.limit() - 14, 900));
+            (send) -> send.head().payloadLengthBytes(900).buffer().putInt(send.limit() - 14, 900));
         for (final Consumer<SendEncoder> fault : faults)
         {
             try (Side side = new Side())
@@ -353,7 +331,6 @@ class RunTest
         final ArrayDeque<Long> unanswered = new ArrayDeque<>();
         final List<AckRow> rows = new ArrayList<>();
         TestClient producer;
-        int schemaVersion = RunPlace.SCHEMA_VERSION;
         int window = 32;
         int runAckCount;
         boolean isShortening;
@@ -371,8 +348,7 @@ class RunTest
         void connect()
         {
             producer = new TestClient(fixture, Lane.REQUEST);
-            producer.schemaVersion = schemaVersion;
-            producer.connect(ProtocolVersion.CURRENT, Lane.REQUEST, window);
+            producer.connect(Lane.REQUEST, window);
             producer.sessionId =
                 new ConnectReplyDecoder().wrapAndApplyHeader(producer.reply(), 0, producer.replyHeader()).sessionId();
         }
@@ -410,12 +386,12 @@ class RunTest
             modelSequence = producer.nextSequence;
             final SendEncoder encoder = new SendEncoder().wrapAndApplyHeader(producer.buffer, 0, producer.header)
                 .sessionId(producer.sessionId).sequence(producer.nextSequence++)
-                .topicId(send.topicId).queueId(send.queueId).tagHash(send.tagHash).userFlag(send.userFlag)
-                .bornTimestampMs(send.bornMs)
-                .producerId(send.producerId).producerSequence(send.producerSequence).producerEpoch(0)
-                .payloadLengthBytes(length)
-                .keysLengthBytes(send.keysLength).propertiesLengthBytes(send.propertiesLength)
                 .putPayload(send.payload, 0, Math.min(length, partLength));
+            encoder.head().bornTimestampMs(send.bornMs).producerId(send.producerId).producerEpoch(0)
+                .producerSequence(Math.max(send.producerSequence, ~send.producerSequence))
+                .isRepeated(send.producerSequence < 0 ? 1 : 0).payloadLengthBytes(length);
+            encoder.message().topicId(send.topicId).queueId(send.queueId).tagHash(send.tagHash)
+                .userFlag(send.userFlag).keysLengthBytes(send.keysLength).propertiesLengthBytes(send.propertiesLength);
             change.accept(encoder);
             producer.deliver(encoder.encodedLength());
             for (int offset = partLength; offset < length; offset += partLength)

@@ -4,7 +4,6 @@ import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.ProtocolVersion;
 import io.perigee.transport.Lane;
 import io.perigee.transport.TransportException;
 import org.junit.jupiter.api.AfterEach;
@@ -64,7 +63,7 @@ class SlowClientTest
     {
         final TestClient deaf = new TestClient(fixture, Lane.REQUEST);
         deaf.link().room(0);
-        deaf.connect(ProtocolVersion.CURRENT + (1 << 16), Lane.REQUEST, 8);
+        deaf.connect(Lane.DELIVERY, 8);
         assertEquals(1, fixture.counter(BrokerCounters.TYPE_SESSIONS));
         for (int second = 0; second < SLOW_CLIENT_TIMEOUT_SECONDS; second++)
         {
@@ -114,7 +113,7 @@ class SlowClientTest
     {
         final TestClient client = new TestClient(fixture, lane);
         client.previousSessionId = previousSessionId;
-        client.connect(ProtocolVersion.CURRENT, lane, 8);
+        client.connect(lane, 8);
         final ConnectReplyDecoder reply = new ConnectReplyDecoder();
         reply.wrapAndApplyHeader(client.reply(), 0, client.replyHeader());
         assertEquals(ErrorCode.OK.status(), reply.status());

@@ -101,10 +101,12 @@ public final class StepClient
     void send(final Consumer<SendStepEncoder> change)
     {
         final SendStepEncoder frame = new SendStepEncoder().wrapAndApplyHeader(client.buffer, 0, client.header)
-            .sessionId(client.sessionId).sequence(client.nextSequence++).bornTimestampMs(0)
-            .producerId(0).producerSequence(0).producerEpoch(0).epoch(epoch).logId(0).term(0).groupId(groupId)
-            .messageCount(messageCount).conditionCount(conditionCount).inputCount(inputCount).payloadLengthBytes(length)
+            .sessionId(client.sessionId).sequence(client.nextSequence++)
+            .epoch(epoch).logId(0).term(0).groupId(groupId)
+            .messageCount(messageCount).conditionCount(conditionCount).inputCount(inputCount)
             .putPayload(rows, 0, Math.min(length, PART_LENGTH));
+        frame.head().bornTimestampMs(0).producerId(0).producerSequence(0).producerEpoch(0).isRepeated(0)
+            .payloadLengthBytes(length);
         change.accept(frame);
         client.deliver(frame.encodedLength());
         for (int at = PART_LENGTH; at < length; at += PART_LENGTH)

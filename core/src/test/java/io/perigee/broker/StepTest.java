@@ -241,10 +241,10 @@ class StepTest
         assertMalformed(ErrorCode.REQUEST_INVALID, (frame) -> frame.messageCount(0).inputCount(0));
         assertMalformed(ErrorCode.REQUEST_INVALID, (frame) -> frame.conditionCount(-1));
         assertMalformed(ErrorCode.REQUEST_INVALID, (frame) -> frame.inputCount(StepLayout.MAX_INPUTS + 1));
-        assertMalformed(ErrorCode.REQUEST_INVALID, (frame) -> frame.producerId(7));
+        assertMalformed(ErrorCode.REQUEST_INVALID, (frame) -> frame.head().producerId(7));
         assertMalformed(ErrorCode.FRAME_INVALID, (frame) -> frame.messageCount(2));
         assertMalformed(ErrorCode.FRAME_INVALID, (frame) -> frame.messageCount(0).inputCount(9));
-        assertMalformed(ErrorCode.MESSAGE_TOO_LARGE, (frame) -> frame.payloadLengthBytes(1 << 20));
+        assertMalformed(ErrorCode.MESSAGE_TOO_LARGE, (frame) -> frame.head().payloadLengthBytes(1 << 20));
 
         assertEquals(OK, answer(steps.messages(1, FILLS, 0, 8).condition(FILLS, 0, 0)).status());
     }
@@ -252,7 +252,8 @@ class StepTest
     private Answer sendAsProducer(final int count, final long end, final long sequence)
     {
         steps.messages(count, FILLS, 1, 8).condition(FILLS, 1, end)
-            .send((frame) -> frame.producerId(7).producerSequence(sequence));
+            .send((frame) -> frame.head().producerId(7)
+            .producerSequence(Math.max(sequence, ~sequence)).isRepeated(sequence < 0 ? 1 : 0));
         return awaitAnswer();
     }
 

@@ -21,7 +21,6 @@ import io.perigee.protocol.MessageQueryDecoder;
 import io.perigee.protocol.OffsetCommitDecoder;
 import io.perigee.protocol.OffsetQueryDecoder;
 import io.perigee.protocol.OffsetResetDecoder;
-import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.ReplicaRequestDecoder;
 import io.perigee.protocol.SendBackDecoder;
 import io.perigee.protocol.SettingsQueryDecoder;
@@ -61,7 +60,7 @@ class TermTest
             fixture.stop();
             fixture.launch();
             final TestClient client = new TestClient(fixture, lane);
-            client.sendConnect(ProtocolVersion.CURRENT, lane, 8);
+            client.sendConnect(lane, 8);
             stepAllButFlusher(fixture);
 
             assertNull(client.take());
@@ -205,7 +204,7 @@ class TermTest
             stepAllBut(ACK, fixture);
             final TestClient client = new TestClient(fixture, Lane.REQUEST);
             client.link().refuse(TransportResult.BACK_PRESSURED, 0, 1);
-            client.sendConnect(ProtocolVersion.CURRENT, Lane.REQUEST, 8);
+            client.sendConnect(Lane.REQUEST, 8);
             stepAllBut(ACK, fixture);
 
             assertEquals(ErrorCode.OK, ErrorCode.of(new ConnectReplyDecoder()

@@ -1,6 +1,10 @@
 package io.perigee.broker;
 
+import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.PropertiesCodec;
+import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
+import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.AuthorizeEncoder;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.BrokerAlterEncoder;
@@ -11,6 +15,7 @@ import io.perigee.protocol.CreditEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupDescribeEncoder;
 import io.perigee.protocol.GroupJoinEncoder;
+import io.perigee.protocol.HalfSend;
 import io.perigee.protocol.KeepAliveDecoder;
 import io.perigee.protocol.KeepAliveEncoder;
 import io.perigee.protocol.MessageHeaderDecoder;
@@ -19,13 +24,17 @@ import io.perigee.protocol.MessageQueryEncoder;
 import io.perigee.protocol.OffsetCommitEncoder;
 import io.perigee.protocol.OffsetQueryEncoder;
 import io.perigee.protocol.OffsetResetEncoder;
-import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.PullStopEncoder;
+import io.perigee.protocol.RecallEncoder;
+import io.perigee.protocol.RecordsDecoder;
+import io.perigee.protocol.RecordsEncoder;
 import io.perigee.protocol.SendAckDecoder;
 import io.perigee.protocol.SendBatchEncoder;
 import io.perigee.protocol.SendDelayedEncoder;
 import io.perigee.protocol.SendEncoder;
+import io.perigee.protocol.SendHalfEncoder;
+import io.perigee.protocol.SendHeadEncoder;
 import io.perigee.protocol.SendPartEncoder;
 import io.perigee.protocol.TopicAlterEncoder;
 import io.perigee.protocol.TopicCreateEncoder;
@@ -34,6 +43,7 @@ import io.perigee.protocol.TopicDescribeEncoder;
 import io.perigee.sim.SimulatedLink;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -47,6 +57,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class TestClient
 {
     private static final int PART_LENGTH = 1000;
+    private static final EntryReader ENTRIES = new EntryReader();
 
     private final BrokerFixture fixture;
     private final SimulatedLink link;
@@ -57,8 +68,9 @@ class TestClient
     long previousSessionId;
     long processId;
     int sessionTimeoutMs = 5_000;
-    /** That the next Connect states. */
-    int schemaVersion = MessageHeaderEncoder.SCHEMA_VERSION;
+    /** In the header of the next Connect. */
+    int version = MessageHeaderEncoder.SCHEMA_VERSION;
+    boolean watchesLastValues;
     long nextSequence = 1;
     int maxCount;
     long logId;
@@ -92,7 +104,7 @@ class TestClient
 
     final void open(final Lane lane)
     {
-        connect(ProtocolVersion.CURRENT, lane, 8);
+        connect(lane, 8);
         sessionId = new ConnectReplyDecoder().wrapAndApplyHeader(reply(), 0, replyHeader).sessionId();
     }
 
@@ -114,12 +126,42 @@ class TestClient
             return FrameAction.CONTINUE;
         }, 1);
 
-        return taken[0];
+        return null != taken[0] && RecordsDecoder.TEMPLATE_ID == taken[0].getShort(Short.BYTES) ?
+            expandExcerpts(taken[0]) : taken[0];
     }
 
-    void connect(final int version, final Lane lane, final int maxInFlight)
+    /** The same frame with a record for each message. */
+    private static UnsafeBuffer expandExcerpts(final UnsafeBuffer frame)
     {
-        sendConnect(version, lane, maxInFlight);
+        final int first = MessageHeaderDecoder.ENCODED_LENGTH + RecordsDecoder.BLOCK_LENGTH + Integer.BYTES;
+        final ExpandableArrayBuffer records = new ExpandableArrayBuffer();
+        records.putBytes(0, frame, 0, first);
+        int end = first;
+        int count = 0;
+        for (int offset = first; offset < frame.capacity(); offset += RecordLayout.length(frame, offset))
+        {
+            final int length = RecordLayout.length(frame, offset);
+            final boolean isExcerpt = RecordType.BATCH == RecordLayout.type(frame, offset);
+            boolean hasNext = !isExcerpt ||
+                ENTRIES.wrap(frame, offset, length, RecordLayout.deliveredPosition(frame, offset)) &&
+                ENTRIES.moveTo(ENTRIES.firstOffset());
+            for (; hasNext; hasNext = isExcerpt && ENTRIES.moveTo(ENTRIES.endOffset()))
+            {
+                final RecordView record = isExcerpt ? ENTRIES.expand() : new RecordView().wrap(frame, offset);
+                records.putBytes(end, record.buffer(), record.offset(), record.length());
+                end += record.length();
+                count++;
+            }
+        }
+        records.putInt(first - Integer.BYTES, end - first);
+        new RecordsEncoder().wrap(records, MessageHeaderDecoder.ENCODED_LENGTH).recordCount(count);
+
+        return new UnsafeBuffer(Arrays.copyOf(records.byteArray(), end));
+    }
+
+    void connect(final Lane lane, final int maxInFlight)
+    {
+        sendConnect(lane, maxInFlight);
         fixture.runUntilIdle();
     }
 
@@ -139,13 +181,13 @@ class TestClient
         return this;
     }
 
-    void sendConnect(final int version, final Lane lane, final int maxInFlight)
+    void sendConnect(final Lane lane, final int maxInFlight)
     {
         final ConnectEncoder connect = new ConnectEncoder().wrapAndApplyHeader(buffer, 0, header);
-        connect.incarnation(42).protocolVersion(version).lane(lane.code()).maxInFlight(maxInFlight)
+        connect.incarnation(42).lane(lane.code()).maxInFlight(maxInFlight)
             .sessionTimeoutMs(sessionTimeoutMs).previousSessionId(previousSessionId).processId(processId)
             .clientId("test").clientVersion("1").hostName("");
-        header.version(schemaVersion);
+        header.version(version);
         deliver(connect.encodedLength());
     }
 
@@ -202,9 +244,8 @@ class TestClient
     void sendBatch(final int messageCount, final int totalLength, final byte[] payload)
     {
         final SendBatchEncoder batch = new SendBatchEncoder().wrapAndApplyHeader(buffer, 0, header)
-            .sessionId(sessionId).sequence(nextSequence++).bornTimestampMs(fixture.epochMs())
-            .producerId(producerId).producerSequence(producerSequence).producerEpoch(producerEpoch)
-            .topicId(1).queueId(0).payloadLengthBytes(totalLength).messageCount(messageCount);
+            .sessionId(sessionId).sequence(nextSequence++).topicId(1).queueId(0).messageCount(messageCount);
+        putHead(batch.head(), totalLength);
         batch.putPayload(payload, 0, payload.length);
         deliver(batch.encodedLength());
     }
@@ -250,8 +291,8 @@ class TestClient
     void sendClaiming(
         final int totalLength, final int keysLength, final int propertiesLength, final byte[] payload)
     {
-        final SendEncoder send = sendHeader(1, 0, totalLength, 0)
-            .keysLengthBytes(keysLength).propertiesLengthBytes(propertiesLength);
+        final SendEncoder send = sendHeader(1, 0, totalLength, 0);
+        send.message().keysLengthBytes(keysLength).propertiesLengthBytes(propertiesLength);
         nextSequence++;
         send.putPayload(payload, 0, payload.length);
         deliver(send.encodedLength());
@@ -266,22 +307,40 @@ class TestClient
             PropertiesCodec.append(payload, keysLength, 0, "UNIQ_KEY", uniqueId);
         final int bodyLength = payload.putStringWithoutLengthUtf8(keysLength + propertiesLength, body);
         final int length = keysLength + propertiesLength + bodyLength;
-        final SendEncoder send = sendHeader(1, queueId, length, 0)
-            .keysLengthBytes(keysLength).propertiesLengthBytes(propertiesLength);
+        final SendEncoder send = sendHeader(1, queueId, length, 0);
+        send.message().keysLengthBytes(keysLength).propertiesLengthBytes(propertiesLength);
         nextSequence++;
         send.putPayload(payload, 0, length);
         deliver(send.encodedLength());
     }
 
-    /** The tag hash of a recall is the position of its message. */
-    void sendDelayed(final int topicId, final String body, final int kind, final long delay, final long tagHash)
+    void sendDelayed(final int topicId, final String body, final int kind, final long delay)
     {
-        sendHeader(topicId, 0, body.length(), tagHash);
+        sendHeader(topicId, 0, body.length(), 0);
         final SendDelayedEncoder send =
             new SendDelayedEncoder().wrapAndApplyHeader(buffer, 0, header).delayKind(kind).delay(delay);
         send.putPayload(body.getBytes(), 0, body.length());
         nextSequence++;
         deliver(send.encodedLength());
+    }
+
+    void sendHalf(final String group)
+    {
+        final UnsafeBuffer properties = new UnsafeBuffer(new byte[256]);
+        final int length = PropertiesCodec.append(properties, 0, 0, HalfSend.GROUP, group);
+        producer(sessionId, 0, 0).sendHeader(1, 0, length, 0).message().propertiesLengthBytes(length);
+        nextSequence++;
+        deliver(new SendHalfEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .putPayload(properties, 0, length).encodedLength());
+    }
+
+    void recall(final int topicId, final long dueMs, final long position)
+    {
+        final RecallEncoder recall = new RecallEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .sessionId(sessionId).sequence(nextSequence++)
+            .topicId(topicId).position(position).dueTimestampMs(dueMs).isOnlyInTopic(0);
+        putHead(recall.head(), 0);
+        deliver(recall.putPayload(new byte[0], 0, 0).encodedLength());
     }
 
     void sendPart(final int payloadOffset, final byte[] slice)
@@ -294,11 +353,19 @@ class TestClient
 
     private SendEncoder sendHeader(final int topicId, final int queueId, final int length, final long tagHash)
     {
-        return new SendEncoder().wrapAndApplyHeader(buffer, 0, header)
-            .sessionId(sessionId).sequence(nextSequence).tagHash(tagHash).bornTimestampMs(fixture.epochMs())
-            .producerId(producerId).producerSequence(producerSequence).producerEpoch(producerEpoch)
-            .topicId(topicId).queueId(queueId).userFlag(7)
-            .payloadLengthBytes(length).keysLengthBytes(0).propertiesLengthBytes(0);
+        final SendEncoder send =
+            new SendEncoder().wrapAndApplyHeader(buffer, 0, header).sessionId(sessionId).sequence(nextSequence);
+        putHead(send.head(), length);
+        send.message().topicId(topicId).queueId(queueId).tagHash((int)tagHash).userFlag(7)
+            .keysLengthBytes(0).propertiesLengthBytes(0);
+        return send;
+    }
+
+    private void putHead(final SendHeadEncoder head, final int length)
+    {
+        head.bornTimestampMs(fixture.epochMs()).producerId(producerId).producerEpoch(producerEpoch)
+            .producerSequence(Math.max(producerSequence, ~producerSequence)).isRepeated(producerSequence < 0 ? 1 : 0)
+            .payloadLengthBytes(length);
     }
 
     void createTopic(final String name, final int queueCount)
@@ -341,7 +408,8 @@ class TestClient
     void describeTopic(final String name, final int topicId)
     {
         final TopicDescribeEncoder describe = new TopicDescribeEncoder().wrapAndApplyHeader(buffer, 0, header)
-            .sessionId(sessionId).sequence(nextSequence++).topicId(topicId).topicName(name);
+            .sessionId(sessionId).sequence(nextSequence++).topicId(topicId)
+            .watchesLastValues(watchesLastValues ? 1 : 0).topicName(name);
         deliver(describe.encodedLength());
     }
 
@@ -398,7 +466,7 @@ class TestClient
         final PullEncoder pull = new PullEncoder().wrapAndApplyHeader(buffer, 0, header)
             .sessionId(sessionId).sequence(nextSequence++).pullId(pullId).queueOffset(queueOffset).lastTerm(lastTerm)
             .creditLimitBytes(credit).topicId(1).queueId(0).longPollMs(1_000).logId(logId)
-            .positionTerm(positionTerm).generation(leaseGeneration).groupId(leaseGroupId).takesExcerpts(0)
+            .positionTerm(positionTerm).generation(leaseGeneration).groupId(leaseGroupId)
             .filterId(filterId);
         final PullEncoder.TagHashesEncoder hashes = pull.tagHashesCount(tags.length);
         for (final long tag : tags)
@@ -414,7 +482,7 @@ class TestClient
         final PullEncoder pull = new PullEncoder().wrapAndApplyHeader(buffer, 0, header)
             .sessionId(sessionId).sequence(nextSequence).pullId(nextSequence++).queueOffset(0).lastTerm(0)
             .creditLimitBytes(100_000).topicId(topicId).queueId(queueId).longPollMs(10_000).logId(0).positionTerm(0)
-            .generation(0).groupId(0).takesExcerpts(0).filterId(0);
+            .generation(0).groupId(0).filterId(0);
         pull.tagHashesCount(0);
         deliver(pull.encodedLength());
     }

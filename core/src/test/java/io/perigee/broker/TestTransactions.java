@@ -3,9 +3,8 @@ package io.perigee.broker;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.HalfSend;
-import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.SendAckDecoder;
-import io.perigee.protocol.SendEncoder;
+import io.perigee.protocol.SendHalfEncoder;
 import io.perigee.protocol.TransactionEndEncoder;
 import io.perigee.protocol.TransactionInfoDecoder;
 import io.perigee.protocol.TransactionOutcome;
@@ -57,13 +56,16 @@ final class TestTransactions
         }
         final int length = properties + payload.putStringWithoutLengthAscii(properties, body);
         final TestClient client = connect();
-        final SendAckDecoder.ResultsDecoder ack = new SendAckDecoder().wrapAndApplyHeader(
-            ask(client, new SendEncoder().wrapAndApplyHeader(client.buffer, 0, client.header)
-            .sessionId(client.sessionId).sequence(client.nextSequence).tagHash(0).bornTimestampMs(fixture.epochMs())
-            .producerId(producerId).producerSequence(producerSequence++).producerEpoch(0)
-            .topicId(1).queueId(HalfSend.mark(0)).userFlag(7).payloadLengthBytes(length).keysLengthBytes(0)
-            .propertiesLengthBytes(properties).putPayload(payload, 0, length).encodedLength()),
-            0, client.replyHeader()).results().next();
+        final SendHalfEncoder half = new SendHalfEncoder().wrapAndApplyHeader(client.buffer, 0, client.header)
+            .sessionId(client.sessionId).sequence(client.nextSequence).putPayload(payload, 0, length);
+        half.head().bornTimestampMs(fixture.epochMs()).producerId(producerId).producerEpoch(0)
+            .producerSequence(Math.max(producerSequence, ~producerSequence)).isRepeated(producerSequence < 0 ? 1 : 0)
+            .payloadLengthBytes(length);
+        producerSequence++;
+        half.message().topicId(1).queueId(0).tagHash(0).userFlag(7).keysLengthBytes(0)
+            .propertiesLengthBytes(properties);
+        final SendAckDecoder.ResultsDecoder ack = new SendAckDecoder()
+            .wrapAndApplyHeader(ask(client, half.encodedLength()), 0, client.replyHeader()).results().next();
         id = ack.queueOffset();
         position = ack.position();
 
@@ -115,18 +117,17 @@ final class TestTransactions
     List<Long> query(final int maxChecks)
     {
         final TestClient client = connect();
-        final List<Long> ids = query(client, MessageHeaderEncoder.SCHEMA_VERSION, maxChecks);
+        final List<Long> ids = query(client, maxChecks);
         client.link().close();
 
         return ids;
     }
 
-    List<Long> query(final TestClient client, final int schemaVersion, final int maxChecks)
+    List<Long> query(final TestClient client, final int maxChecks)
     {
         final int length = new TransactionQueryEncoder().wrapAndApplyHeader(client.buffer, 0, client.header)
             .sessionId(client.sessionId).sequence(client.nextSequence++).fromPosition(0).maxChecks(maxChecks)
             .groupName(group).encodedLength();
-        client.header.version(schemaVersion);
         client.deliver(length);
 
         final List<Long> ids = new ArrayList<>();

@@ -67,7 +67,7 @@ class TimerTest extends RetryFixture
         final long startMs = fixture.epochMs();
         for (int i = 0; i < 400; i++)
         {
-            member.sendDelayed(TOPIC, "" + i * 7 % 400, Delay.AT, startMs + 1_000 + i * 7 % 400, 0);
+            member.sendDelayed(TOPIC, "" + i * 7 % 400, Delay.AT, startMs + 1_000 + i * 7 % 400);
             storedPosition();
         }
 
@@ -132,10 +132,10 @@ class TimerTest extends RetryFixture
     void shouldMoveTimersAndRecallsOnlyWhenRetentionWantsTheirSegment()
     {
         delay("kept", HOUR_MS);
-        member.sendDelayed(TOPIC, "recalled", Delay.AFTER, HOUR_MS, 0);
+        member.sendDelayed(TOPIC, "recalled", Delay.AFTER, HOUR_MS);
         final SendAckDecoder.ResultsDecoder ack = new SendAckDecoder()
             .wrapAndApplyHeader(member.frame(SendAckDecoder.TEMPLATE_ID), 0, member.replyHeader()).results().next();
-        member.sendDelayed(0, "", Delay.RECALL, ack.queueOffset(), ack.position());
+        member.recall(0, ack.queueOffset(), ack.position());
         storedPosition();
         sendPlain(1_000);
         passMs(100);
@@ -154,7 +154,7 @@ class TimerTest extends RetryFixture
     void shouldCountARepeatedRecallOnce()
     {
         delay("kept", HOUR_MS);
-        member.sendDelayed(TOPIC, "recalled", Delay.AFTER, 1_000, 0);
+        member.sendDelayed(TOPIC, "recalled", Delay.AFTER, 1_000);
         final SendAckDecoder.ResultsDecoder ack = ack();
         final long dueTime = ack.queueOffset();
         final long position = ack.position();
@@ -184,7 +184,7 @@ class TimerTest extends RetryFixture
     void shouldCompareARecallWithAnOldMessage(final int laterCount)
     {
         delay("kept", HOUR_MS);
-        member.sendDelayed(TOPIC, "recalled", Delay.AFTER, HOUR_MS, 0);
+        member.sendDelayed(TOPIC, "recalled", Delay.AFTER, HOUR_MS);
         final SendAckDecoder.ResultsDecoder ack = ack();
         final long dueTime = ack.queueOffset();
         final long position = ack.position();
@@ -246,7 +246,7 @@ class TimerTest extends RetryFixture
     @CsvSource({"0, 1, a", "9, 1, a", "1, 0, a", "2, -1, a", "3, -1, a", "4, 1, a"})
     void shouldEndTheSessionOfAnInvalidFrame(final int kind, final long delay, final String body)
     {
-        member.sendDelayed(TOPIC, body, kind, delay, 0);
+        member.sendDelayed(TOPIC, body, kind, delay);
 
         assertEquals(ErrorCode.REQUEST_INVALID.status(), new CloseSessionDecoder()
             .wrapAndApplyHeader(member.frame(CloseSessionDecoder.TEMPLATE_ID), 0, member.replyHeader()).status());
@@ -254,7 +254,7 @@ class TimerTest extends RetryFixture
 
     private long delay(final String body, final long delayMs)
     {
-        member.sendDelayed(TOPIC, body, Delay.AFTER, delayMs, 0);
+        member.sendDelayed(TOPIC, body, Delay.AFTER, delayMs);
         return storedPosition();
     }
 
@@ -278,7 +278,7 @@ class TimerTest extends RetryFixture
 
     private ErrorCode recall(final long dueTime, final long position)
     {
-        member.sendDelayed(0, "", Delay.RECALL, dueTime, position);
+        member.recall(0, dueTime, position);
         return ErrorCode.of(ack().status());
     }
 

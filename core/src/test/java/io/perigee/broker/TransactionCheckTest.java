@@ -3,19 +3,15 @@ package io.perigee.broker;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.HalfSend;
 import io.perigee.protocol.TransactionOutcome;
 import io.perigee.transport.Lane;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Which checks count towards giving a transaction up. */
 class TransactionCheckTest
@@ -56,26 +52,10 @@ class TransactionCheckTest
     {
         final TestClient stuck = TestClient.connected(fixture, Lane.REQUEST);
         fixture.pass(2 * INTERVAL_NS);
-        assertEquals(List.of(id), shop.query(stuck, HalfSend.UNDECIDED_SCHEMA_VERSION, 1));
+        assertEquals(List.of(id), shop.query(stuck, 1));
 
         fixture.pass(2 * INTERVAL_NS);
-        assertEquals(List.of(), shop.query(stuck, HalfSend.UNDECIDED_SCHEMA_VERSION, 1));
+        assertEquals(List.of(), shop.query(stuck, 1));
         assertEquals(List.of(id), shop.query(1));
-    }
-
-    @ParameterizedTest
-    @CsvSource({ "2000,false,TRANSACTION_GIVEN_UP", "2000,true,OK", "16,false,OK" })
-    void shouldInferTheAnswersOfOlderProducers(final int fullRoom, final boolean isStuck, final ErrorCode expected)
-    {
-        final TestClient old = TestClient.connected(fixture, Lane.REQUEST);
-        int takenCount = 0;
-        for (int i = 0; i < 25; i++)
-        {
-            fixture.pass(2 * INTERVAL_NS);
-            takenCount += shop.query(old, HalfSend.SCHEMA_VERSION, fullRoom - (isStuck ? takenCount : 0)).size();
-        }
-
-        assertTrue(takenCount >= 2);
-        assertEquals(expected, shop.commit(id));
     }
 }

@@ -72,9 +72,9 @@ class WaitingSpaceTest extends AccessFixture
     void shouldCountAWaitingMessageBesideTheRecallOfADeletedOne()
     {
         final AccessClient admin =
-            expect(ErrorCode.OK, TestIdentities.ADMIN, (client) -> client.sendDelayed(1, "m", Delay.AFTER, 9_000, 0));
-        admin.sendDelayed(1, "", Delay.RECALL, admin.field("queueOffset"), admin.field("position"));
-        admin.sendDelayed(2, "m", Delay.AFTER, 9_000, 0);
+            expect(ErrorCode.OK, TestIdentities.ADMIN, (client) -> client.sendDelayed(1, "m", Delay.AFTER, 9_000));
+        admin.recall(1, admin.field("queueOffset"), admin.field("position"));
+        admin.sendDelayed(2, "m", Delay.AFTER, 9_000);
         admin.deleteTopic("orders");
 
         assertEquals(ErrorCode.OK, admin.status());
@@ -88,7 +88,7 @@ class WaitingSpaceTest extends AccessFixture
         final TestClient admin = TestClient.connected(fixture, Lane.REQUEST);
         for (final long[] message : sent.subList(1, sent.size()))
         {
-            admin.sendDelayed(1, "", Delay.RECALL, message[0], message[1]);
+            admin.recall(1, message[0], message[1]);
             assertEquals(ErrorCode.OK, ErrorCode.of(ack(admin).status()));
         }
         expectSpace();
@@ -150,7 +150,7 @@ class WaitingSpaceTest extends AccessFixture
         final List<long[]> sent = new ArrayList<>();
         while (true)
         {
-            client.sendDelayed(1, BODY, Delay.AFTER, 60_000, 0);
+            client.sendDelayed(1, BODY, Delay.AFTER, 60_000);
             final SendAckDecoder.ResultsDecoder ack = ack(client);
             if (ErrorCode.OK.status() != ack.status())
             {

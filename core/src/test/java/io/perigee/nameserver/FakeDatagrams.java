@@ -1,6 +1,6 @@
 package io.perigee.nameserver;
 
-import io.perigee.protocol.PreviousVersion;
+import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.transport.DatagramHandler;
 import io.perigee.transport.DatagramPeer;
 import io.perigee.transport.DatagramPort;
@@ -35,9 +35,9 @@ final class FakeDatagrams implements DatagramTransport
     private final Map<InetSocketAddress, InetSocketAddress> moved = new HashMap<>();
     private final Map<InetSocketAddress, DatagramPeer> peers = new HashMap<>();
     private Predicate<InetSocketAddress> isDropped = (target) -> false;
+    private Predicate<InetSocketAddress> isOld = (sender) -> false;
     private InetSocketAddress hidden;
     private int sentCount;
-    private boolean isPreviousVersion;
 
     static InetSocketAddress address(final int port)
     {
@@ -67,10 +67,10 @@ final class FakeDatagrams implements DatagramTransport
         return sentCount;
     }
 
-    /** Send all datagrams as peers with the previous version of the schema do. */
-    void usePreviousVersion()
+    /** Give the datagrams of some senders the header of version 0.6. */
+    void oldProtocolFrom(final Predicate<InetSocketAddress> isSender)
     {
-        isPreviousVersion = true;
+        isOld = isSender;
     }
 
     void move(final InetSocketAddress name, final InetSocketAddress address)
@@ -152,10 +152,12 @@ final class FakeDatagrams implements DatagramTransport
             final Port port = ports.get(target);
             if (null != port && length <= TUNNEL_LENGTH && !isDropped.test(target))
             {
-                final DirectBuffer sent = isPreviousVersion ?
-                    PreviousVersion.of(buffer, offset, length) : new UnsafeBuffer(buffer, offset, length);
-                final byte[] bytes = new byte[sent.capacity()];
-                sent.getBytes(0, bytes);
+                final byte[] bytes = new byte[length];
+                buffer.getBytes(offset, bytes);
+                if (isOld.test(local))
+                {
+                    new MessageHeaderEncoder().wrap(new UnsafeBuffer(bytes), 0).version(16);
+                }
                 port.arrived.add(new Datagram(local, bytes));
             }
 

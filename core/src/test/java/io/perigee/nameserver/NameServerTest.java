@@ -11,6 +11,7 @@ import static io.perigee.nameserver.NameServerContext.MAX_TOPICS;
 import static io.perigee.nameserver.RegistrationContext.CLUSTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class NameServerTest extends NameServerFixture
@@ -62,16 +63,35 @@ class NameServerTest extends NameServerFixture
     }
 
     @Test
-    void shouldRouteToBrokerOfThePreviousVersion()
+    void shouldRefuseBrokerOfAnotherProtocol()
     {
-        topics.add("orders");
-        network.usePreviousVersion();
+        network.oldProtocolFrom((sender) -> !FIRST.equals(sender));
         final RegistrationAgent broker = broker("b0", 1);
         step(broker);
 
+        assertEquals(0, broker.registeredCount());
+        assertEquals(ErrorCode.NO_BROKER, ask(""));
+        assertLinesMatch(List.of("PG-2003: (the program at \\S+) speaks protocol 1 .* protocol 2 .* upgrade \\1"),
+            warnings);
+        assertTrue(errors.remove(0).getMessage().startsWith("PG-2003"));
+    }
+
+    @Test
+    void shouldRegisterOnceTheNameServerIsUpgraded()
+    {
+        network.oldProtocolFrom(FIRST::equals);
+        final RegistrationAgent broker =
+            new RegistrationAgent(registration("b0", 1, List.of(FIRST)).warningHandler(warnings::add));
+        step(broker);
+        assertEquals(0, broker.registeredCount());
+        assertLinesMatch(
+            List.of("PG-2003: (NameServer \\S+) speaks protocol 1 .* protocol 2 .* upgrade \\1"), warnings);
+
+        network.oldProtocolFrom((sender) -> false);
+        advanceMs(1000);
+        step(broker);
+
         assertEquals(1, broker.registeredCount());
-        assertEquals(ErrorCode.OK, ask("orders"));
-        assertEquals("b0", asker.brokers().get(0).name());
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.perigee.nameserver;
 
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.RouteQueryEncoder;
 import org.junit.jupiter.api.Test;
@@ -62,20 +61,20 @@ class RouteQueryTest extends NameServerFixture
     }
 
     @Test
-    void shouldAnswerQuestionOfAnotherVersion()
+    void shouldLeadClientOfAnotherProtocolToABroker()
     {
+        step(broker("b0", 1));
         final int length = MessageHeaderEncoder.ENCODED_LENGTH + RouteQueryEncoder.BLOCK_LENGTH + 2;
         new RouteQueryEncoder().wrapAndApplyHeader(asker.buffer(), 0, new MessageHeaderEncoder())
-            .correlationId(5)
+            .correlationId(0)
             .topicName("");
-        new MessageHeaderEncoder().wrap(asker.buffer(), 0).version(0);
+        new MessageHeaderEncoder().wrap(asker.buffer(), 0).version(16);
         asker.sendRaw(length);
         nameServer.doWork();
         asker.poll();
 
-        assertEquals(ErrorReplyDecoder.TEMPLATE_ID, asker.templateId());
-        assertEquals(ErrorCode.VERSION_UNSUPPORTED, asker.status());
-        assertEquals(1, counters.invalidDatagrams());
+        assertEquals(ErrorCode.OK, asker.status());
+        assertEquals("b0", asker.brokers().get(0).name());
     }
 
     @Test
@@ -107,7 +106,8 @@ class RouteQueryTest extends NameServerFixture
             if (0 != i % 3)
             {
                 new MessageHeaderEncoder().wrap(asker.buffer(), 0)
-                    .blockLength(random.nextInt(80)).templateId(60 + random.nextInt(8)).schemaId(9876).version(1);
+                    .blockLength(random.nextInt(80)).templateId(60 + random.nextInt(8)).schemaId(9876)
+                    .version(1 == i % 3 ? 16 : MessageHeaderEncoder.SCHEMA_VERSION);
             }
             asker.sendRaw(length);
             nameServer.doWork();

@@ -46,7 +46,7 @@ final class BrokerRig implements AutoCloseable
     private static final String TOPICS = "perf*";
     private static final List<String> LARGE_BUFFERS = List.of(
         "-D" + MediaDriverContext.SOCKET_BUFFER_LENGTH + "=8m", "-D" + AeronServerContext.DELIVERY_TERM_LENGTH + "=8m");
-    /** The default is half of the granted buffer, and many systems grant at most 4 MiB. Version 0.2 has no setting. */
+    /** The default is half of the granted buffer, and many systems grant at most 4 MiB. */
     private static final String LARGE_WINDOW = "-D" + MediaDriverContext.WINDOW_LENGTH + "=4m";
 
     private final Workspace workspace;

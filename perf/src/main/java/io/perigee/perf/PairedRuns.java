@@ -137,7 +137,7 @@ final class PairedRuns
         {
             // The older jars come first and hide today's, so that today's load generator runs on them.
             return null == baseline ? null : new JvmFlags("")
-                .after(libraries(baseline).resolve("*").toString()).compilingAs(RigLoad.home(baseline));
+                .after(RigLoad.home(baseline).resolve("lib/*").toString()).compilingAs(RigLoad.home(baseline));
         }
         catch (final RunException exception)
         {
@@ -212,18 +212,6 @@ final class PairedRuns
     private static String names(final List<Row> rows)
     {
         return rows.stream().map(Row::name).distinct().collect(Collectors.joining(", "));
-    }
-
-    /** The jars of versions 0.1 and 0.2 have the same number, but those of the settings came with 0.2. */
-    private static Path libraries(final Path build)
-    {
-        final Path libraries = RigLoad.home(build).resolve("lib");
-        if (!PeerJars.has(libraries.toFile(), "perigee-settings"))
-        {
-            throw new RunException(build + " is older than version 0.2, whose API the load needs");
-        }
-
-        return libraries;
     }
 
     private void checkCores(final Row row)

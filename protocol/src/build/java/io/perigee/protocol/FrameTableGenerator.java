@@ -34,45 +34,22 @@ public final class FrameTableGenerator
 
     private void addFrame(final Element frame)
     {
-        final String id = frame.getAttribute("id");
         final String decoder = frame.getAttribute("name") + "Decoder";
         final List<Element> groups = children(frame, "group");
         final List<Element> data = children(frame, "data");
-        addBlock("block", id, frame, decoder, ".BLOCK_LENGTH");
-        for (final Element group : groups)
+        final boolean hasBytes = !areTexts(data);
+        require(hasBytes ? 1 == data.size() + groups.size() : groups.size() <= 1, frame);
+        String group = "-1, 0";
+        for (final Element only : groups)
         {
-            final String name = group.getAttribute("name");
-            final List<Element> texts = children(group, "data");
-            require(1 == groups.size() && 0 == since(group) && children(group, "group").isEmpty() &&
-                texts.stream().allMatch((text) -> isText(text) && 0 == since(text)), frame);
-            addBlock("groupBlock", id, group,
-                decoder + "." + Character.toUpperCase(name.charAt(0)) + name.substring(1) + "Decoder",
-                ".sbeBlockLength()");
-            texts.forEach((text) -> add("groupText", id));
+            final String name = only.getAttribute("name");
+            final List<Element> texts = children(only, "data");
+            require(children(only, "group").isEmpty() && areTexts(texts), frame);
+            group = decoder + "." + Character.toUpperCase(name.charAt(0)) + name.substring(1) +
+                "Decoder.sbeBlockLength(), " + texts.size();
         }
-        for (final Element field : data)
-        {
-            require(isText(field) || 1 == data.size() + groups.size() && 0 == since(field), frame);
-            add(isText(field) ? "text" : "bytes", isText(field) ? id + ", " + since(field) : id);
-        }
-    }
-
-    /** From the newest version back: a block of an older one ends before the first field that it lacks. */
-    private void addBlock(
-        final String row, final String id, final Element block, final String decoder, final String length)
-    {
-        add(row, id + ", Integer.MAX_VALUE, " + decoder + length);
-        final List<Element> fields = children(block, "field");
-        for (int i = fields.size() - 1; i >= 0 && since(fields.get(i)) > 0; i--)
-        {
-            add(row, id + ", " + since(fields.get(i)) + ", " +
-                decoder + "." + fields.get(i).getAttribute("name") + "EncodingOffset()");
-        }
-    }
-
-    private void add(final String row, final String arguments)
-    {
-        rows.append("        FrameGuard.").append(row).append('(').append(arguments).append(");\n");
+        rows.append("        FrameGuard.layout(%s, %s.BLOCK_LENGTH, %s, %s, %s);\n"
+            .formatted(frame.getAttribute("id"), decoder, group, hasBytes ? 0 : data.size(), hasBytes));
     }
 
     private static void require(final boolean isSupported, final Element frame)
@@ -80,18 +57,13 @@ public final class FrameTableGenerator
         if (!isSupported)
         {
             throw new IllegalArgumentException("FrameGuard cannot check the layout of " + frame.getAttribute("name") +
-                ": a frame has one field of bytes, or at most one group and texts, and only its own texts may grow");
+                ": a frame has one field of bytes, or at most one group and texts");
         }
     }
 
-    private static boolean isText(final Element data)
+    private static boolean areTexts(final List<Element> data)
     {
-        return "text".equals(data.getAttribute("type"));
-    }
-
-    private static int since(final Element element)
-    {
-        return element.hasAttribute("sinceVersion") ? Integer.parseInt(element.getAttribute("sinceVersion")) : 0;
+        return data.stream().allMatch((field) -> "text".equals(field.getAttribute("type")));
     }
 
     private static List<Element> children(final Element parent, final String tag)

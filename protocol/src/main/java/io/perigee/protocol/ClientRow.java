@@ -20,8 +20,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public record ClientRow(
     long key, ClientName client, Link link, int connections, ClientTraffic traffic, String names, PathStatus path)
 {
-    public static final int SCHEMA_VERSION = 15;
-
     /** The kinds of names. */
     public static final String WRITES = "w";
     public static final String READS = "r";

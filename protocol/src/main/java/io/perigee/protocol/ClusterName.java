@@ -29,7 +29,7 @@ public final class ClusterName
     /**
      * The cluster of a broker.
      *
-     * @param name from a frame; empty in frames before version 6.
+     * @param name from a frame; may be empty.
      */
     public static String orDefault(final String name)
     {

@@ -7,8 +7,6 @@ public final class Delay
 {
     /** The longest delay: 40 days. */
     public static final long MAX_MS = 40L * 24 * 60 * 60 * 1000;
-    /** The first version of the schema whose brokers take the frame. */
-    public static final int SCHEMA_VERSION = 12;
 
     /** The message is not delayed, and travels in the frame Send. */
     public static final int NONE = 0;
@@ -18,7 +16,7 @@ public final class Delay
     public static final int AFTER = 2;
     /** Milliseconds since 1970, by the broker's clock. */
     public static final int AT = 3;
-    /** The due time of a message to be recalled. The tag hash is its position, and there is no payload. */
+    /** The due time of a message to be recalled, which travels in the frame Recall. */
     public static final int RECALL = 4;
 
     private Delay()

@@ -9,8 +9,8 @@ import java.util.Arrays;
  * Validates a frame before it is decoded. The generated codecs do not check lengths; for a valid frame they never read
  * outside it.
  * <p>
- * Frames and blocks of newer peers may be longer, because new fields are appended. Only lengths are checked, not
- * values. The build generates {@code FrameTable} from the schema, with the layout of each frame.
+ * Only the header and the lengths are checked, not values. The build generates {@code FrameTable} from the schema, with
+ * the layout of each frame.
  * <pre>
  *  header (8) | block | groups: size (4) | entries: block | texts ... | texts: length (2) | bytes: length (4)
  * </pre>
@@ -21,7 +21,7 @@ public final class FrameGuard
     public static final int MAX_TEXT_LENGTH_BYTES = 1024;
     /** Result for a frame with invalid lengths. */
     public static final int INVALID = -2002;
-    /** Result for a frame of a version that this build cannot read. */
+    /** Result for a frame of another protocol. */
     public static final int UNSUPPORTED = -2003;
 
     private static final int HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
@@ -32,27 +32,21 @@ public final class FrameGuard
     private static final int SCHEMA_SHIFT = 32;
     private static final int TEMPLATE_SHIFT = 16;
     private static final int VERSION_SHIFT = 48;
-    private static final int FIRST_VERSION = 1;
     private static final int TEMPLATE_LIMIT = 160;
     private static final int NONE = -1;
-    private static final int VERSION_COUNT = MessageHeaderDecoder.SCHEMA_VERSION + 1;
 
-    /** Lengths of the fixed blocks by version and template: blocks grow at their end. */
-    private static final int[][] BLOCK_LENGTHS = new int[VERSION_COUNT][TEMPLATE_LIMIT];
+    /** Lengths of the fixed blocks by template. */
+    private static final int[] BLOCK_LENGTHS = new int[TEMPLATE_LIMIT];
     /** The same for the blocks of the entries of groups. */
-    private static final int[][] GROUP_BLOCK_LENGTHS = new int[VERSION_COUNT][TEMPLATE_LIMIT];
+    private static final int[] GROUP_BLOCK_LENGTHS = new int[TEMPLATE_LIMIT];
     private static final int[] GROUP_TEXTS = new int[TEMPLATE_LIMIT];
-    private static final int[][] TEXTS = new int[VERSION_COUNT][TEMPLATE_LIMIT];
+    private static final int[] TEXTS = new int[TEMPLATE_LIMIT];
     private static final boolean[] HAS_BYTES = new boolean[TEMPLATE_LIMIT];
 
     static
     {
-        for (int version = 0; version < VERSION_COUNT; version++)
-        {
-            Arrays.fill(BLOCK_LENGTHS[version], NONE);
-            Arrays.fill(GROUP_BLOCK_LENGTHS[version], NONE);
-        }
-
+        Arrays.fill(BLOCK_LENGTHS, NONE);
+        Arrays.fill(GROUP_BLOCK_LENGTHS, NONE);
         FrameTable.fill();
     }
 
@@ -77,48 +71,35 @@ public final class FrameGuard
         }
 
         final long header = buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN);
-        final int version = (int)(header >>> VERSION_SHIFT);
-        final int templateId = (int)(header >>> TEMPLATE_SHIFT) & UNSIGNED_SHORT;
         if (MessageHeaderDecoder.SCHEMA_ID != ((int)(header >>> SCHEMA_SHIFT) & UNSIGNED_SHORT))
         {
             return INVALID;
         }
 
-        if (version < FIRST_VERSION)
-        {
-            return UNSUPPORTED;
-        }
-
-        final int knownVersion = Math.min(version, MessageHeaderDecoder.SCHEMA_VERSION);
-        final int[] blockLengths = BLOCK_LENGTHS[knownVersion];
-        if (templateId >= TEMPLATE_LIMIT || NONE == blockLengths[templateId])
-        {
-            return version > MessageHeaderDecoder.SCHEMA_VERSION ? UNSUPPORTED : INVALID;
-        }
-
-        final int blockLength = (int)header & UNSIGNED_SHORT;
-        final int position = HEADER_LENGTH + blockLength;
-        if (blockLength < blockLengths[templateId] || position > length)
-        {
-            return INVALID;
-        }
-
-        return checkRest(buffer, offset, length, knownVersion, templateId, position) ? templateId : INVALID;
+        return MessageHeaderDecoder.SCHEMA_VERSION == header >>> VERSION_SHIFT ?
+            checkLayout(buffer, offset, length, (int)header) : UNSUPPORTED;
     }
 
-    /** Least length of the fixed block of a frame in a version of the schema. */
-    static int leastBlockLength(final int version, final int templateId)
+    /** Whether an {@link #UNSUPPORTED} frame can be read as a frame of this protocol with a template. */
+    public static boolean hasLayoutOf(
+        final int templateId, final DirectBuffer buffer, final int offset, final int length)
     {
-        return BLOCK_LENGTHS[version][templateId];
+        return templateId == checkLayout(buffer, offset, length, buffer.getInt(offset, ByteOrder.LITTLE_ENDIAN));
+    }
+
+    private static int checkLayout(
+        final DirectBuffer buffer, final int offset, final int length, final int blockAndTemplate)
+    {
+        final int templateId = blockAndTemplate >>> TEMPLATE_SHIFT;
+        final int blockLength = blockAndTemplate & UNSIGNED_SHORT;
+        final int position = HEADER_LENGTH + blockLength;
+
+        return templateId < TEMPLATE_LIMIT && BLOCK_LENGTHS[templateId] == blockLength && position <= length &&
+            checkRest(buffer, offset, length, templateId, position) ? templateId : INVALID;
     }
 
     private static boolean checkRest(
-        final DirectBuffer buffer,
-        final int offset,
-        final int length,
-        final int version,
-        final int templateId,
-        final int start)
+        final DirectBuffer buffer, final int offset, final int length, final int templateId, final int start)
     {
         if (HAS_BYTES[templateId])
         {
@@ -126,14 +107,10 @@ public final class FrameGuard
                 bytesLength(buffer, offset + start) <= length - start - BYTES_HEADER_LENGTH;
         }
 
-        int position = start;
-        final int groupBlockLength = GROUP_BLOCK_LENGTHS[version][templateId];
-        if (NONE != groupBlockLength)
-        {
-            position = skipGroup(buffer, offset, length, position, groupBlockLength, GROUP_TEXTS[templateId]);
-        }
+        final int position =
+            NONE == GROUP_BLOCK_LENGTHS[templateId] ? start : skipGroup(buffer, offset, length, start, templateId);
 
-        return NONE != skipTexts(buffer, offset, length, position, TEXTS[version][templateId]);
+        return NONE != skipTexts(buffer, offset, length, position, TEXTS[templateId]);
     }
 
     /** An unsigned length, which an int cannot hold. */
@@ -143,12 +120,7 @@ public final class FrameGuard
     }
 
     private static int skipGroup(
-        final DirectBuffer buffer,
-        final int offset,
-        final int length,
-        final int start,
-        final int leastBlockLength,
-        final int textCount)
+        final DirectBuffer buffer, final int offset, final int length, final int start, final int templateId)
     {
         if (start + GROUP_HEADER_LENGTH > length)
         {
@@ -157,11 +129,12 @@ public final class FrameGuard
 
         final int blockLength = buffer.getShort(offset + start, ByteOrder.LITTLE_ENDIAN) & UNSIGNED_SHORT;
         final int count = buffer.getShort(offset + start + Short.BYTES, ByteOrder.LITTLE_ENDIAN) & UNSIGNED_SHORT;
-        if (blockLength < leastBlockLength)
+        if (blockLength != GROUP_BLOCK_LENGTHS[templateId])
         {
             return NONE;
         }
 
+        final int textCount = GROUP_TEXTS[templateId];
         int position = start + GROUP_HEADER_LENGTH;
         if (0 == textCount)
         {
@@ -200,41 +173,19 @@ public final class FrameGuard
         return position;
     }
 
-    static void block(final int templateId, final int versionLimit, final int length)
+    /** @param groupBlockLength -1 for a frame without a group. */
+    static void layout(
+        final int templateId,
+        final int blockLength,
+        final int groupBlockLength,
+        final int groupTextCount,
+        final int textCount,
+        final boolean hasBytes)
     {
-        blockLength(BLOCK_LENGTHS, versionLimit, templateId, length);
-    }
-
-    static void groupBlock(final int templateId, final int versionLimit, final int length)
-    {
-        blockLength(GROUP_BLOCK_LENGTHS, versionLimit, templateId, length);
-    }
-
-    static void groupText(final int templateId)
-    {
-        GROUP_TEXTS[templateId]++;
-    }
-
-    static void text(final int templateId, final int firstVersion)
-    {
-        for (int version = firstVersion; version < VERSION_COUNT; version++)
-        {
-            TEXTS[version][templateId]++;
-        }
-    }
-
-    static void bytes(final int templateId)
-    {
-        HAS_BYTES[templateId] = true;
-    }
-
-    /** Set the length for all versions below a limit. */
-    private static void blockLength(
-        final int[][] lengths, final int versionLimit, final int templateId, final int blockLength)
-    {
-        for (int version = 0; version < Math.min(versionLimit, VERSION_COUNT); version++)
-        {
-            lengths[version][templateId] = blockLength;
-        }
+        BLOCK_LENGTHS[templateId] = blockLength;
+        GROUP_BLOCK_LENGTHS[templateId] = groupBlockLength;
+        GROUP_TEXTS[templateId] = groupTextCount;
+        TEXTS[templateId] = textCount;
+        HAS_BYTES[templateId] = hasBytes;
     }
 }

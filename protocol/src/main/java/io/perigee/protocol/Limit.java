@@ -1,8 +1,8 @@
 package io.perigee.protocol;
 
 /**
- * The limits that a reply can name. It has the status that older clients understand, and in its field
- * {@code reachedLimit} the number and the value of the limit. Numbers start at 1 and follow the order of the constants.
+ * The limits that a reply can name. Its field {@code reachedLimit} has the number and the value of the limit.
+ * Numbers start at 1 and follow the order of the constants.
  */
 public enum Limit
 {
@@ -55,7 +55,7 @@ public enum Limit
     /**
      * Describe the field of a reply, as the detail of an error.
      *
-     * @return empty if it names no limit that this version supports; older brokers name none.
+     * @return empty if it names no limit.
      */
     public static String describe(final long field)
     {

@@ -80,7 +80,7 @@ public record MemberState(
 
         return new MemberState(reply.memberId(), reply.leaderId(), reply.term(), 0 != reply.recovering(),
             reply.appendPosition(), reply.durablePosition(), reply.commitPosition(), AckLevel.of(reply.level()),
-            reply.formatVersion(), reply.members(), List.copyOf(elections), Math.max(0, reply.obstacles()),
+            reply.formatVersion(), reply.members(), List.copyOf(elections), reply.obstacles(),
             Math.max(reply.formatVersion(), reply.supportedVersion()));
     }
 

@@ -34,7 +34,7 @@ public enum Obstacle
         this.sentence = label + ": " + reason + (ErrorCode.OK == code ? "" : " (" + code.label() + ")");
     }
 
-    /** The obstacles of a field; none for that of an older broker. */
+    /** The obstacles of a field. */
     public static List<Obstacle> of(final int bits)
     {
         return Arrays.stream(values()).filter((obstacle) -> obstacle.isIn(bits)).toList();

@@ -3,8 +3,6 @@ package io.perigee.protocol;
 /** Values in the frames of a pass, which brings the messages of many pulls of a session in the order of the log. */
 public final class PassFrames
 {
-    /** The first schema version with PassRequest and PassMark. */
-    public static final int SCHEMA_VERSION = 16;
     /** The pull id in the Records and RecordPart frames of a pass. */
     public static final long PULL_ID = -1;
     /** The records that a pass sends together in RecordPart frames are at most so long. */

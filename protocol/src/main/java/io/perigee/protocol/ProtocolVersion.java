@@ -1,40 +1,49 @@
 package io.perigee.protocol;
 
+import org.agrona.DirectBuffer;
+
+import java.nio.ByteOrder;
+
 /**
- * Version of the protocol. Peers of the same major version understand each other.
+ * A release speaks one protocol, and refuses any other at its first frame. The header of each frame has 100 times the
+ * number of its protocol as its version; protocol 1 has the versions below 100.
  */
 public final class ProtocolVersion
 {
-    /** Changes when older peers are no longer compatible. */
-    public static final int MAJOR = 1;
-    /** Changes when fields or frames are added that older peers may ignore. */
-    public static final int MINOR = 0;
-    /** Version of this build. */
-    public static final int CURRENT = MAJOR << 16 | MINOR;
+    private static final int VERSIONS_PER_PROTOCOL = 100;
+
+    /** The protocol of this build. */
+    public static final int CURRENT = MessageHeaderDecoder.SCHEMA_VERSION / VERSIONS_PER_PROTOCOL;
 
     private ProtocolVersion()
     {
     }
 
     /**
-     * Whether a peer of this version is compatible.
+     * The reason for the refusal of a frame that is {@link FrameGuard#UNSUPPORTED}, with the fix. Either side may print
+     * it.
      *
-     * @param version from a Connect frame.
-     * @return true if the major versions are equal.
+     * @param sender   of the frame, such as "the broker".
+     * @param receiver of the frame, which is this program.
      */
-    public static boolean isSupported(final int version)
+    public static String mismatch(
+        final String sender, final DirectBuffer frame, final int offset, final String receiver)
     {
-        return MAJOR == version >>> 16;
+        final int version = Short.toUnsignedInt(
+            frame.getShort(offset + MessageHeaderDecoder.versionEncodingOffset(), ByteOrder.LITTLE_ENDIAN));
+        final int protocol = Math.max(1, version / VERSIONS_PER_PROTOCOL);
+
+        return sender + " speaks " + name(protocol) + " and " + receiver + " speaks " + name(CURRENT) +
+            ", so upgrade " + (protocol < CURRENT ? sender : receiver);
     }
 
-    /**
-     * The version as text.
-     *
-     * @param version to print.
-     * @return major and minor, with a dot between them.
-     */
-    public static String toString(final int version)
+    private static String name(final int protocol)
     {
-        return (version >>> 16) + "." + (version & 0xFFFF);
+        return "protocol " + protocol + switch (protocol)
+        {
+            case 1 -> " (Perigee 0.6 or older)";
+            case 2 -> " (Perigee 0.7)";
+            default -> " (a newer Perigee)";
+        };
     }
 }

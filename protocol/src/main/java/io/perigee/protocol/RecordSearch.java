@@ -12,8 +12,6 @@ package io.perigee.protocol;
  */
 public final class RecordSearch
 {
-    public static final int SCHEMA_VERSION = 13;
-
     /** The last value of one key. */
     public static final int LAST_VALUE = 6;
     /** The last values whose keys contain a text, in the order of their keys. */
@@ -22,7 +20,6 @@ public final class RecordSearch
     public static final int DELAYED = 8;
     /** The whole last values from an offset of a queue on, by queue and offset. Removed queues are included. */
     public static final int QUEUE_VALUES = 9;
-    public static final int QUEUE_VALUES_SCHEMA_VERSION = 16;
 
     public static final int MAX_ROWS = 100;
     /** Of the text that a list is searched for, in bytes. */

@@ -1,7 +1,7 @@
 package io.perigee.protocol;
 
 /**
- * Which brokers a RouteQuery asks for. Clients before version 9 would take a slave for a broker with its own queues.
+ * Which brokers a RouteQuery asks for.
  */
 public final class RouteScope
 {

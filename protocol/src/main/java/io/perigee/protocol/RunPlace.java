@@ -6,8 +6,6 @@ package io.perigee.protocol;
  */
 public final class RunPlace
 {
-    /** The first version of the schema with RunAck. */
-    public static final int SCHEMA_VERSION = 16;
     public static final int LENGTH = RunAckEncoder.PlacesEncoder.sbeBlockLength();
     /** Length of a RunAck frame without its places. */
     public static final int FRAME_OVERHEAD =

@@ -20,8 +20,6 @@ public enum Staleness
 
     /** Longer than an election with a split vote, and than several keep-alives of a master. */
     public static final long LIMIT_NS = TimeUnit.MILLISECONDS.toNanos(1500);
-    /** The first version of the schema in which brokers report it. */
-    public static final int SCHEMA_VERSION = 16;
 
     private static final Staleness[] VALUES = values();
 
@@ -32,10 +30,10 @@ public enum Staleness
         this.predicate = predicate;
     }
 
-    /** The value of a field: NONE if an older broker has left it out, and BEHIND for a reason of a newer one. */
+    /** The value of a field; BEHIND for an invalid one. */
     public static Staleness of(final int field)
     {
-        return field < VALUES.length ? VALUES[Math.max(0, field)] : BEHIND;
+        return field >= 0 && field < VALUES.length ? VALUES[field] : BEHIND;
     }
 
     /** The rest of a sentence whose subject is the replica. */

@@ -16,8 +16,6 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  */
 public final class StepLayout
 {
-    /** The first version of the schema with steps. */
-    public static final int SCHEMA_VERSION = 13;
     public static final int MAX_MESSAGES = 4096;
     public static final int MAX_CONDITIONS = 1024;
     public static final int MAX_INPUTS = 1024;

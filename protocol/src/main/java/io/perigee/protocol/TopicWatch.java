@@ -7,8 +7,6 @@ package io.perigee.protocol;
  */
 public final class TopicWatch
 {
-    /** The topic id of a TopicDescribe by name that starts the watch. Brokers before schema version 13 ignore it. */
-    public static final int TOPIC_ID = -1;
     /** The request sequence of a notice. */
     public static final long NOTICE_SEQUENCE = 0;
 

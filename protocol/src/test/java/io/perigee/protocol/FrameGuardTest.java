@@ -5,12 +5,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.lang.reflect.Method;
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.SplittableRandom;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -39,29 +36,6 @@ class FrameGuardTest
     }
 
     @Test
-    void shouldRequireNoFieldFromAPeerThatPredatesIt() throws Exception
-    {
-        final Matcher messages = Pattern.compile("<sbe:message name=\"(\\w+)\" id=\"(\\d+)\"").matcher(new String(
-            FrameGuard.class.getResourceAsStream("/perigee-protocol.xml").readAllBytes(), StandardCharsets.UTF_8));
-        while (messages.find())
-        {
-            final Class<?> decoder = Class.forName("io.perigee.protocol." + messages.group(1) + "Decoder");
-            for (final Method offset : decoder.getMethods())
-            {
-                if (offset.getName().endsWith("EncodingOffset"))
-                {
-                    final String field = offset.getName().replace("EncodingOffset", "");
-                    final int since = (int)decoder.getMethod(field + "SinceVersion").invoke(null);
-                    assertTrue(
-                        0 == since || (int)offset.invoke(null) >=
-                        FrameGuard.leastBlockLength(since - 1, Integer.parseInt(messages.group(2))),
-                        messages.group(1) + "." + field);
-                }
-            }
-        }
-    }
-
-    @Test
     void shouldRefuseEveryTruncation()
     {
         for (final int templateId : samples.templateIds())
@@ -77,68 +51,30 @@ class FrameGuardTest
     }
 
     @Test
-    void shouldAcceptWhatNewerPeersAppend()
+    void shouldRefuseEveryFrameOfAnotherProtocolOrBlockLength()
     {
         for (final int templateId : samples.templateIds())
         {
             final int length = samples.copyTo(templateId, frame, 0);
-            frame.putShort(6, (short)(MessageHeaderDecoder.SCHEMA_VERSION + 1), ByteOrder.LITTLE_ENDIAN);
-            assertEquals(templateId, FrameGuard.check(frame, 0, length + 16));
+            final MessageHeaderEncoder header = new MessageHeaderEncoder().wrap(frame, 0);
+            for (final int version : new int[]{0, 2, 16, MessageHeaderDecoder.SCHEMA_VERSION + 100, 0xFFFF})
+            {
+                header.version(version);
+                assertEquals(FrameGuard.UNSUPPORTED, FrameGuard.check(frame, 0, length));
+            }
+            header.version(MessageHeaderDecoder.SCHEMA_VERSION)
+                .blockLength(new MessageHeaderDecoder().wrap(frame, 0).blockLength() + Long.BYTES);
+            assertEquals(FrameGuard.INVALID, FrameGuard.check(frame, 0, length + 64));
         }
     }
 
+    /** Programs of 0.6 must be able to read a refusal, and to get as far as a broker. */
     @Test
-    void shouldAcceptTheBlocksOfOlderPeersFromThemOnly()
+    void shouldKeepTheLayoutsThatOtherProtocolsRead()
     {
-        final int newLength = samples.copyTo(ConnectDecoder.TEMPLATE_ID, frame, 0);
-        final int oldBlockLength = ConnectDecoder.previousSessionIdEncodingOffset();
-        final int textsOffset = MessageHeaderDecoder.ENCODED_LENGTH + ConnectDecoder.BLOCK_LENGTH;
-        final int oldLength = newLength - (ConnectDecoder.BLOCK_LENGTH - oldBlockLength);
-        frame.putBytes(
-            MessageHeaderDecoder.ENCODED_LENGTH + oldBlockLength, frame, textsOffset, newLength - textsOffset);
-        frame.putShort(0, (short)oldBlockLength, ByteOrder.LITTLE_ENDIAN);
-        assertEquals(FrameGuard.INVALID, FrameGuard.check(frame, 0, oldLength));
-        frame.putShort(6, (short)1, ByteOrder.LITTLE_ENDIAN);
-        assertEquals(ConnectDecoder.TEMPLATE_ID, FrameGuard.check(frame, 0, oldLength));
-
-        final ConnectDecoder connect = new ConnectDecoder();
-        connect.wrapAndApplyHeader(frame, 0, new MessageHeaderDecoder());
-        assertEquals(ConnectDecoder.previousSessionIdNullValue(), connect.previousSessionId());
-        assertEquals("client", connect.clientId());
-    }
-
-    @Test
-    void shouldAcceptTheGroupEntriesOfOlderPeersFromThemOnly()
-    {
-        final RouteReplyEncoder encoder = new RouteReplyEncoder();
-        encoder.wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder())
-            .brokersCount(1).next().cluster("orders").brokerName("b0").host("h").driverDirectory("d");
-        final int groupOffset = MessageHeaderDecoder.ENCODED_LENGTH + RouteReplyDecoder.BLOCK_LENGTH;
-        final int entryOffset = groupOffset + RouteReplyDecoder.BrokersDecoder.sbeHeaderSize();
-        final int newBlockLength = RouteReplyDecoder.BrokersDecoder.sbeBlockLength();
-        final int oldBlockLength = RouteReplyDecoder.BrokersDecoder.clusterEncodingOffset();
-        final int textsOffset = entryOffset + newBlockLength;
-        frame.putBytes(entryOffset + oldBlockLength, frame, textsOffset, encoder.limit() - textsOffset);
-        frame.putShort(groupOffset, (short)oldBlockLength, ByteOrder.LITTLE_ENDIAN);
-        final int oldLength = encoder.limit() - newBlockLength + oldBlockLength;
-        assertEquals(FrameGuard.INVALID, FrameGuard.check(frame, 0, oldLength));
-        frame.putShort(6, (short)5, ByteOrder.LITTLE_ENDIAN);
-        assertEquals(RouteReplyDecoder.TEMPLATE_ID, FrameGuard.check(frame, 0, oldLength));
-
-        final RouteReplyDecoder.BrokersDecoder broker =
-            new RouteReplyDecoder().wrapAndApplyHeader(frame, 0, new MessageHeaderDecoder()).brokers().next();
-        assertEquals("", broker.cluster());
-        assertEquals("b0", broker.brokerName());
-    }
-
-    @Test
-    void shouldRequireNoTextFromAPeerThatPredatesIt()
-    {
-        final int length =
-            new GroupJoinEncoder().wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder()).groupName("g").limit();
-        assertEquals(FrameGuard.INVALID, FrameGuard.check(frame, 0, length));
-        frame.putShort(6, (short)12, ByteOrder.LITTLE_ENDIAN);
-        assertEquals(GroupJoinDecoder.TEMPLATE_ID, FrameGuard.check(frame, 0, length));
+        assertEquals(List.of(70, 32, 24), List.of(
+            ErrorReplyDecoder.TEMPLATE_ID, ErrorReplyDecoder.BLOCK_LENGTH, ErrorReplyDecoder.statusEncodingOffset()));
+        assertEquals(List.of(60, 16), List.of(RouteQueryDecoder.TEMPLATE_ID, RouteQueryDecoder.BLOCK_LENGTH));
     }
 
     @Test
@@ -151,7 +87,7 @@ class FrameGuardTest
         frame.putShort(4, (short)MessageHeaderDecoder.SCHEMA_ID, ByteOrder.LITTLE_ENDIAN);
         frame.putShort(6, (short)0, ByteOrder.LITTLE_ENDIAN);
         assertEquals(FrameGuard.UNSUPPORTED, FrameGuard.check(frame, 0, length));
-        frame.putShort(6, (short)1, ByteOrder.LITTLE_ENDIAN);
+        frame.putShort(6, (short)MessageHeaderDecoder.SCHEMA_VERSION, ByteOrder.LITTLE_ENDIAN);
         frame.putShort(2, (short)99, ByteOrder.LITTLE_ENDIAN);
         assertEquals(FrameGuard.INVALID, FrameGuard.check(frame, 0, length));
         frame.putShort(6, (short)0xFFFF, ByteOrder.LITTLE_ENDIAN);

@@ -117,6 +117,8 @@ final class FrameSamples
         add(begin(new ShortSendEncoder()).putPayload(BODY, 0, BODY.length), new ShortSendDecoder());
         add(begin(new SendBatchEncoder()).putPayload(BODY, 0, BODY.length), new SendBatchDecoder());
         add(begin(new SendStepEncoder()).putPayload(BODY, 0, BODY.length), new SendStepDecoder());
+        add(begin(new SendHalfEncoder()).putPayload(BODY, 0, BODY.length), new SendHalfDecoder());
+        add(begin(new RecallEncoder()).putPayload(BODY, 0, 0), new RecallDecoder());
         add(begin(new SendDelayedEncoder()).putPayload(BODY, 0, BODY.length), new SendDelayedDecoder());
         add(begin(new SendPartEncoder()).putPayload(BODY, 0, BODY.length), new SendPartDecoder());
         final SendAckEncoder ack = begin(new SendAckEncoder());

@@ -25,6 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ProtocolPageTest
 {
     private static final List<String> SESSION_FIELDS = List.of("sessionId", "sequence");
+    private static final List<String> SHARED_TYPES = List.of("sendHead", "messageFields");
     private static final String ERRORS = """
         # Error codes
 
@@ -156,6 +157,10 @@ class ProtocolPageTest
         }
         page.append(FRAMES.formatted(schema.getAttribute("id"), schema.getAttribute("version")));
 
+        children(children(schema).get(0)).stream()
+            .filter((type) -> SHARED_TYPES.contains(type.getAttribute("name")))
+            .forEach((type) -> appendType(page, type));
+
         final List<Element> frames = children(schema).stream()
             .filter((child) -> "sbe:message".equals(child.getTagName()))
             .sorted(Comparator.comparing((frame) -> Integer.valueOf(frame.getAttribute("id"))))
@@ -164,6 +169,19 @@ class ProtocolPageTest
         for (final Element frame : frames)
         {
             appendFrame(page, frame);
+        }
+    }
+
+    private static void appendType(final StringBuilder page, final Element type)
+    {
+        page.append("\n## The type ").append(type.getAttribute("name")).append("\n\n")
+            .append(sentence(type.getAttribute("description"))).append(" Its fields follow each other:\n\n");
+        for (final Element field : children(type))
+        {
+            final String description = field.getAttribute("description");
+            page.append("- `").append(field.getAttribute("name")).append("` ")
+                .append(field.getAttribute("primitiveType"))
+                .append(description.isEmpty() ? "" : ": " + description).append('\n');
         }
     }
 
@@ -177,7 +195,7 @@ class ProtocolPageTest
         final Class<?> decoder = Class.forName("io.perigee.protocol." + name + "Decoder");
         assertEquals(decoder.getField("BLOCK_LENGTH").getInt(null), length, name);
 
-        final String kind = (isOfSession ? "Session frame, " : "") + length + " bytes" + since(frame) + ".";
+        final String kind = (isOfSession ? "Session frame, " : "") + length + " bytes.";
         page.append("\n## ").append(frame.getAttribute("id")).append(' ').append(name).append("\n\n")
             .append((sentence(frame.getAttribute("description")) + " " + kind).strip()).append('\n');
         final int first = isOfSession ? SESSION_FIELDS.size() : 0;
@@ -203,7 +221,7 @@ class ProtocolPageTest
             final String description = field.getAttribute("description");
             final boolean isOnSameLine = i > first && isBare(fields.get(i - 1)) && isBare(field);
             page.append(isOnSameLine ? ", " : "\n" + indent + "- ")
-                .append('`').append(field.getAttribute("name")).append("` ").append(type).append(since(field))
+                .append('`').append(field.getAttribute("name")).append("` ").append(type)
                 .append(description.isEmpty() ? "" : ": " + description);
             appendFields(page, children(field), 0, indent + "  ");
         }
@@ -225,15 +243,12 @@ class ProtocolPageTest
                 case "int32" -> Integer.BYTES;
                 case "int64" -> Long.BYTES;
                 case "clusterName" -> BrokerRegisterDecoder.clusterLength();
+                case "sendHead" -> SendHeadDecoder.ENCODED_LENGTH;
+                case "messageFields" -> MessageFieldsDecoder.ENCODED_LENGTH;
                 case "clockSteps" -> GroupStartReplyDecoder.stepsEncodingLength();
                 default -> throw new AssertionError("no length for the type " + field.getAttribute("type"));
             })
             .sum();
-    }
-
-    private static String since(final Element element)
-    {
-        return element.hasAttribute("sinceVersion") ? " (since " + element.getAttribute("sinceVersion") + ")" : "";
     }
 
     private static String sentence(final String text)

@@ -4,6 +4,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -42,12 +44,12 @@ class StepLayoutTest
     }
 
     @Test
-    void shouldShareTheFieldsOfARepetitionWithABatch()
+    void shouldStartLikeEveryOtherSend()
     {
-        assertEquals(
-            SendBatchEncoder.producerSequenceEncodingOffset(), SendStepEncoder.producerSequenceEncodingOffset());
-        assertEquals(
-            SendBatchEncoder.payloadLengthBytesEncodingOffset(), SendStepEncoder.payloadLengthBytesEncodingOffset());
+        assertEquals(Set.of(SendEncoder.headEncodingOffset()), Set.copyOf(List.of(
+            SendStepEncoder.headEncodingOffset(), SendBatchEncoder.headEncodingOffset(),
+            SendDelayedEncoder.headEncodingOffset(), SendHalfEncoder.headEncodingOffset(),
+            RecallEncoder.headEncodingOffset())));
     }
 
     private static ErrorCode check(final UnsafeBuffer rows, final int length, final int count)

@@ -377,7 +377,7 @@ public final class AckStage implements Duty, Clients
         session.blockedSinceNs = 0;
         if (session.isReplying)
         {
-            session.replies = new ReplyQueue(replyPool, session.schemaVersion, session.link().maxFrameLengthBytes());
+            session.replies = new ReplyQueue(replyPool, session.link().maxFrameLengthBytes());
             sessions.add(session);
             session.isStandby &= session.term.isFollowing();
             hasStandbys |= session.isStandby;

@@ -12,7 +12,6 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupJoinDecoder;
 import io.perigee.protocol.Limit;
 import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.StepLayout;
 import io.perigee.protocol.access.Right;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntHashSet;
@@ -29,7 +28,7 @@ final class GroupJoinRequest extends GroupRequest
 
     private final GroupJoinDecoder frame = new GroupJoinDecoder();
     private long subscriptionHash;
-    /** Of the names of its tags; 0 if the client does not say. */
+    /** Of the names of its tags. */
     private long tagsHash;
     private int commitKind;
     private String name;
@@ -44,11 +43,10 @@ final class GroupJoinRequest extends GroupRequest
     public RequestKind decode(final DirectBuffer buffer, final int offset, final MessageHeaderDecoder header)
     {
         frame.wrapAndApplyHeader(buffer, offset, header);
-        // An older client does not send them: it is the only member.
-        memberId = Math.max(0, frame.memberId());
+        memberId = frame.memberId();
         subscriptionHash = frame.subscriptionHash();
-        tagsHash = Math.max(0, frame.tagsHash());
-        commitKind = header.version() < StepLayout.SCHEMA_VERSION ? CommitKind.COMMITS : frame.commitKind();
+        tagsHash = frame.tagsHash();
+        commitKind = frame.commitKind();
         name = frame.groupName();
         subscription = Clients.shortened(frame.subscription());
 
@@ -144,7 +142,7 @@ final class GroupJoinRequest extends GroupRequest
             }
             if (isOther && !member.commitsAs(commitKind))
             {
-                return kindMismatch();
+                return CommitKind.STEPS == commitKind ? ErrorCode.GROUP_WITHOUT_STEPS : ErrorCode.GROUP_USES_STEPS;
             }
             if (isOther && !member.subscribesAs(subscriptionHash, tagsHash))
             {
@@ -153,15 +151,5 @@ final class GroupJoinRequest extends GroupRequest
         }
 
         return ErrorCode.OK;
-    }
-
-    private ErrorCode kindMismatch()
-    {
-        if (session.schemaVersion < StepLayout.SCHEMA_VERSION)
-        {
-            // A client from before steps lacks the exact code.
-            return ErrorCode.SUBSCRIPTION_DIFFERS;
-        }
-        return CommitKind.STEPS == commitKind ? ErrorCode.GROUP_WITHOUT_STEPS : ErrorCode.GROUP_USES_STEPS;
     }
 }

@@ -215,8 +215,7 @@ final class GroupMembers
     {
         boolean subscribesAs(final long otherSubscriptionHash, final long otherTagsHash)
         {
-            return subscriptionHash == otherSubscriptionHash &&
-                (tagsHash == otherTagsHash || 0 == tagsHash || 0 == otherTagsHash);
+            return subscriptionHash == otherSubscriptionHash && tagsHash == otherTagsHash;
         }
 
         boolean commitsAs(final int otherKind)

@@ -26,8 +26,6 @@ final class GroupQueryRequest extends GroupRequest
     private static final int MEMBER = 0;
     private static final int REBALANCE = -1;
     private static final int SUBSCRIPTION = -2;
-    /** An older client takes the subscription for a rebalance. */
-    private static final int SUBSCRIPTION_SCHEMA_VERSION = 13;
     private static final int ROWS_LENGTH = Clients.MAX_FRAME_LENGTH - MessageHeaderEncoder.ENCODED_LENGTH -
         GroupInfoEncoder.BLOCK_LENGTH - GroupInfoEncoder.RowsEncoder.HEADER_SIZE -
         GroupInfoEncoder.groupNameHeaderLength();
@@ -130,11 +128,10 @@ final class GroupQueryRequest extends GroupRequest
         return reply.groupName(name).encodedLength();
     }
 
-    /** All members share it, but older clients do not name it. It can name topics that a user may not see. */
+    /** All members share it. It can name topics that a user may not see. */
     private String visibleSubscription()
     {
-        final boolean isShown = session.schemaVersion >= SUBSCRIPTION_SCHEMA_VERSION &&
-            (null == session.user || session.user.rights().mayMonitor());
+        final boolean isShown = null == session.user || session.user.rights().mayMonitor();
         return !isShown ? "" : Stream.of(members.of(groupId)).map((member) -> member.session().subscription)
             .filter((text) -> !text.isEmpty()).findFirst().orElse("");
     }

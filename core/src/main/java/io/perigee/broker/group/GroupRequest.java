@@ -60,7 +60,6 @@ abstract class GroupRequest extends Request
             .generation(generation)
             .groupId(groupId)
             .status(status)
-            .hasLeases(0 == memberId ? 0 : 1)
             .reachedLimit(limit)
             .encodedLength();
     }

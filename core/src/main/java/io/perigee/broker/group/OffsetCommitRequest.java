@@ -31,8 +31,7 @@ final class OffsetCommitRequest extends QueueRequest
         generation = frame.generation();
         target = frame.queueOffset();
         isDurable = 0 != frame.durable();
-        // Fields that an older client does not send are negative.
-        clientLogId = Math.max(0, frame.logId());
+        clientLogId = frame.logId();
         resetEpoch = frame.resetEpoch();
 
         return isDurable ? RequestKind.OFFSET_COMMIT_DURABLE : RequestKind.OFFSET_COMMIT;

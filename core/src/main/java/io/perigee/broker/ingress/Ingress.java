@@ -21,7 +21,7 @@ import io.perigee.protocol.CloseSessionDecoder;
 import io.perigee.protocol.ConnectDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.SendDelayedDecoder;
+import io.perigee.protocol.RecallDecoder;
 import io.perigee.protocol.TraceDecoder;
 import io.perigee.protocol.TraceSampler;
 import io.perigee.transport.FrameAction;
@@ -203,7 +203,6 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         session.maxInFlight = Math.max(1, Math.min(connect.maxInFlight(), maxInFlight));
         session.throttle = null == session.user ? null : new Throttle(session.user, quotaHits);
         session.clientId = connect.clientId();
-        session.schemaVersion = connect.actingVersion();
         session.isStandby = connect.standby() > 0;
         // A session that waits for memory has unread frames, so it would not expire before it has had its turn.
         final ClientSession replaced = ErrorCode.OK == status ? parts.replacedBy(session) : null;
@@ -282,7 +281,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     {
         // Reading a recall loads a record, which is lost if the recall then has to wait for the ring.
         final boolean mustWait = isWindowFull(session) || isPaused(session) ||
-            SendDelayedDecoder.TEMPLATE_ID == templateId && !endRunForEvent();
+            RecallDecoder.TEMPLATE_ID == templateId && !endRunForEvent();
         ErrorCode status = mustWait ? null : sendAdapter.read(session, templateId, buffer, offset, servedNs);
         if (ErrorCode.OK == status && sendAdapter.isComplete())
         {

@@ -9,8 +9,10 @@ import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.Words;
 import io.perigee.pipeline.PayloadSlab;
+import io.perigee.protocol.MessageFieldsDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.SendDecoder;
+import io.perigee.protocol.SendHeadDecoder;
 import io.perigee.protocol.ShortSendDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -40,9 +42,11 @@ final class RunAdapter
     private static final int BLOCK = MessageHeaderDecoder.ENCODED_LENGTH;
     private static final int PAYLOAD_OFFSET = BLOCK + SendDecoder.BLOCK_LENGTH + Integer.BYTES;
     private static final int SHORT_PAYLOAD_OFFSET = BLOCK + ShortSendDecoder.BLOCK_LENGTH + Integer.BYTES;
-    /** The first half of a message header. A frame with a longer block, of a newer client, joins no run. */
+    /** The first half of a message header. */
     private static final int SEND = SendDecoder.BLOCK_LENGTH | SendDecoder.TEMPLATE_ID << Short.SIZE;
     private static final int SHORT_SEND = ShortSendDecoder.BLOCK_LENGTH | ShortSendDecoder.TEMPLATE_ID << Short.SIZE;
+    /** The second half. */
+    private static final int SCHEMA = SendDecoder.SCHEMA_ID | SendDecoder.SCHEMA_VERSION << Short.SIZE;
 
     private final PayloadSlab slab;
     private final UnsafeBuffer entries;
@@ -52,8 +56,6 @@ final class RunAdapter
 
     /** The event of the open run, with the fields of its first message; null if no run is open. */
     private BrokerEvent event;
-    /** The second half of a message header that has passed the frame guard. */
-    private int schemaAndVersion;
     /** Sequence of the frame after the last message; 0 if no message can follow. */
     private long nextSequence;
     private long startPosition;
@@ -70,12 +72,6 @@ final class RunAdapter
         maxLength = Math.min(BatchLayout.MAX_LENGTH - BatchLayout.FIRST_ENTRY_OFFSET, ctx.maxPayloadLength());
         maxMessageLength = ctx.get(MAX_MESSAGE_LENGTH);
         maxAttributesLength = ctx.get(MAX_ATTRIBUTES_LENGTH);
-    }
-
-    /** Sends that have the schema and version of this frame need no frame guard to join a run. */
-    void onCheckedFrame(final DirectBuffer buffer, final int offset)
-    {
-        schemaAndVersion = buffer.getInt(offset + MessageHeaderDecoder.schemaIdEncodingOffset(), LITTLE_ENDIAN);
     }
 
     /** Whether a valid and complete send can be a message of a run. */
@@ -142,7 +138,7 @@ final class RunAdapter
         }
 
         final long header = buffer.getLong(offset, LITTLE_ENDIAN);
-        return schemaAndVersion == (int)(header >>> Integer.SIZE) && (SHORT_SEND == (int)header ?
+        return SCHEMA == (int)(header >>> Integer.SIZE) && (SHORT_SEND == (int)header ?
             joinShort(buffer, offset, frameLength) : SEND == (int)header && joinSend(buffer, offset, frameLength));
     }
 
@@ -198,12 +194,14 @@ final class RunAdapter
 
         final byte[] base = buffer.byteArray();
         final long block = Words.address(buffer, offset, PAYLOAD_OFFSET) + BLOCK;
-        final int payloadLength = getInt(base, block + SendDecoder.payloadLengthBytesEncodingOffset());
-        final int keysLength = getInt(base, block + SendDecoder.keysLengthBytesEncodingOffset());
-        final int propertiesLength = getInt(base, block + SendDecoder.propertiesLengthBytesEncodingOffset());
-        final int queueId = getInt(base, block + SendDecoder.queueIdEncodingOffset());
-        final long producerSequence = getLong(base, block + SendDecoder.producerSequenceEncodingOffset());
-        final long bornMs = getLong(base, block + SendDecoder.bornTimestampMsEncodingOffset());
+        final long head = block + SendDecoder.headEncodingOffset();
+        final long fields = block + SendDecoder.messageEncodingOffset();
+        final int payloadLength = getInt(base, head + SendHeadDecoder.payloadLengthBytesEncodingOffset());
+        final int keysLength = getInt(base, fields + MessageFieldsDecoder.keysLengthBytesEncodingOffset());
+        final int propertiesLength = getInt(base, fields + MessageFieldsDecoder.propertiesLengthBytesEncodingOffset());
+        final int queueId = getInt(base, fields + MessageFieldsDecoder.queueIdEncodingOffset());
+        final long producerSequence = getLong(base, head + SendHeadDecoder.producerSequenceEncodingOffset());
+        final long bornMs = getLong(base, head + SendHeadDecoder.bornTimestampMsEncodingOffset());
         if (!isNextSend(base, block, producerSequence) ||
             payloadLength != getInt(base, block + SendDecoder.BLOCK_LENGTH) ||
             payloadLength > frameLength - PAYLOAD_OFFSET ||
@@ -212,9 +210,9 @@ final class RunAdapter
             return false;
         }
 
-        final int topicId = getInt(base, block + SendDecoder.topicIdEncodingOffset());
-        final int tagHash = (int)getLong(base, block + SendDecoder.tagHashEncodingOffset());
-        final int userFlag = getInt(base, block + SendDecoder.userFlagEncodingOffset());
+        final int topicId = getInt(base, fields + MessageFieldsDecoder.topicIdEncodingOffset());
+        final int tagHash = getInt(base, fields + MessageFieldsDecoder.tagHashEncodingOffset());
+        final int userFlag = getInt(base, fields + MessageFieldsDecoder.userFlagEncodingOffset());
         event.session.sendModel.set(nextSequence, event, producerSequence, bornMs, userFlag);
 
         return addPayload(
@@ -318,11 +316,14 @@ final class RunAdapter
 
     private boolean isNextSend(final byte[] base, final long block, final long producerSequence)
     {
+        final long head = block + SendDecoder.headEncodingOffset();
+
         return event.session.id == getLong(base, block + SendDecoder.sessionIdEncodingOffset()) &&
             nextSequence == getLong(base, block + SendDecoder.sequenceEncodingOffset()) &&
+            0 == getInt(base, head + SendHeadDecoder.isRepeatedEncodingOffset()) &&
             isNextOfProducer(
-                getLong(base, block + SendDecoder.producerIdEncodingOffset()),
-                getInt(base, block + SendDecoder.producerEpochEncodingOffset()),
+                getLong(base, head + SendHeadDecoder.producerIdEncodingOffset()),
+                getInt(base, head + SendHeadDecoder.producerEpochEncodingOffset()),
                 producerSequence);
     }
 

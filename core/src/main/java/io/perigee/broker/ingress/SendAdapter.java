@@ -13,12 +13,14 @@ import io.perigee.broker.transaction.TransactionTable;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.HalfSend;
+import io.perigee.protocol.MessageFieldsDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.ProducerSequence;
+import io.perigee.protocol.RecallDecoder;
 import io.perigee.protocol.SendBatchDecoder;
 import io.perigee.protocol.SendDecoder;
 import io.perigee.protocol.SendDelayedDecoder;
+import io.perigee.protocol.SendHalfDecoder;
+import io.perigee.protocol.SendHeadDecoder;
 import io.perigee.protocol.SendPartDecoder;
 import io.perigee.protocol.SendStepDecoder;
 import io.perigee.protocol.ShortSendDecoder;
@@ -55,6 +57,8 @@ public final class SendAdapter
     private final ShortSendDecoder shortDecoder = new ShortSendDecoder();
     private final SendPartDecoder partDecoder = new SendPartDecoder();
     private final SendDelayedDecoder delayedDecoder = new SendDelayedDecoder();
+    private final SendHalfDecoder halfDecoder = new SendHalfDecoder();
+    private final RecallDecoder recallDecoder = new RecallDecoder();
     private final SendBatchDecoder batchDecoder = new SendBatchDecoder();
     private final SendStepDecoder stepDecoder = new SendStepDecoder();
     private final PayloadSlab slab;
@@ -97,9 +101,13 @@ public final class SendAdapter
 
     static boolean isSend(final int templateId)
     {
-        return SendDecoder.TEMPLATE_ID == templateId || SendBatchDecoder.TEMPLATE_ID == templateId ||
-            SendPartDecoder.TEMPLATE_ID == templateId || SendDelayedDecoder.TEMPLATE_ID == templateId ||
-            SendStepDecoder.TEMPLATE_ID == templateId || ShortSendDecoder.TEMPLATE_ID == templateId;
+        return switch (templateId)
+        {
+            case SendDecoder.TEMPLATE_ID, ShortSendDecoder.TEMPLATE_ID, SendPartDecoder.TEMPLATE_ID,
+                SendDelayedDecoder.TEMPLATE_ID, SendHalfDecoder.TEMPLATE_ID, RecallDecoder.TEMPLATE_ID,
+                SendBatchDecoder.TEMPLATE_ID, SendStepDecoder.TEMPLATE_ID -> true;
+            default -> false;
+        };
     }
 
     /**
@@ -129,35 +137,34 @@ public final class SendAdapter
         }
         if (ShortSendDecoder.TEMPLATE_ID == templateId)
         {
-            runs.onCheckedFrame(buffer, offset);
             return readShort(event, buffer, offset, nowNs);
         }
-        if (SendDecoder.TEMPLATE_ID == templateId)
+
+        // The head is the same in all first frames, and the payload follows the block.
+        headerDecoder.wrap(buffer, offset);
+        sendDecoder.wrap(
+            buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH, headerDecoder.blockLength(), headerDecoder.version());
+        readHead(event, sendDecoder.head());
+        final boolean isValid = event.producerSequence >= 0 && switch (templateId)
         {
-            runs.onCheckedFrame(buffer, offset);
-            readFields(event, sendDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-            session.sendModel.set(
-                event.requestSequence, event, event.producerSequence, event.bornTimestampMs, event.userFlag);
-            if (HalfSend.isMarked(event.queueId))
-            {
-                event.queueId = HalfSend.queueId(event.queueId);
-                defer(event, kinds.half());
-            }
-            return readFirst(
-                event, buffer, sendDecoder.limit() + DATA_LENGTH_FIELD, sendDecoder.payloadLength(), nowNs);
-        }
-        if (SendDelayedDecoder.TEMPLATE_ID == templateId)
+            case SendDecoder.TEMPLATE_ID -> readPlain(event);
+            case SendDelayedDecoder.TEMPLATE_ID ->
+                readDelayed(event, delayedDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+            case SendHalfDecoder.TEMPLATE_ID ->
+                readHalf(event, halfDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+            case RecallDecoder.TEMPLATE_ID ->
+                readRecall(event, recallDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+            case SendStepDecoder.TEMPLATE_ID ->
+                readStep(event, stepDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+            default -> readBatch(event, batchDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+        };
+        if (!isValid)
         {
-            return readDelayed(event, buffer, offset, nowNs);
-        }
-        if (SendStepDecoder.TEMPLATE_ID == templateId)
-        {
-            return readStep(event, buffer, offset, nowNs);
+            return ErrorCode.REQUEST_INVALID;
         }
 
-        readFields(event, batchDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-        return readFirst(
-            event, buffer, batchDecoder.limit() + DATA_LENGTH_FIELD, batchDecoder.payloadLength(), nowNs);
+        return EventKind.SEND_DEFERRED == event.kind && !event.sendKind.isLoaded(event) ? null :
+            readFirst(event, buffer, sendDecoder.limit() + DATA_LENGTH_FIELD, sendDecoder.payloadLength(), nowNs);
     }
 
     /** Whether the frame that was read has completed its send. */
@@ -222,54 +229,82 @@ public final class SendAdapter
         event.tagHash = send.tagHash();
         event.bornTimestampMs = model.bornTimestampMs + send.bornOffsetMs();
         event.producerId = model.producerId;
-        readSequence(event, model.producerSequence(event.requestSequence));
+        event.producerSequence = model.producerSequence(event.requestSequence);
+        event.isRepeated = false;
         event.producerEpoch = model.producerEpoch;
         event.topicId = send.topicId();
         event.queueId = send.queueId();
         event.userFlag = model.userFlag;
 
-        return !model.isSet() ? ErrorCode.REQUEST_INVALID :
+        return !model.isSet() || event.producerSequence < 0 ? ErrorCode.REQUEST_INVALID :
             readFirst(event, buffer, send.limit() + DATA_LENGTH_FIELD, event.payloadLength, nowNs);
     }
 
-    /** Read a SendDelayed frame, whose block starts like that of a Send. */
-    private ErrorCode readDelayed(
-        final BrokerEvent event, final DirectBuffer buffer, final int offset, final long nowNs)
+    private boolean readPlain(final BrokerEvent event)
     {
-        delayedDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-        readFields(event, sendDecoder.wrap(
-            buffer, delayedDecoder.offset(), SendDecoder.BLOCK_LENGTH, SendDecoder.SCHEMA_VERSION));
-        event.delayKind = delayedDecoder.delayKind();
-        event.delay = delayedDecoder.delay();
-        // The frame of a recall has the position in the place of the tag hash.
-        event.namedPosition = event.tagHash;
-        defer(event, Delay.RECALL == event.delayKind ? kinds.recall() : kinds.delayed());
+        event.kind = EventKind.SEND;
+        readMessage(event, sendDecoder.message());
+        event.session.sendModel.set(
+            event.requestSequence, event, event.producerSequence, event.bornTimestampMs, event.userFlag);
+        return true;
+    }
 
-        final boolean isValid = switch (event.delayKind)
+    private boolean readDelayed(final BrokerEvent event, final SendDelayedDecoder send)
+    {
+        defer(event, kinds.delayed());
+        readMessage(event, send.message());
+        event.delayKind = send.delayKind();
+        event.delay = send.delay();
+
+        return switch (event.delayKind)
         {
             case Delay.LEVEL -> event.delay > 0;
             case Delay.AFTER, Delay.AT -> event.delay >= 0;
-            case Delay.RECALL -> 0 == event.payloadLength;
             default -> false;
         };
-        if (!isValid)
-        {
-            return ErrorCode.REQUEST_INVALID;
-        }
-
-        return !event.sendKind.isLoaded(event) ? null : readFirst(
-            event, buffer, delayedDecoder.limit() + DATA_LENGTH_FIELD, delayedDecoder.payloadLength(), nowNs);
     }
 
-    private ErrorCode readStep(final BrokerEvent event, final DirectBuffer buffer, final int offset, final long nowNs)
+    private boolean readHalf(final BrokerEvent event, final SendHalfDecoder send)
     {
-        readFields(event, stepDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-        // A step with inputs needs no producer: its offsets keep it from being stored twice.
-        final boolean isValid = StepLayout.hasValidCounts(event.messageCount, event.conditionCount, event.inputCount) &&
-            (0 == event.producerId ? 0 == event.producerSequence && 0 == event.producerEpoch : 0 == event.inputCount);
+        defer(event, kinds.half());
+        readMessage(event, send.message());
+        return true;
+    }
 
-        return !isValid ? ErrorCode.REQUEST_INVALID : readFirst(
-            event, buffer, stepDecoder.limit() + DATA_LENGTH_FIELD, stepDecoder.payloadLength(), nowNs);
+    private boolean readRecall(final BrokerEvent event, final RecallDecoder recall)
+    {
+        defer(event, kinds.recall());
+        event.topicId = recall.topicId();
+        event.namedPosition = recall.position();
+        event.delay = recall.dueTimestampMs();
+        event.isOnlyInTopic = 0 != recall.isOnlyInTopic();
+        return 0 == event.payloadLength;
+    }
+
+    /** The fields that differ between the messages of a batch are in its payload. */
+    private static boolean readBatch(final BrokerEvent event, final SendBatchDecoder batch)
+    {
+        event.kind = EventKind.SEND_BATCH;
+        event.topicId = batch.topicId();
+        event.queueId = batch.queueId();
+        event.messageCount = batch.messageCount();
+        return true;
+    }
+
+    private static boolean readStep(final BrokerEvent event, final SendStepDecoder step)
+    {
+        event.kind = EventKind.SEND_STEP;
+        event.messageCount = step.messageCount();
+        event.conditionCount = step.conditionCount();
+        event.inputCount = step.inputCount();
+        event.groupId = step.groupId();
+        event.stepEpoch = step.epoch();
+        event.expectedLogId = step.logId();
+        event.expectedTerm = step.term();
+
+        // A step with inputs needs no producer: its offsets keep it from being stored twice.
+        return StepLayout.hasValidCounts(event.messageCount, event.conditionCount, event.inputCount) &&
+            (0 == event.producerId ? 0 == event.producerSequence && 0 == event.producerEpoch : 0 == event.inputCount);
     }
 
     private void defer(final BrokerEvent event, final SendKind kind)
@@ -348,63 +383,30 @@ public final class SendAdapter
     }
 
     /** Read each field once: the frame may lie where its sender can write. */
-    private static void readFields(final BrokerEvent event, final SendDecoder send)
+    private static void readHead(final BrokerEvent event, final SendHeadDecoder head)
     {
-        event.kind = EventKind.SEND;
-        event.payloadLength = send.payloadLengthBytes();
-        event.keysLength = send.keysLengthBytes();
-        event.propertiesLength = send.propertiesLengthBytes();
+        event.bornTimestampMs = head.bornTimestampMs();
+        event.producerId = head.producerId();
+        event.producerSequence = head.producerSequence();
+        event.producerEpoch = head.producerEpoch();
+        event.isRepeated = 0 != head.isRepeated();
+        event.payloadLength = head.payloadLengthBytes();
         event.messageCount = 1;
-        event.tagHash = send.tagHash();
-        event.bornTimestampMs = send.bornTimestampMs();
-        event.producerId = send.producerId();
-        readSequence(event, send.producerSequence());
-        event.producerEpoch = send.producerEpoch();
-        event.topicId = send.topicId();
-        event.queueId = send.queueId();
-        event.userFlag = send.userFlag();
-    }
-
-    /** Read each field of a batch once. The fields that differ between its messages are in the payload. */
-    private static void readFields(final BrokerEvent event, final SendBatchDecoder batch)
-    {
-        event.kind = EventKind.SEND_BATCH;
-        event.payloadLength = batch.payloadLengthBytes();
-        event.keysLength = 0;
-        event.propertiesLength = 0;
-        event.messageCount = batch.messageCount();
+        event.topicId = 0;
+        event.queueId = 0;
         event.tagHash = 0;
-        event.bornTimestampMs = batch.bornTimestampMs();
-        event.producerId = batch.producerId();
-        readSequence(event, batch.producerSequence());
-        event.producerEpoch = batch.producerEpoch();
-        event.topicId = batch.topicId();
-        event.queueId = batch.queueId();
         event.userFlag = 0;
-    }
-
-    private static void readFields(final BrokerEvent event, final SendStepDecoder step)
-    {
-        event.kind = EventKind.SEND_STEP;
-        event.payloadLength = step.payloadLengthBytes();
         event.keysLength = 0;
         event.propertiesLength = 0;
-        event.messageCount = step.messageCount();
-        event.bornTimestampMs = step.bornTimestampMs();
-        event.producerId = step.producerId();
-        readSequence(event, step.producerSequence());
-        event.producerEpoch = step.producerEpoch();
-        event.conditionCount = step.conditionCount();
-        event.inputCount = step.inputCount();
-        event.groupId = step.groupId();
-        event.stepEpoch = step.epoch();
-        event.expectedLogId = step.logId();
-        event.expectedTerm = step.term();
     }
 
-    private static void readSequence(final BrokerEvent event, final long producerSequence)
+    private static void readMessage(final BrokerEvent event, final MessageFieldsDecoder message)
     {
-        event.isRepeated = ProducerSequence.isRepeated(producerSequence);
-        event.producerSequence = ProducerSequence.of(producerSequence);
+        event.topicId = message.topicId();
+        event.queueId = message.queueId();
+        event.tagHash = message.tagHash();
+        event.userFlag = message.userFlag();
+        event.keysLength = message.keysLengthBytes();
+        event.propertiesLength = message.propertiesLengthBytes();
     }
 }

@@ -30,8 +30,6 @@ import static io.perigee.broker.config.BrokerContext.ADMIN_TOKEN;
 public final class Fetch implements AutoCloseable
 {
     private static final int MAX_CREDIT_LENGTH = 8 * 1024 * 1024;
-    /** A LogAck of this schema version has no report of the disk, which seldom changes. */
-    private static final int SHORT_ACK_VERSION = 12;
 
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
@@ -196,11 +194,6 @@ public final class Fetch implements AutoCloseable
                 .fetchId(id).durablePosition(durablePosition)
                 .wantedPosition(wantedPosition).diskLengthBytes(diskLengthBytes);
             FrameChecksum.seal(session.request(), 0, LogAckEncoder.checksumEncodingOffset());
-            if (!isDiskReportDue)
-            {
-                headerEncoder.version(SHORT_ACK_VERSION).blockLength(LogAckEncoder.wantedPositionEncodingOffset());
-                ackEncoder.limit(ackEncoder.offset() + LogAckEncoder.wantedPositionEncodingOffset());
-            }
             if (session.send(ackEncoder.limit()))
             {
                 acknowledgedPosition = Math.max(acknowledgedPosition, position);
@@ -241,7 +234,7 @@ public final class Fetch implements AutoCloseable
             case NOT_AUTHORIZED -> "takes slaves on other hosts only if both have the same " + ADMIN_TOKEN;
             case VERSION_UNSUPPORTED -> ErrorCode.VERSION_UNSUPPORTED == failure ?
                 "has records that are too new for this slave, which supports version " +
-                ctx.versions().format().version() : "runs a version of Perigee that cannot serve this slave";
+                ctx.versions().format().version() : "cannot serve this slave: " + session.endExplanation();
             default -> null;
         };
         if (null != refusal && !session.hasAlternatives())
@@ -269,7 +262,7 @@ public final class Fetch implements AutoCloseable
                 case TOO_MANY_SESSIONS -> "it has as many sessions as its " + BrokerContext.MAX_SESSIONS + " allows";
                 case CREDENTIALS_REQUIRED -> "it requires TLS; start this broker with --credentials";
                 case CREDENTIALS_INVALID, CREDENTIALS_FOREIGN, CREDENTIALS_EXPIRED, CREDENTIALS_REVOKED, ACCESS_DENIED,
-                    SERVER_NOT_SECURED ->
+                    SERVER_NOT_SECURED, VERSION_UNSUPPORTED ->
                     session.endExplanation().isEmpty() ? code.sentence() : session.endExplanation();
                 default -> code.sentence();
             } + " (" + code.label() + ")");
@@ -345,10 +338,7 @@ public final class Fetch implements AutoCloseable
                 null : new RaftLog.Conflict(refusal.conflictTerm(), refusal.conflictEndPosition());
             final ErrorCode status = ErrorCode.of(refusal.status());
             damagedPosition = ErrorCode.CORRUPT == status ? records.position() : damagedPosition;
-            // A master up to version 0.3 takes a damaged record for another log.
-            final boolean isDamaged =
-                ErrorCode.LOG_DIVERGED == status && null == conflict && records.position() == damagedPosition;
-            fail(isDamaged ? ErrorCode.CORRUPT : status);
+            fail(status);
         }
     }
 
@@ -364,8 +354,7 @@ public final class Fetch implements AutoCloseable
 
     private boolean isCurrent(final long fetchId, final int checksumField)
     {
-        if (!FrameChecksum.isValid(headerDecoder, checksumField) ||
-            id > 0 && headerDecoder.version() < FrameChecksum.FIRST_VERSION)
+        if (!FrameChecksum.isValid(headerDecoder, checksumField))
         {
             session.end(ErrorCode.FRAME_INVALID);
         }

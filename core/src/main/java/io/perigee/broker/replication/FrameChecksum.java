@@ -11,9 +11,6 @@ import java.nio.ByteOrder;
 /** Protects the positions and terms in the frames between replicas; records have checksums of their own. */
 public final class FrameChecksum
 {
-    /** Of the schema. Older slaves send no checksums; members of a Raft group always do. */
-    public static final int FIRST_VERSION = 10;
-
     private static final int BLOCK_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
 
@@ -27,10 +24,10 @@ public final class FrameChecksum
         buffer.putLong(offset + BLOCK_OFFSET + field, of(buffer, offset, field), ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Whether the frame of a header has the right checksum, or is of a version without one. */
+    /** Whether the frame of a header has the right checksum. */
     public static boolean isValid(final MessageHeaderDecoder header, final int field)
     {
-        return header.version() < FIRST_VERSION || of(header.buffer(), header.offset(), field) ==
+        return of(header.buffer(), header.offset(), field) ==
             header.buffer().getLong(header.offset() + BLOCK_OFFSET + field, ByteOrder.LITTLE_ENDIAN);
     }
 

@@ -78,7 +78,6 @@ final class MasterLookup implements SourceLookup
         {
             return false;
         }
-        // An older NameServer takes the name for that of a topic.
         final List<BrokerAddress> named = query.brokers().stream()
             .filter((broker) -> brokerName.equals(broker.getKey())).map(Map.Entry::getValue).toList();
         // Each NameServer is queried for each turn, as some may not answer.

@@ -22,7 +22,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class MasterSession implements AutoCloseable
 {
-    private static final int FIRST_SCHEMA_VERSION = 9;
     private static final int FRAME_LIMIT = 16;
     private static final int MAX_REQUEST_LENGTH = 2048;
 
@@ -226,7 +225,7 @@ public final class MasterSession implements AutoCloseable
         }
 
         session = new BrokerSession(new SessionOptions(ctx.masterAccess().links(), ctx.nanoClock(), () -> nowNs,
-            "slave-" + ctx.replica().brokerId(), 1, timeoutNs, timeoutNs, keepAliveNs, true, false),
+            "slave-" + ctx.replica().brokerId(), 1, timeoutNs, timeoutNs, keepAliveNs, true),
             lane, this::onFrame);
         session.connect(master, ctx.get(BrokerContext.NAME), nowNs);
         checkedPolicy = null;
@@ -242,10 +241,6 @@ public final class MasterSession implements AutoCloseable
         if (ErrorCode.OK != status)
         {
             end(status);
-        }
-        else if (isGranted && handshake.schemaVersion() < FIRST_SCHEMA_VERSION)
-        {
-            end(ErrorCode.VERSION_UNSUPPORTED);
         }
         else if (isGranted)
         {

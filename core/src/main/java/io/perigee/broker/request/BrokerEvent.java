@@ -35,6 +35,8 @@ public final class BrokerEvent
     public long delay;
     /** Of a recall: the position that it names, and what its kind has loaded for that. */
     public long namedPosition;
+    /** Whether a recall has no effect on a message of another topic. */
+    public boolean isOnlyInTopic;
     public long loadedPosition;
     /** Of a step: as in its frame. */
     public int conditionCount;
@@ -151,6 +153,7 @@ public final class BrokerEvent
         delayKind = other.delayKind;
         delay = other.delay;
         namedPosition = other.namedPosition;
+        isOnlyInTopic = other.isOnlyInTopic;
         loadedPosition = other.loadedPosition;
         conditionCount = other.conditionCount;
         inputCount = other.inputCount;

@@ -23,7 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class ClientSession extends Session
 {
     private static final int INITIAL_GROUPS = 2;
-    private static final int WAITING_LIMIT_SCHEMA_VERSION = 13;
     private static final VarHandle ANSWERED;
 
     static
@@ -40,7 +39,6 @@ public final class ClientSession extends Session
 
     /** Set at Connect, before the session passes through the ring for the first time. */
     public String clientId = "";
-    public int schemaVersion;
 
     /** Ingress: requests that went into the ring. */
     public long claimed;
@@ -150,14 +148,14 @@ public final class ClientSession extends Session
         }
     }
 
-    /** Audit a refusal at a limit of waiting messages, and return a code for it that the client supports. */
+    /** Audit a refusal at a limit of waiting messages, and return its code. */
     public ErrorCode refuseWaiting(final String action, final String topic)
     {
         if (null != user)
         {
             onRefusal(action, topic, null, ErrorCode.TOO_MUCH_WAITING);
         }
-        return schemaVersion < WAITING_LIMIT_SCHEMA_VERSION ? ErrorCode.STORAGE_FULL : ErrorCode.TOO_MUCH_WAITING;
+        return ErrorCode.TOO_MUCH_WAITING;
     }
 
     @Override

@@ -15,15 +15,12 @@ public final class ReplyQueue
     private Reply first;
     private Reply last;
 
-    /**
-     * @param schemaVersion  of the client.
-     * @param maxFrameLength of its link.
-     */
-    public ReplyQueue(final ReplyPool pool, final int schemaVersion, final int maxFrameLength)
+    /** @param maxFrameLength of the session's link. */
+    public ReplyQueue(final ReplyPool pool, final int maxFrameLength)
     {
         this.pool = pool;
-        this.maxPlaceCount = schemaVersion < RunPlace.SCHEMA_VERSION ?
-            0 : Math.min(ReplyBlock.MAX_PLACES, (maxFrameLength - RunPlace.FRAME_OVERHEAD) / RunPlace.LENGTH);
+        this.maxPlaceCount =
+            Math.min(ReplyBlock.MAX_PLACES, (maxFrameLength - RunPlace.FRAME_OVERHEAD) / RunPlace.LENGTH);
     }
 
     public boolean isEmpty()
@@ -89,7 +86,7 @@ public final class ReplyQueue
         addSendRow(requestSequence, count, status, queueId, queueOffset, position, recordLength).isOpen = true;
     }
 
-    /** The most places of a row, which is one frame; 0 if the client is too old for places. */
+    /** The most places of a row, which is one frame. */
     int maxPlaceCount()
     {
         return maxPlaceCount;

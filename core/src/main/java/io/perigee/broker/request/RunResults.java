@@ -89,8 +89,7 @@ public final class RunResults
         {
             answerOutcomes(run, replies);
         }
-        else if (OK == run.status && 0 == run.partBits && replies.maxPlaceCount() > 0 &&
-            run.resultsLength > RunPlace.LENGTH)
+        else if (OK == run.status && 0 == run.partBits && run.resultsLength > RunPlace.LENGTH)
         {
             run.results.answerPlaces(run, replies);
         }

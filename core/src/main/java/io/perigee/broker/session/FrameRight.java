@@ -39,11 +39,13 @@ import io.perigee.protocol.PullLastValuesDecoder;
 import io.perigee.protocol.PullLogDecoder;
 import io.perigee.protocol.PullStopDecoder;
 import io.perigee.protocol.PullWatchDecoder;
+import io.perigee.protocol.RecallDecoder;
 import io.perigee.protocol.ReplicaRequestDecoder;
 import io.perigee.protocol.SendBackDecoder;
 import io.perigee.protocol.SendBatchDecoder;
 import io.perigee.protocol.SendDecoder;
 import io.perigee.protocol.SendDelayedDecoder;
+import io.perigee.protocol.SendHalfDecoder;
 import io.perigee.protocol.SendPartDecoder;
 import io.perigee.protocol.SendStepDecoder;
 import io.perigee.protocol.SettingsQueryDecoder;
@@ -72,7 +74,8 @@ public enum FrameRight
         AuthorizeDecoder.TEMPLATE_ID, TraceDecoder.TEMPLATE_ID),
     /** The sequencer checks the topic of each message, and the conditions and inputs of a step. */
     WRITE(SendDecoder.TEMPLATE_ID, SendBatchDecoder.TEMPLATE_ID, SendPartDecoder.TEMPLATE_ID,
-        SendDelayedDecoder.TEMPLATE_ID, SendStepDecoder.TEMPLATE_ID, ShortSendDecoder.TEMPLATE_ID),
+        SendDelayedDecoder.TEMPLATE_ID, SendStepDecoder.TEMPLATE_ID, ShortSendDecoder.TEMPLATE_ID,
+        SendHalfDecoder.TEMPLATE_ID, RecallDecoder.TEMPLATE_ID),
     /** Delivery checks the topic and group of the pull, when it opens and at each turn. */
     READ(PullDecoder.TEMPLATE_ID, PullLastValuesDecoder.TEMPLATE_ID, CreditDecoder.TEMPLATE_ID,
         PullStopDecoder.TEMPLATE_ID, PullLogDecoder.TEMPLATE_ID, PassRequestDecoder.TEMPLATE_ID),

@@ -57,7 +57,6 @@ public abstract class Session
     long timeoutNs;
     /** Whether both sides exchange Trace frames. */
     public boolean isTraced;
-    boolean isPatient;
     /** Whether the client gets a StaleNotice. */
     boolean takesStaleNotices;
 

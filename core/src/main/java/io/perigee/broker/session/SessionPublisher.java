@@ -88,7 +88,6 @@ public final class SessionPublisher
             .sessionId(session.id)
             .term(session.term.number())
             .status(status.status())
-            .protocolVersion(ProtocolVersion.CURRENT)
             .maxInFlight(session.maxInFlight)
             .maxMessageLengthBytes(ctx.get(MAX_MESSAGE_LENGTH))
             .sessionTimeoutMs((int)TimeUnit.NANOSECONDS.toMillis(session.timeoutNs))
@@ -162,7 +161,7 @@ public final class SessionPublisher
         if (ErrorCode.OK != status)
         {
             history.add(session.id, status.status());
-            offer(session, session.isReplying ? closeSession(session, status) : errorReply(status));
+            offer(session, session.isReplying ? closeSession(session, status) : errorReply(session, status));
         }
         session.isReplying = false;
         linger(session, nowNs);
@@ -226,7 +225,7 @@ public final class SessionPublisher
         return closeEncoder.encodedLength();
     }
 
-    private int errorReply(final ErrorCode status)
+    private int errorReply(final Session session, final ErrorCode status)
     {
         errorReplyEncoder.wrapAndApplyHeader(frame, 0, headerEncoder)
             .sessionId(0)
@@ -234,7 +233,7 @@ public final class SessionPublisher
             .correlationId(0)
             .status(status.status())
             .protocolVersion(ProtocolVersion.CURRENT)
-            .explanation(status.sentence());
+            .explanation(status.sentence() + session.refusalDetail);
         return errorReplyEncoder.encodedLength();
     }
 

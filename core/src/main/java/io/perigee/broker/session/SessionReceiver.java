@@ -1,7 +1,6 @@
 package io.perigee.broker.session;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.protocol.ClientRow;
 import io.perigee.protocol.CloseSessionDecoder;
 import io.perigee.protocol.ConnectDecoder;
 import io.perigee.protocol.ErrorCode;
@@ -10,7 +9,6 @@ import io.perigee.protocol.KeepAliveDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.ShortSendDecoder;
-import io.perigee.protocol.Staleness;
 import io.perigee.transport.AcceptorHandler;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
@@ -156,10 +154,17 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
 
         final int templateId = FrameGuard.check(buffer, offset, length);
         FrameAction action = FrameAction.CONTINUE;
-        if (templateId < 0)
+        if (FrameGuard.UNSUPPORTED == templateId)
+        {
+            sessionsRefused.increment();
+            session.refusalDetail = ": " + ProtocolVersion.mismatch(
+                "the program that connects", buffer, offset, "broker " + ctx.get(BrokerContext.NAME));
+            end(session, ErrorCode.VERSION_UNSUPPORTED);
+        }
+        else if (templateId < 0)
         {
             invalidFrames.increment();
-            end(session, ErrorCode.of(-templateId));
+            end(session, ErrorCode.FRAME_INVALID);
         }
         else if (session.isConnected)
         {
@@ -235,7 +240,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
             final S session = sessions.get(i);
             if (session.isOpen() && session.isDisconnectDue)
             {
-                disconnect(session);
+                end(session, ErrorCode.DISCONNECTED);
             }
             else if (session.isOpen() && sampleCount < SAMPLES_PER_CHECK &&
                 nowNs - session.activity.sampledNs >= Activity.SAMPLE_INTERVAL_NS)
@@ -244,14 +249,6 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
                 session.activity.sample(nowNs);
             }
         }
-    }
-
-    /** An older client would report the new code as an invalid frame. */
-    private void disconnect(final S session)
-    {
-        final boolean isOld = session.info.schemaVersion() < ClientRow.SCHEMA_VERSION;
-        session.refusalDetail = isOld ? ": " + ErrorCode.DISCONNECTED.sentence() : "";
-        end(session, isOld ? ErrorCode.SESSION_UNKNOWN : ErrorCode.DISCONNECTED);
     }
 
     private FrameAction onFirstFrame(final S session, final DirectBuffer buffer, final int offset)
@@ -263,8 +260,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
         session.incarnation = connectDecoder.incarnation();
         session.previousId = connectDecoder.previousSessionId();
         session.isTraced = 1 == connectDecoder.traces() && ctx.get(BrokerContext.TRACE_INTERVAL) > 0;
-        session.isPatient = 1 == connectDecoder.patient();
-        session.takesStaleNotices = Lane.REQUEST == lane && headerDecoder.version() >= Staleness.SCHEMA_VERSION;
+        session.takesStaleNotices = Lane.REQUEST == lane;
         session.timeoutNs =
             ctx.sessionTimeoutNs(MILLISECONDS.toNanos(connectDecoder.sessionTimeoutMs()));
         if (!onConnect(session, connectDecoder, status))
@@ -315,7 +311,6 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
 
     private void count(final S session, final int change)
     {
-        ctx.patience().count(session.isPatient, change);
         if (null != session.user)
         {
             session.user.sessionCount += change;
@@ -324,10 +319,6 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
 
     private ErrorCode connectStatus(final S session)
     {
-        if (!ProtocolVersion.isSupported(connectDecoder.protocolVersion()))
-        {
-            return ErrorCode.VERSION_UNSUPPORTED;
-        }
         if (lane.code() != connectDecoder.lane())
         {
             return ErrorCode.REQUEST_INVALID;

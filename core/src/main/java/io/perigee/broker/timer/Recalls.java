@@ -131,10 +131,10 @@ final class Recalls implements SendKind
         return recall.delay;
     }
 
-    /** A user recalls only in the topic that it names. A trusted gateway asks for that with a negative born time. */
+    /** A user recalls only in the topic that it names. A trusted gateway can ask for that. */
     private static int topicLimit(final BrokerEvent recall)
     {
-        final boolean isLimited = null != recall.session.user || recall.bornTimestampMs < 0;
+        final boolean isLimited = null != recall.session.user || recall.isOnlyInTopic;
         return isLimited ? Math.max(0, recall.topicId) : TimerRecords.ANY_TOPIC;
     }
 }

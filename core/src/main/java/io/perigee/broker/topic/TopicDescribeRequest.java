@@ -5,7 +5,6 @@ import io.perigee.broker.request.RequestKind;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.TopicDescribeDecoder;
-import io.perigee.protocol.TopicWatch;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -16,6 +15,7 @@ final class TopicDescribeRequest extends TopicRequest
     private final UnsafeBuffer nameBytes = new UnsafeBuffer();
     private final RecentNames names;
     private int requestedId;
+    private boolean watches;
 
     TopicDescribeRequest(final TopicCoordinator coordinator, final RecentNames names)
     {
@@ -28,6 +28,7 @@ final class TopicDescribeRequest extends TopicRequest
     {
         frame.wrapAndApplyHeader(buffer, offset, header);
         requestedId = frame.topicId();
+        watches = 1 == frame.watchesLastValues();
         frame.wrapTopicName(nameBytes);
         name = names.decode(nameBytes);
         topicId = 0;
@@ -45,7 +46,7 @@ final class TopicDescribeRequest extends TopicRequest
     @Override
     public void complete(final Clients clients)
     {
-        session.watchesTopics |= TopicWatch.TOPIC_ID == requestedId && !name.isEmpty();
+        session.watchesTopics |= watches;
         super.complete(clients);
     }
 

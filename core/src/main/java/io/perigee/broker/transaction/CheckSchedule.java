@@ -20,7 +20,6 @@ final class CheckSchedule
     /** Head start of the other producers after a check without an answer. They query twice in that time. */
     private static final long OTHERS_FIRST_MS = 1000;
 
-    final ImpliedAnswers implied;
     /** After its last check; the times rise. */
     private final ArrayDeque<LastCheck> lastChecks = new ArrayDeque<>();
     private final TransactionTable table;
@@ -40,7 +39,6 @@ final class CheckSchedule
         this.ctx = ctx;
         this.table = table;
         this.counters = counters;
-        implied = new ImpliedAnswers(ctx.get(BrokerContext.MAX_SESSIONS));
         skippedNs = ctx.get(BrokerContext.SKIPPED_TIME);
         timeoutMs = TimeUnit.NANOSECONDS.toMillis(ctx.get(BrokerContext.TRANSACTION_TIMEOUT));
         intervalMs = TimeUnit.NANOSECONDS.toMillis(ctx.get(BrokerContext.TRANSACTION_CHECK_INTERVAL));
@@ -58,7 +56,6 @@ final class CheckSchedule
     {
         final long nowMs = nowMs();
         lastChecks.clear();
-        implied.clear();
         table.all().forEach((open) -> start(open, clockMs, nowMs));
     }
 

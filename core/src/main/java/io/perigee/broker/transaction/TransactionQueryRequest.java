@@ -4,7 +4,6 @@ import io.perigee.broker.request.Clients;
 import io.perigee.broker.request.Request;
 import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.Server;
-import io.perigee.protocol.HalfSend;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.TransactionInfoEncoder;
@@ -29,7 +28,6 @@ final class TransactionQueryRequest extends Request
     private String group;
     private long fromPosition;
     private int maxChecks;
-    private boolean answersAllChecks;
     private long nextPosition = -1;
 
     // What may change is copied, because the ack stage reads it.
@@ -49,7 +47,6 @@ final class TransactionQueryRequest extends Request
         final TransactionQueryDecoder frame = new TransactionQueryDecoder().wrapAndApplyHeader(buffer, offset, header);
         fromPosition = frame.fromPosition();
         maxChecks = frame.maxChecks();
-        answersAllChecks = header.version() >= HalfSend.UNDECIDED_SCHEMA_VERSION;
         group = frame.groupName();
 
         return maxChecks > 0 ? RequestKind.TRANSACTION_CHECK : RequestKind.TRANSACTION_LIST;
@@ -99,17 +96,12 @@ final class TransactionQueryRequest extends Request
     {
         final long nowMs = transactions.schedule.nowMs();
         final CheckSchedule schedule = transactions.schedule;
-        if (!answersAllChecks)
-        {
-            schedule.implied.onQuery(session.id, maxChecks, (id) -> schedule.onUndecided(id, nowMs));
-        }
 
         Transaction due;
         while (rows.size() < maxChecks && null != (due = schedule.due(group, session.id, nowMs, this::mayEnd)) &&
             add(due, due.checkCount + 1))
         {
             schedule.onCheck(due, session.id, nowMs);
-            schedule.implied.onCheck(session.id, due.id);
             // The producer reads the message next.
             transactions.records.prefetch(due);
             // With an immunity time of 0 the half message may not be committed yet.

@@ -19,7 +19,7 @@ class ReplyQueueTest
     private static final int FRAME_LENGTH = 1376;
 
     private final ReplyPool pool = new ReplyPool();
-    private final ReplyQueue replies = new ReplyQueue(pool, RunPlace.SCHEMA_VERSION, FRAME_LENGTH);
+    private final ReplyQueue replies = new ReplyQueue(pool, FRAME_LENGTH);
 
     @Test
     void shouldGatherEvenStridesInOneRow()
@@ -83,7 +83,7 @@ class ReplyQueueTest
     @Test
     void shouldLimitAllWindowsWhileClientsLeaveTooManyAnswersUnread()
     {
-        final ReplyQueue unread = new ReplyQueue(pool, RunPlace.SCHEMA_VERSION, FRAME_LENGTH);
+        final ReplyQueue unread = new ReplyQueue(pool, FRAME_LENGTH);
         for (int sequence = 1; sequence <= ReplyPool.SHARED_ROWS - ReplyBlock.MAX_ROWS; sequence++)
         {
             unread.add(send(sequence, 0, 0, 240));

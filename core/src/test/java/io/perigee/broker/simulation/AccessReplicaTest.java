@@ -228,7 +228,7 @@ class AccessReplicaTest
         final long timeoutNs = TIMEOUT.toNanos();
         final BrokerSession session = new BrokerSession(new SessionOptions(
             set.network.host(CLIENT, set.nameServers.get(0).actor()).clientTransport(), set.simulation::nowNs, () -> 1,
-            "test", 1, timeoutNs, timeoutNs, timeoutNs / 100, false, false),
+            "test", 1, timeoutNs, timeoutNs, timeoutNs / 100, false),
             lane, (templateId, buffer, offset) -> FrameAction.CONTINUE);
         session.connect(replica.context().transport().address(), "b0", set.simulation.nowNs());
         poll(set, session);

@@ -10,7 +10,6 @@ import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.OffsetCommitDecoder;
 import io.perigee.protocol.OffsetReplyDecoder;
-import io.perigee.protocol.ProducerSequence;
 import io.perigee.protocol.PullEndDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.RecordsDecoder;
@@ -18,6 +17,7 @@ import io.perigee.protocol.RunAckDecoder;
 import io.perigee.protocol.SendAckDecoder;
 import io.perigee.protocol.SendBatchDecoder;
 import io.perigee.protocol.SendDecoder;
+import io.perigee.protocol.SendHeadDecoder;
 import io.perigee.protocol.SendPartDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.sim.FrameTap;
@@ -169,17 +169,15 @@ final class BrokerRules implements FrameTap
         {
             case SendDecoder.TEMPLATE_ID:
                 sendDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-                onProducerSequence(
-                    actorId, sendDecoder.producerSequence(), sendDecoder.sessionId(), sendDecoder.sequence());
-                unsentByActor.put(actorId, sendDecoder.payloadLengthBytes() - sendDecoder.payloadLength());
+                onHead(actorId, sendDecoder.head(), sendDecoder.sessionId(), sendDecoder.sequence());
+                unsentByActor.put(actorId, sendDecoder.head().payloadLengthBytes() - sendDecoder.payloadLength());
                 break;
 
             case SendBatchDecoder.TEMPLATE_ID:
                 batchDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
                 trace.record(TraceKind.BATCH, actorId, batchDecoder.messageCount());
-                onProducerSequence(
-                    actorId, batchDecoder.producerSequence(), batchDecoder.sessionId(), batchDecoder.sequence());
-                unsentByActor.put(actorId, batchDecoder.payloadLengthBytes() - batchDecoder.payloadLength());
+                onHead(actorId, batchDecoder.head(), batchDecoder.sessionId(), batchDecoder.sequence());
+                unsentByActor.put(actorId, batchDecoder.head().payloadLengthBytes() - batchDecoder.payloadLength());
                 break;
 
             case SendPartDecoder.TEMPLATE_ID:
@@ -193,12 +191,11 @@ final class BrokerRules implements FrameTap
         }
     }
 
-    private void onProducerSequence(
-        final int actorId, final long field, final long sessionId, final long sequence)
+    private void onHead(final int actorId, final SendHeadDecoder head, final long sessionId, final long sequence)
     {
-        if (ProducerSequence.isRepeated(field))
+        if (1 == head.isRepeated())
         {
-            trace.record(TraceKind.REPEATED, actorId, ProducerSequence.of(field));
+            trace.record(TraceKind.REPEATED, actorId, head.producerSequence());
             repeatedSends.put(new BrokerPromises.Request(sessionId, sequence), broker.appendPosition());
         }
     }

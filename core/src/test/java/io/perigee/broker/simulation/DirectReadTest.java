@@ -8,12 +8,10 @@ import io.perigee.client.Subscription;
 import io.perigee.client.internal.lowlatency.subscribe.PolledSubscriber;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;
-import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.DirectReportDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.RecordsDecoder;
-import io.perigee.protocol.WindowReplyDecoder;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -36,7 +34,6 @@ class DirectReadTest extends SubscriberCluster
 {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String PADDING = "x".repeat(500);
-    private static final int VERSION_OFFSET = MessageHeaderDecoder.versionEncodingOffset();
 
     private final Node node = new Node("b1");
     private final SimulatedWindowMapper mapper = new SimulatedWindowMapper(() -> node.storage);
@@ -251,11 +248,6 @@ class DirectReadTest extends SubscriberCluster
         assertPulled(new Subscription().directRead(false), DirectReadState.OFF);
         assertPulled(direct(new SimulatedStorageIo()), DirectReadState.NO_ACCESS);
         assertPulled(direct(other.storage), DirectReadState.NO_ACCESS);
-        change(ConnectReplyDecoder.TEMPLATE_ID, (frame) -> frame.putShort(VERSION_OFFSET, (short)11));
-        assertPulled(direct(node.storage), DirectReadState.OLD_BROKER);
-        change(WindowReplyDecoder.TEMPLATE_ID, (frame) -> frame.putInt(
-            MessageHeaderDecoder.ENCODED_LENGTH + WindowReplyDecoder.recordVersionEncodingOffset(), 99));
-        assertPulled(direct(node.storage), DirectReadState.NEWER_RECORDS);
         network.makeHostsRemote();
         assertPulled(direct(node.storage), DirectReadState.OTHER_HOST);
     }

@@ -9,7 +9,6 @@ import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.PullDecoder;
 import io.perigee.protocol.RecordsDecoder;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -37,7 +36,6 @@ class ExcerptDeliveryTest extends SubscriberCluster
 
     private final Node node = new Node("b1");
     private boolean isIdempotent;
-    private boolean areExcerptsDeclined;
     private Consumer<UnsafeBuffer> onExcerpt = (excerpt) -> {};
     private int excerptCount;
 
@@ -54,11 +52,6 @@ class ExcerptDeliveryTest extends SubscriberCluster
     void shouldHandOutTheSameBytesAsWholeRecords(final boolean hasProducerId, final int limit, final int credit)
     {
         isIdempotent = hasProducerId;
-        areExcerptsDeclined = true;
-        final List<String> whole = new ArrayList<>();
-        subscribe(queueZero()).handler = (message) -> whole.add(bytesOf(message));
-        passMs(5);
-        areExcerptsDeclined = false;
         final List<String> expanded = new ArrayList<>();
         final Member member = subscribe(0 == credit ? queueZero() : queueZero().creditBytes(credit));
         member.handler = (message) -> expanded.add(bytesOf(message));
@@ -66,9 +59,17 @@ class ExcerptDeliveryTest extends SubscriberCluster
 
         send(400, (i) -> 0 == i % 17 ? message(0, "m" + i).property("p", "v") : message(0, "m".repeat(i % 50 / 9) + i));
 
-        await(() -> 400 == whole.size() && 400 == expanded.size());
-        assertEquals(whole, expanded);
+        await(() -> 400 == expanded.size());
         assertTrue(excerptCount > 10, "excerpts: " + excerptCount);
+
+        // A reader with credit for one message at a time gets each as a record of its own.
+        excerptCount = 0;
+        final List<String> whole = new ArrayList<>();
+        new Member(() -> queueZero().fromEarliest().creditBytes(1)).connect(node).handler =
+            (message) -> whole.add(bytesOf(message));
+        await(() -> 400 == whole.size());
+        assertEquals(0, excerptCount);
+        assertEquals(whole, expanded);
     }
 
     @Test
@@ -132,10 +133,6 @@ class ExcerptDeliveryTest extends SubscriberCluster
     private void onFrame(final UnsafeBuffer frame)
     {
         final int templateId = new MessageHeaderDecoder().wrap(frame, 0).templateId();
-        if (PullDecoder.TEMPLATE_ID == templateId && areExcerptsDeclined)
-        {
-            frame.putInt(BLOCK + PullDecoder.takesExcerptsEncodingOffset(), 0);
-        }
         for (int record = RECORDS; RecordsDecoder.TEMPLATE_ID == templateId && record < frame.capacity();
             record += RecordLayout.length(frame, record))
         {

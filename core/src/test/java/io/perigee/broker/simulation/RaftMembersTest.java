@@ -233,7 +233,7 @@ class RaftMembersTest extends RaftFixture
     }
 
     @Test
-    void shouldRefuseFramesOfAVersionWithoutChecksums()
+    void shouldRefuseFramesOfAnotherProtocol()
     {
         start(AckLevel.DURABLE);
         set.tap = (senderId, receiverId, buffer, offset, length) ->

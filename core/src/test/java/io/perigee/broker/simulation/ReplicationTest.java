@@ -22,6 +22,8 @@ import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.TraceKind;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.HashSet;
 import java.util.List;
@@ -119,7 +121,7 @@ class ReplicationTest extends ReplicationFixture
             if (ConnectReplyDecoder.TEMPLATE_ID == FrameGuard.check(buffer, offset, length))
             {
                 new ConnectReplyEncoder().wrap(new UnsafeBuffer(buffer), offset + MessageHeaderEncoder.ENCODED_LENGTH)
-                    .status(ErrorCode.VERSION_UNSUPPORTED.status()).brokerId(2);
+                    .status(ErrorCode.NOT_AUTHORIZED.status()).brokerId(2);
             }
         });
         slave.close();
@@ -417,43 +419,22 @@ class ReplicationTest extends ReplicationFixture
         assertRefused(slave, ErrorCode.NOT_AUTHORIZED, "perigee.broker.admin.token");
     }
 
-    @Test
-    void shouldRefuseAMasterOfAVersionWithoutReplication()
-    {
-        rewriteFrames(master, (frame) -> new MessageHeaderEncoder().wrap(frame, 0).version(8));
-        final SimulatedReplica slave = set.add(ReplicaRole.SLAVE, (ctx) -> {});
-
-        assertRefused(slave, ErrorCode.VERSION_UNSUPPORTED, "a version of Perigee");
-        assertEquals(List.of(), slave.storage.files());
-    }
-
-    @Test
-    void shouldRefuseASlaveOfAnOlderProtocol()
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNameBothProtocolsIfMasterOrSlaveIsOlder(final boolean isMasterOlder)
     {
         final SimulatedReplica slave = set.add(ReplicaRole.SLAVE, (ctx) -> {});
-        rewriteFrames(slave, (frame) ->
+        rewriteFrames(isMasterOlder ? master : slave, (frame) ->
         {
-            if (ConnectEncoder.TEMPLATE_ID == FrameGuard.check(frame, 0, frame.capacity()))
+            final int templateId = FrameGuard.check(frame, 0, frame.capacity());
+            if (ConnectEncoder.TEMPLATE_ID == templateId || ConnectReplyEncoder.TEMPLATE_ID == templateId)
             {
-                new ConnectEncoder().wrap(frame, MessageHeaderEncoder.ENCODED_LENGTH).protocolVersion(9);
+                new MessageHeaderEncoder().wrap(frame, 0).version(16);
             }
         });
 
-        assertRefused(slave, ErrorCode.VERSION_UNSUPPORTED, "a version of Perigee");
+        assertRefused(slave, ErrorCode.VERSION_UNSUPPORTED, "speaks protocol 1 (Perigee 0.6 or older) and ");
         assertEquals(List.of(), slave.storage.files());
-    }
-
-    @Test
-    void shouldReplicateWhileEitherSideHasANewerSchema()
-    {
-        for (final SimulatedReplica newer : List.of(addSlave(), master))
-        {
-            newer.close();
-            rewriteFrames(newer, (frame) ->
-                new MessageHeaderEncoder().wrap(frame, 0).version(MessageHeaderEncoder.SCHEMA_VERSION + 1));
-            send(100);
-            set.awaitEqualLogs();
-        }
     }
 
     private void rewriteFrames(final SimulatedReplica sender, final Consumer<UnsafeBuffer> change)

@@ -71,11 +71,8 @@ public final class ClusterAdmin
                 "namesrvAddr", cluster.nameServerAddress(),
                 "autoCreateSubscriptionGroup", true,
                 "msgTraceTopicName", SystemTopics.TRACE));
-            if (Broker.UNREPORTED != broker.autoQueueCount())
-            {
-                settings.put("autoCreateTopicEnable", broker.autoQueueCount() > 0);
-                settings.put("defaultTopicQueueNums", broker.autoQueueCount());
-            }
+            settings.put("autoCreateTopicEnable", broker.autoQueueCount() > 0);
+            settings.put("defaultTopicQueueNums", broker.autoQueueCount());
             if (null != storage && storage.retentionTimeMs() > 0)
             {
                 settings.put("fileReservedTime", TimeUnit.MILLISECONDS.toHours(storage.retentionTimeMs()));

@@ -18,9 +18,6 @@ import java.util.function.Function;
  */
 public final class Broker
 {
-    /** Of {@link #autoQueueCount()}: the broker is older than version 0.4. */
-    public static final int UNREPORTED = -1;
-
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private final InetSocketAddress address;

@@ -12,7 +12,6 @@ import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.HalfSend;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -121,7 +120,7 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
             final Command response = ErrorCode.OK == code ?
                 Command.success() : Command.response(ResultCode.SLAVE_NOT_AVAILABLE, code.sentence());
             release(send);
-            send.answer(response.with("queueId", HalfSend.queueId(queueId)), queueOffset, position);
+            send.answer(response.with("queueId", queueId), queueOffset, position);
         }
         else
         {

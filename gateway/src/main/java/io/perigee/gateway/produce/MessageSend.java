@@ -9,7 +9,6 @@ import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.request.Request;
 import io.perigee.protocol.Delay;
-import io.perigee.protocol.HalfSend;
 
 /**
  * A plain, delayed or half message.
@@ -19,15 +18,13 @@ class MessageSend extends Send
     private final OutgoingMessage message;
     private final long bornTimestampMs;
     private final String uniqueId;
-    private final boolean isHalf;
 
     MessageSend(final Request request, final IncomingMessage incoming)
     {
         super(request, incoming.topic(), incoming.queueId());
-        message = incoming.toOutgoing();
+        message = incoming.toOutgoing().isHalf(null != incoming.transactionGroup());
         bornTimestampMs = incoming.bornTimestampMs();
         uniqueId = incoming.properties().get(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX);
-        isHalf = null != incoming.transactionGroup();
         if (Delay.NONE != message.delayKind())
         {
             request.chargeWaiting(message.delayKind(), message.delay());
@@ -38,14 +35,14 @@ class MessageSend extends Send
     @Override
     OutgoingMessage firstMessage()
     {
-        return isHalf || Delay.NONE != message.delayKind() ? null : message;
+        return message.isHalf() || Delay.NONE != message.delayKind() ? null : message;
     }
 
     @Override
     long offer(final DefaultPublisher publisher, final PublishedTopic target, final int toQueueId)
     {
         publisher.nextBornTimestampMs(bornTimestampMs);
-        return publisher.offer(message.topic(target).queueId(isHalf ? HalfSend.mark(toQueueId) : toQueueId));
+        return publisher.offer(message.topic(target).queueId(toQueueId));
     }
 
     @Override

@@ -22,9 +22,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 final class Recall extends Send
 {
-    /** As a born time, makes the broker check the topic of the message even though it trusts the gateway. */
-    private static final long ONLY_IN_TOPIC = -1;
-
     private final RecallHandle handle;
 
     Recall(final Request request)
@@ -51,8 +48,7 @@ final class Recall extends Send
         {
             return ErrorCode.TOPIC_NOT_FOUND == target.fault() ? Publisher.TOPIC_NOT_FOUND : Publisher.NOT_CONNECTED;
         }
-        publisher.nextBornTimestampMs(ONLY_IN_TOPIC);
-        return publisher.recall(target, handle.dueTime(), handle.position());
+        return publisher.recall(target, handle.dueTime(), handle.position(), true);
     }
 
     @Override

@@ -87,7 +87,7 @@ final class TopicSends
     }
 
     /**
-     * Until its next route, the producer of a new topic at an older broker assumes the default number of queues.
+     * Until its next route, the producer of a topic that clients create assumes the default number of queues.
      */
     private int queueOf(final Send send)
     {
@@ -96,9 +96,8 @@ final class TopicSends
         {
             return Math.floorMod(nextQueue++, queueCount);
         }
-        // A larger number could have the mark of a half message.
-        return mayHaveFewerQueues && send.queueId < Cluster.DEFAULT_QUEUE_COUNT ? send.queueId % queueCount :
-            Math.min(send.queueId, queueCount);
+        return mayHaveFewerQueues && send.queueId < Cluster.DEFAULT_QUEUE_COUNT ?
+            send.queueId % queueCount : send.queueId;
     }
 
     /**
@@ -111,7 +110,7 @@ final class TopicSends
         final boolean isOfClients =
             SystemTopics.TRACE.equals(name) || SystemTopics.REPLY.equals(name) || SystemTopics.groupStart(name) > 0;
         isCreating = true;
-        mayHaveFewerQueues = isOfClients || Broker.UNREPORTED == broker.autoQueueCount();
+        mayHaveFewerQueues = isOfClients;
         (isOfClients ? session.createTopic(name) : session.useTopic(name, maxQueues))
             .whenComplete((ignored, failure) -> onCreation(null == failure ? ErrorCode.OK : Futures.code(failure)));
     }

@@ -149,7 +149,7 @@ public final class Routes
     {
         if (isMissing && Cluster.DEFAULT_TOPIC.equals(topic))
         {
-            return Broker.UNREPORTED == broker.autoQueueCount() ? Cluster.DEFAULT_QUEUE_COUNT : broker.autoQueueCount();
+            return broker.autoQueueCount();
         }
 
         return topic.startsWith(SystemTopics.RETRY_PREFIX) || topic.equals(broker.name()) ||

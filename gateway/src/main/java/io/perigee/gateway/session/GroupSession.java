@@ -132,11 +132,11 @@ public final class GroupSession
         return messageAndLengthAt(position).thenApply(Map.Entry::getKey);
     }
 
-    /** The same, with the length of its payload: 0 from an older broker. */
+    /** The same, with the length of its payload. */
     public CompletableFuture<Map.Entry<MessageLocation, Long>> messageAndLengthAt(final long position)
     {
         return run(requests, () -> QueueCalls.byPosition(position)
-            .map((found) -> Map.entry(found.first(), Math.max(0, found.backlog().bytes()))));
+            .map((found) -> Map.entry(found.first(), found.backlog().bytes())));
     }
 
     public CompletableFuture<String> topicName(final int topicId)

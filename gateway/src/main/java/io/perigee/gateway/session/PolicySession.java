@@ -23,7 +23,7 @@ public final class PolicySession
      * @param mode         of the broker.
      * @param policyDigest changes with the policy.
      * @param autoQueues   as {@link Broker#autoQueueCount()}.
-     * @param maxUserBytes of the waiting messages of one user; unlimited at an older broker.
+     * @param maxUserBytes of the waiting messages of one user.
      */
     public record Status(SecurityMode mode, long policyDigest, int autoQueues, long maxUserBytes)
     {
@@ -46,9 +46,7 @@ public final class PolicySession
 
     public CompletableFuture<Status> status()
     {
-        return run(requests, () -> requests.session().handshake().schemaVersion() < AccessCalls.FIRST_VERSION ?
-            Call.value(new Status(SecurityMode.OFF, 0, Broker.UNREPORTED, Long.MAX_VALUE)) :
-            explained(AccessCalls.status()).map(PolicySession::convert));
+        return run(requests, () -> explained(AccessCalls.status()).map(PolicySession::convert));
     }
 
     public CompletableFuture<EncodedPolicy> policy()
@@ -59,8 +57,7 @@ public final class PolicySession
     private static Status convert(final AccessCalls.Status status)
     {
         return new Status(status.access().mode(), status.access().policyDigest(),
-            Math.max(Broker.UNREPORTED, status.autoQueues()),
-            status.maxUserBytes() < 0 ? Long.MAX_VALUE : status.maxUserBytes());
+            status.autoQueues(), status.maxUserBytes());
     }
 
     private static <T> Call<T> explained(final Call<T> call)

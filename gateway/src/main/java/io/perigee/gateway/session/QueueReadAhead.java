@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Reads ahead in one queue, so that a client's next request is answered from memory. Its pull stays open, and continues
- * after a long poll or a failover. The broker selects by tag, unless it is too old to report the offsets that it skips.
+ * after a long poll or a failover. The broker selects by tag.
  */
 public final class QueueReadAhead implements QueueRead.Listener
 {

@@ -42,7 +42,7 @@ public final class ClientReporter
     /** The session that has all {@link #reported} rows; 0 for none. */
     private long currentSessionId;
 
-    /** A session whose broker is too old, or refuses the reports. */
+    /** A session whose broker refuses the reports. */
     private long refusedSessionId;
     private int unansweredCount;
     private boolean hasWarned;
@@ -154,11 +154,7 @@ public final class ClientReporter
         }
 
         currentSessionId = 0;
-        if (ErrorCode.VERSION_UNSUPPORTED == Futures.code(failure))
-        {
-            refusedSessionId = sessionId;
-        }
-        else if (ErrorCode.ACCESS_DENIED == Futures.code(failure))
+        if (ErrorCode.ACCESS_DENIED == Futures.code(failure))
         {
             refusedSessionId = sessionId;
             warn("does not list the clients of this gateway: issue credentials of the kind 'gateway' for it");

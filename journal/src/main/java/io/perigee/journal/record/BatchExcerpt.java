@@ -23,9 +23,6 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  */
 public final class BatchExcerpt
 {
-    /** Clients of an earlier schema version take only {@link Scope#SHORT}. */
-    public static final int ANY_ENTRY_SCHEMA_VERSION = 14;
-
     /** The entries that an excerpt may hold. */
     public enum Scope
     {

@@ -7,7 +7,6 @@ import io.perigee.journal.JournalContext;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ConnectEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
-import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.SendEncoder;
 import io.perigee.testkit.process.TemporaryDirectory;
 import io.perigee.transport.HeapCounters;
@@ -86,7 +85,7 @@ public class PipelineBenchmark
         }
 
         final ConnectEncoder connect = new ConnectEncoder().wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder())
-            .incarnation(1).protocolVersion(ProtocolVersion.CURRENT).lane(Lane.REQUEST.code()).maxInFlight(WINDOW)
+            .incarnation(1).lane(Lane.REQUEST.code()).maxInFlight(WINDOW)
             .sessionTimeoutMs(10_000).previousSessionId(0).clientId("jmh").clientVersion("1").hostName("");
         transport.deliver(frame, MessageHeaderEncoder.ENCODED_LENGTH + connect.encodedLength(), -1, 1);
         while (0 == transport.link().sessionId())
@@ -125,10 +124,10 @@ public class PipelineBenchmark
     private void encodeSend()
     {
         final SendEncoder send = new SendEncoder().wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder())
-            .sessionId(transport.link().sessionId()).sequence(1).tagHash(0)
-            .bornTimestampMs(System.currentTimeMillis()).producerId(0).producerSequence(0).producerEpoch(0)
-            .topicId(1).queueId(0).userFlag(0).payloadLengthBytes(bodyLength)
-            .keysLengthBytes(0).propertiesLengthBytes(0);
+            .sessionId(transport.link().sessionId()).sequence(1);
+        send.head().bornTimestampMs(System.currentTimeMillis()).producerId(0).producerSequence(0).producerEpoch(0)
+            .isRepeated(0).payloadLengthBytes(bodyLength);
+        send.message().topicId(1).queueId(0).tagHash(0).userFlag(0).keysLengthBytes(0).propertiesLengthBytes(0);
         send.putPayload(new byte[bodyLength], 0, bodyLength);
         frameLength = MessageHeaderEncoder.ENCODED_LENGTH + send.encodedLength();
     }

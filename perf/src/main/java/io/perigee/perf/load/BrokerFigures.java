@@ -78,7 +78,6 @@ final class BrokerFigures
         }
     }
 
-    /** The jars of an older version lack some of these methods. */
     private void addDetails(final LoadResult result)
     {
         for (final StageLatency total : ask(Admin::stageLatencies))
@@ -106,7 +105,7 @@ final class BrokerFigures
         }
     }
 
-    /** An older broker, or one that gives this user no right, reports nothing. */
+    /** A broker that gives this user no right reports nothing. */
     private <T> List<T> ask(final Function<Admin, List<T>> question)
     {
         try (Admin admin = admins.get())

@@ -67,7 +67,6 @@ final class PerigeeSubscriber implements LoadSubscriber
     @Override
     public long directMessages()
     {
-        // The jars of an older version lack the method.
         return isDirect ? Arrays.stream(subscribers).mapToLong(Subscriber::directMessages).sum() : 0;
     }
 

@@ -131,20 +131,9 @@ final class GroupsCommand implements Callable<Integer>
      *
      * @return null if the version of the broker does not describe groups.
      */
-    static Long lag(final Admin admin)
+    static long lag(final Admin admin)
     {
-        try
-        {
-            return admin.listGroups().stream().mapToLong((group) -> GroupSum.of(group).lag()).sum();
-        }
-        catch (final PerigeeException ex)
-        {
-            if (ErrorCode.VERSION_UNSUPPORTED != ex.code())
-            {
-                throw ex;
-            }
-            return null;
-        }
+        return admin.listGroups().stream().mapToLong((group) -> GroupSum.of(group).lag()).sum();
     }
 
     @Command(

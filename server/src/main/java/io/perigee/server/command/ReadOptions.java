@@ -158,7 +158,7 @@ final class ReadOptions
         final long startMs = System.currentTimeMillis();
         keys.forEach((pattern) -> TypedPatterns.warn(pattern, terminal.err()));
         final Map<String, Subscriber> subscribers = new TreeMap<>();
-        final TopicReader reader = new TopicReader(topic, subscribers, tags);
+        final TopicReader reader = new TopicReader(topic, subscribers);
         try (BrokerAdmins brokers = BrokerAdmins.find(perigee, topic))
         {
             brokerNames = brokers.areSeveral() ?
@@ -223,11 +223,7 @@ final class ReadOptions
         {
             subscription.keys(keys.toArray(new String[0]));
         }
-        // A broker before version 0.4 reports the end of a queue late if its last messages have other tags.
-        if (null == untilMs || subscription.isInLogOrder())
-        {
-            subscription.tags(tags.toArray(new String[0]));
-        }
+        subscription.tags(tags.toArray(new String[0]));
 
         if (readsLastValues)
         {

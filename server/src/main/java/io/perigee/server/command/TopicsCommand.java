@@ -196,7 +196,7 @@ final class TopicsCommand implements Callable<Integer>
             {
                 throw ex;
             }
-            return false; // A broker of 0.2 has no last values; the change reports any other refusal.
+            return false; // The change reports the refusal.
         }
     }
 

@@ -23,7 +23,7 @@ public final class BuildVersion implements CommandLine.IVersionProvider
         return new String[]
         {
             "perigee " + current(),
-            "protocol " + ProtocolVersion.toString(ProtocolVersion.CURRENT),
+            "protocol " + ProtocolVersion.CURRENT,
             "java " + Runtime.version(),
             "commit " + commit + (UNKNOWN.equals(commit) ? " (built without git history)" : "")
         };

@@ -3,7 +3,6 @@ package io.perigee.server.command;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
-import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.protocol.ErrorCode;
@@ -11,9 +10,7 @@ import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.Servers;
 import io.perigee.testkit.process.Await;
-import io.perigee.transport.ClientTransport;
 import io.perigee.transport.aeron.AeronClientContext;
-import io.perigee.transport.aeron.AeronClientTransport;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +35,6 @@ import java.util.regex.Pattern;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("system")
@@ -92,26 +88,6 @@ class ClientsCommandSystemTest
         await(slow::lastSessionEnd, ErrorCode.DISCONNECTED::equals);
         await(slow::isConnected, Boolean::booleanValue);
         assertTrue(run("clients", "disconnect", id, "-o", "json").expect(0).out().contains("\"name\":\"slow\""));
-    }
-
-    @Test
-    void shouldListAndDisconnectAnOlderClientAndNameAnOlderBroker()
-    {
-        final ClientTransport older = new OtherVersionTransport(
-            AeronClientTransport.launch(new AeronClientContext()), OtherVersionTransport.Difference.PREVIOUS_SCHEMA);
-        final Subscriber old =
-            subscribe(new ClientContext().clientId("old").transport(older), new Subscription().topic("orders"));
-        final PerigeeClient client = (PerigeeClient)opened.get(0);
-        opened.add(older);
-
-        final String row = run("clients", "--topic", "orders").expect(0).lines().get(1);
-        assertTrue(row.matches("\\w+ +old .* orders +- +localhost +- +- .*"), row);
-        run("clients", "disconnect", "old").expect(0);
-        await(old::lastSessionEnd, ErrorCode.SESSION_UNKNOWN::equals);
-        await(old::isConnected, Boolean::booleanValue);
-
-        final PerigeeException refusal = assertThrows(PerigeeException.class, () -> client.admin().listClients(""));
-        assertTrue(refusal.getMessage().contains("broker b0 lists no clients; it needs 0.5"), refusal.getMessage());
     }
 
     @Test

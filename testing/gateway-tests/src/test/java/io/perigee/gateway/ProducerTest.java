@@ -10,7 +10,6 @@ import io.perigee.common.message.MessageExt;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
-import io.perigee.protocol.HalfSend;
 import io.perigee.protocol.Permission;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -211,7 +210,7 @@ class ProducerTest
             }
             assertEquals(ResultCode.SYSTEM_ERROR, raw.call(send(0).with("topic", "中".repeat(255))).code());
             assertEquals(
-                ResultCode.SYSTEM_ERROR, raw.call(send(HalfSend.mark(0)).with("properties", "PGROUP\1g")).code());
+                ResultCode.SYSTEM_ERROR, raw.call(send(Integer.MAX_VALUE).with("properties", "PGROUP\1g")).code());
 
             assertEquals(0, raw.call(send(-1).body(new byte[4 << 20])).intValue("queueOffset"));
         }

@@ -105,7 +105,7 @@ class TransactionTest implements TransactionListener
             RawClient raw = fixture.rawBroker())
         {
             publisher.awaitConnected(Duration.ofSeconds(30));
-            publisher.offer(new OutgoingMessage().queueId(HalfSend.mark(0))
+            publisher.offer(new OutgoingMessage().isHalf(true)
                 .property(HalfSend.GROUP, topic).property(HalfSend.IMMUNITY, "1"));
             raw.call(Command.request(RequestCode.HEART_BEAT)
                 .json(Map.of("clientID", "heir", "producerDataSet", List.of(Map.of("groupName", topic)))));

@@ -1,6 +1,5 @@
 package io.perigee.client;
 
-import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.SendDelayedDecoder;
 import org.junit.jupiter.api.Test;
@@ -71,18 +70,6 @@ class DelayedPublisherTest extends ClientFixture implements AckHandler
 
         assertEquals(List.of("plain", "kept"), stored());
         assertEquals(ErrorCode.RECALL_TOO_LATE, answer(publisher.recall(kept.dueTime, kept.position)).code);
-    }
-
-    @Test
-    void shouldSendNoDelayToABrokerOfAnOlderVersion()
-    {
-        // The version is the last field of the header.
-        edit(ConnectReplyDecoder.TEMPLATE_ID, ALWAYS, (block) -> block.byteArray()[block.wrapAdjustment() - 2] = 11);
-        connect();
-
-        assertEquals(Publisher.DELAY_UNSUPPORTED, publisher.offer(with("delayed").delayMs(1)));
-        assertEquals(Publisher.DELAY_UNSUPPORTED, publisher.recall(1, 1));
-        assertEquals(ErrorCode.OK, answer(publisher.offer(with("plain"))).code);
     }
 
     @Test

@@ -54,7 +54,7 @@ class FullWindowTest
             offer(cluster, publisher, 1);
             cluster.await(() -> 0 == publisher.inFlight());
 
-            assertEquals(4096, publisher.maxInFlight(), "the killed member could return with an older release");
+            assertEquals(WINDOW, publisher.maxInFlight());
             assertEquals(1024, firstWindow);
         }
     }

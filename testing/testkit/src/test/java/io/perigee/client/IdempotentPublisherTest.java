@@ -7,6 +7,7 @@ import io.perigee.protocol.SendAckDecoder;
 import io.perigee.protocol.SendAckEncoder;
 import io.perigee.protocol.SendBatchDecoder;
 import io.perigee.protocol.SendDecoder;
+import io.perigee.protocol.SendHeadDecoder;
 import io.perigee.protocol.ShortSendDecoder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -194,9 +195,15 @@ class IdempotentPublisherTest extends ClientFixture
             {
                 case ShortSendDecoder.TEMPLATE_ID -> sequences.get(sequences.size() - 1) + 1;
                 case SendDecoder.TEMPLATE_ID ->
-                    new SendDecoder().wrapAndApplyHeader(frame, 0, header).producerSequence();
-                default -> new SendBatchDecoder().wrapAndApplyHeader(frame, 0, header).producerSequence();
+                    sequenceOf(new SendDecoder().wrapAndApplyHeader(frame, 0, header).head());
+                default -> sequenceOf(new SendBatchDecoder().wrapAndApplyHeader(frame, 0, header).head());
             }));
         return sequences;
+    }
+
+    /** The complement stands for a repeat. */
+    private static long sequenceOf(final SendHeadDecoder head)
+    {
+        return 1 == head.isRepeated() ? ~head.producerSequence() : head.producerSequence();
     }
 }

@@ -5,11 +5,8 @@ import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.SimulatedStorageIo;
-import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterLimits;
-import io.perigee.protocol.FrameGuard;
-import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.PullEndEncoder;
 import io.perigee.protocol.PullLogEncoder;
 import org.agrona.CloseHelper;
@@ -258,19 +255,6 @@ class LogOrderTest extends SubscriberFixture
         assertStops(ErrorCode.BROKER_NOT_NAMED, both());
         assertStops(ErrorCode.BOOKMARK_OF_OTHER_LOG, both().broker("b1").from(own));
         connect(both().broker("b0").from(own));
-    }
-
-    @Test
-    void shouldStopAtAnOldBroker()
-    {
-        network.tap((from, to, buffer, offset, length) ->
-        {
-            if (ConnectReplyDecoder.TEMPLATE_ID == FrameGuard.check(buffer, offset, length))
-            {
-                new MessageHeaderEncoder().wrap(new UnsafeBuffer(buffer), offset).version(12);
-            }
-        });
-        assertStops(ErrorCode.VERSION_UNSUPPORTED, both());
     }
 
     @Test

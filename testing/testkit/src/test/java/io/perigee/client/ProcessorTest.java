@@ -6,7 +6,6 @@ import io.perigee.journal.inspect.InspectionListener;
 import io.perigee.journal.inspect.JournalBackup;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;
-import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.server.SimulatedServer;
 import io.perigee.transport.Lane;
@@ -234,12 +233,10 @@ class ProcessorTest extends ClientFixture implements ProcessorListener
     }
 
     @Test
-    void shouldRefuseAnOldBrokerAndOtherStarts()
+    void shouldRefuseOtherStarts()
     {
         final PerigeeClient client = client();
-        edit(ConnectReplyDecoder.TEMPLATE_ID, ALWAYS, (block) -> block.byteArray()[block.wrapAdjustment() - 2] = 12);
 
-        assertCode(ErrorCode.VERSION_UNSUPPORTED, () -> client.addProcessor(orders()).awaitConnected(TIMEOUT));
         Stream.of(new Subscription().topic("orders"), orders().fromOffset(0), orders().conflate(),
             orders().inLogOrder())
             .forEach((refused) -> assertCode(ErrorCode.CONFIGURATION_INVALID, () -> client.addProcessor(refused)));

@@ -1,6 +1,5 @@
 package io.perigee.client;
 
-import io.perigee.protocol.ConnectReplyEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageQueryEncoder;
 import io.perigee.protocol.Permission;
@@ -20,7 +19,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class RecordSearchTest extends ClientFixture
 {
-    private static final byte SCHEMA_OF_VERSION_0_3 = 12;
     private static final long HOUR_MS = 3_600_000;
 
     private final Admin admin = broker.admin();
@@ -72,18 +70,6 @@ class RecordSearchTest extends ClientFixture
             assertCode(ErrorCode.LAST_VALUES_NOT_KEPT, () -> admin.lastValue("orders", "a"));
             assertCode(ErrorCode.TOPIC_NOT_READABLE, () -> admin.lastValue("prices", "a"));
         }
-    }
-
-    @Test
-    void shouldNotQueryAnOldBroker()
-    {
-        // The version is the end of the header.
-        edit(ConnectReplyEncoder.TEMPLATE_ID, ALWAYS,
-            (frame) -> frame.byteArray()[frame.wrapAdjustment() - Short.BYTES] = SCHEMA_OF_VERSION_0_3);
-
-        assertTrue(assertCode(ErrorCode.VERSION_UNSUPPORTED, () -> client().admin().lastValue("prices", "a"))
-            .getMessage().contains("needs version 0.4"));
-        assertEquals(0, sent(MessageQueryEncoder.TEMPLATE_ID).count());
     }
 
     @Test

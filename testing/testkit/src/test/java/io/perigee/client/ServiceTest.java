@@ -4,12 +4,10 @@ import com.sun.management.ThreadMXBean;
 import io.perigee.broker.ServiceMonitor;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.ServiceInstance.Role;
-import io.perigee.client.internal.lowlatency.session.RequestProxy;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.OffsetQueryDecoder;
 import io.perigee.protocol.PullLogDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.SendDecoder;
@@ -472,15 +470,9 @@ class ServiceTest extends ClientFixture
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = { false, true })
-    void shouldReplaceASnapshotThatRetentionHasRemoved(final boolean isBrokerOld)
+    @Test
+    void shouldReplaceASnapshotThatRetentionHasRemoved()
     {
-        edit(OffsetQueryDecoder.TEMPLATE_ID, isBrokerOld ? ALWAYS : 0, (frame) ->
-        {
-            final int kind = frame.getInt(OffsetQueryDecoder.kindEncodingOffset());
-            frame.putInt(OffsetQueryDecoder.kindEncodingOffset(), RequestProxy.LOG_START == kind ? 99 : kind);
-        });
         shortenRetention();
         final ServiceInstance first = start(new CountingService());
         apply("a");

@@ -2,9 +2,6 @@ package io.perigee.client;
 
 import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
 import io.perigee.journal.record.RecordView;
-import io.perigee.protocol.ConnectReplyDecoder;
-import io.perigee.protocol.MessageHeaderEncoder;
-import io.perigee.protocol.SendDecoder;
 import io.perigee.protocol.ShortSendDecoder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -60,19 +57,6 @@ class ShortSendTest extends ClientFixture
 
         assertEquals(sent, stored().stream().map(ShortSendTest::fields).toList(), "seed " + seed);
         assertTrue(sent(ShortSendDecoder.TEMPLATE_ID).count() > COUNT / 4);
-    }
-
-    @Test
-    void shouldSendOnlyFullFramesToOlderBroker()
-    {
-        edit(ConnectReplyDecoder.TEMPLATE_ID, 1, (frame) -> new MessageHeaderEncoder()
-            .wrap(new UnsafeBuffer(frame.byteArray()), frame.wrapAdjustment() - HEADER).version(15));
-        final Publisher publisher = client().addPublisher("orders", 0);
-        publisher.awaitConnected(TIMEOUT);
-        publisher.offer(text, 0, 5);
-        publisher.offer(text, 0, 5);
-
-        assertEquals(2, sent(SendDecoder.TEMPLATE_ID).count());
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.perigee.client;
 
-import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.SendStepDecoder;
 import org.junit.jupiter.api.Test;
@@ -139,20 +138,6 @@ class StepPublisherTest extends ClientFixture
         assertThrows(IllegalArgumentException.class, () -> step.send(audit, empty.delayMs(1)));
 
         assertEquals(0, sent(SendStepDecoder.TEMPLATE_ID).count());
-    }
-
-    @Test
-    void shouldSendNoStepToABrokerOfAnOlderVersion()
-    {
-        offer(note("a"));
-        // The version is the last field of the header.
-        edit(ConnectReplyDecoder.TEMPLATE_ID, ALWAYS, (block) -> block.byteArray()[block.wrapAdjustment() - 2] = 12);
-        reconnect();
-        assertAcks("OUTCOME_UNKNOWN -1@-1");
-        publisher.rewind();
-
-        assertEquals(Publisher.STEPS_UNSUPPORTED, publisher.offer(note("b")));
-        assertEquals(1, sent(SendStepDecoder.TEMPLATE_ID).count());
     }
 
     private static OutgoingMessage keyed(final String key, final String body)

@@ -3,7 +3,6 @@ package io.perigee.client;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.SimulatedStorageIo;
-import io.perigee.protocol.ConnectReplyEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterPartEncoder;
 import io.perigee.protocol.GroupJoinEncoder;
@@ -24,8 +23,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class SubscriberFilterTest extends SubscriberFixture
 {
-    private static final int SCHEMA_OF_VERSION_0_2 = 11;
-
     @Test
     void shouldFilterBatchRecordsLongMessagesAndNewMessages()
     {
@@ -173,36 +170,6 @@ class SubscriberFilterTest extends SubscriberFixture
         other.addSubscriber(queue0().group("g").sql("n = 1")).awaitConnected(TIMEOUT);
 
         assertCode(ErrorCode.SUBSCRIPTION_DIFFERS, () -> connect(queue0().group("g").sql("n = 2")));
-    }
-
-    @Test
-    void shouldRefuseOnlyTheFilteredQueuesAtABrokerWithoutFilters()
-    {
-        edit(ConnectReplyEncoder.TEMPLATE_ID, ALWAYS,
-            (frame) -> frame.byteArray()[frame.wrapAdjustment() - Short.BYTES] = SCHEMA_OF_VERSION_0_2);
-        final Subscription subscription = queue0().sql("n = 1");
-        subscription.topics().get(0).isRefusedAlone(() -> true);
-
-        connect(subscription);
-        pollMs(3_000);
-
-        assertTrue(subscriber.isConnected());
-        assertEquals(ErrorCode.VERSION_UNSUPPORTED, subscriber.fault());
-        assertEquals(0, sent(PullEncoder.TEMPLATE_ID).count());
-    }
-
-    @Test
-    void shouldPullNothingFromABrokerWithoutFilters()
-    {
-        // The version is the end of the header.
-        edit(ConnectReplyEncoder.TEMPLATE_ID, ALWAYS,
-            (frame) -> frame.byteArray()[frame.wrapAdjustment() - Short.BYTES] = SCHEMA_OF_VERSION_0_2);
-
-        final PerigeeException refusal =
-            assertCode(ErrorCode.VERSION_UNSUPPORTED, () -> connect(queue0().sql("n = 1")));
-
-        assertTrue(refusal.getMessage().contains("broker b0 has no SQL filters"), refusal.getMessage());
-        assertEquals(0, sent(FilterPartEncoder.TEMPLATE_ID, PullEncoder.TEMPLATE_ID).count());
     }
 
     @Test

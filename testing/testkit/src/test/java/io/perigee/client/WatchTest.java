@@ -2,13 +2,10 @@ package io.perigee.client;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.record.RecordView;
-import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.PullDecoder;
 import io.perigee.protocol.RecordsDecoder;
-import io.perigee.protocol.WatchDecoder;
 import io.perigee.protocol.WatchReplyDecoder;
 import io.perigee.protocol.WatchReplyEncoder;
 import io.perigee.protocol.watch.WatchList;
@@ -332,19 +329,6 @@ class WatchTest extends ClientFixture implements SubscriptionListener
         restart(0);
         send("a=2", "k0=2");
         expect("k0=2");
-    }
-
-    @Test
-    void shouldRefuseKeysAndServeTagsAtAnOldBroker()
-    {
-        edit(ConnectReplyDecoder.TEMPLATE_ID, ALWAYS, (frame) -> new MessageHeaderEncoder()
-            .wrap(new UnsafeBuffer(frame.byteArray()), frame.wrapAdjustment() - HEADER).version(12));
-        assertTrue(assertCode(ErrorCode.VERSION_UNSUPPORTED, () -> subscribe(keys("a"))).getMessage().contains("0.4"));
-
-        subscribe(new Subscription().topic(ORDERS).tags(numbered("k", 65)));
-        send("a=1", "k64=1");
-        expect("k64=1");
-        assertEquals(0, sent(WatchDecoder.TEMPLATE_ID).count());
     }
 
     @Override

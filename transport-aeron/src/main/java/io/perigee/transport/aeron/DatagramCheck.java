@@ -17,7 +17,7 @@ import static io.perigee.transport.aeron.driver.MediaDriverContext.SEGMENTATION;
  * Whether full datagrams reach a broker and come back.
  *
  * @param frameLength  of the longest frame that a client with these settings sends; a path should carry it whole.
- * @param echoedLength of the longest datagram that came back; 0 for none, as from a broker before version 0.6.
+ * @param echoedLength of the longest datagram that came back; 0 for none.
  * @param segments     whether several of the longest datagrams can leave in one system call.
  */
 public record DatagramCheck(int frameLength, int echoedLength, Segments segments)
@@ -29,7 +29,7 @@ public record DatagramCheck(int frameLength, int echoedLength, Segments segments
         /** This process does without segmentation. */
         NOT_TRIED,
         /** The broker returns no echo, so it accepts no padding either. */
-        OLD_PEER,
+        NO_ECHO,
         REFUSED_BY_PATH
     }
 
@@ -63,7 +63,7 @@ public record DatagramCheck(int frameLength, int echoedLength, Segments segments
     {
         if (0 == echoedLength)
         {
-            return Segments.OLD_PEER;
+            return Segments.NO_ECHO;
         }
         final boolean isCarried = echoedLength == mtuLength &&
             PathEcho.carriesSegments(broker, Math.min(mtuLength, Hosts.LOOPBACK_MTU_LENGTH), options, TIMEOUT);

@@ -1,6 +1,9 @@
 package io.perigee.transport.mux;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ErrorReplyDecoder;
+import io.perigee.protocol.FrameGuard;
+import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
@@ -44,7 +47,6 @@ final class ClientTrunk implements FrameHandler
     private final TrunkWriter writer;
     private final NanoClock clock;
     private final TrunkPolicy policy;
-    private final Runnable onRefused;
     private final KeptFrames kept = new KeptFrames();
     private final AtomicInteger pollCount = new AtomicInteger();
     private final AtomicLong polledNs = new AtomicLong();
@@ -63,24 +65,19 @@ final class ClientTrunk implements FrameHandler
     private volatile boolean isSilent;
     private volatile boolean hasEnded;
 
-    /**
-     * @param onRefused runs if the broker has no trunks, before the branches end.
-     */
     ClientTrunk(
         final BrokerAddress address,
         final Lane lane,
         final ClientLink link,
         final NanoClock clock,
-        final TrunkPolicy policy,
-        final Runnable onRefused)
+        final TrunkPolicy policy)
     {
         this.address = address;
         this.lane = lane;
         this.link = link;
-        this.writer = new TrunkWriter(link, TrunkLayout.READS_REPEATS);
+        this.writer = new TrunkWriter(link);
         this.clock = clock;
         this.policy = policy;
-        this.onRefused = onRefused;
         this.lastUsedNs = clock.nanoTime();
         this.nextHelloNs = lastUsedNs + HELLO_INTERVAL_NS;
         writer.sayHello();
@@ -220,7 +217,7 @@ final class ClientTrunk implements FrameHandler
         final int type = TrunkLayout.type(buffer, offset, length);
         if (!writer.isOpen())
         {
-            onFirstFrame(type);
+            onFirstFrame(type, buffer, offset, length);
         }
         else if (0 == type)
         {
@@ -304,17 +301,24 @@ final class ClientTrunk implements FrameHandler
         return isUnused;
     }
 
-    private void onFirstFrame(final int type)
+    private void onFirstFrame(final int type, final DirectBuffer buffer, final int offset, final int length)
     {
         if (TrunkLayout.HELLO == type)
         {
             writer.open();
             branches().forEach(ClientBranch::wake);
         }
+        else if (FrameGuard.INVALID != FrameGuard.check(buffer, offset, length) &&
+            FrameGuard.hasLayoutOf(ErrorReplyDecoder.TEMPLATE_ID, buffer, offset, length))
+        {
+            // The broker refuses the link itself, as one that requires TLS does.
+            final ErrorReplyDecoder error =
+                new ErrorReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+            end(ErrorCode.of(error.status()), error.explanation());
+        }
         else
         {
-            onRefused.run();
-            end(ErrorCode.VERSION_UNSUPPORTED, "the broker does not share connections");
+            end(ErrorCode.FRAME_INVALID, "the broker did not answer the Hello first");
         }
     }
 

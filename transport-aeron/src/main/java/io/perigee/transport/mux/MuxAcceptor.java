@@ -114,7 +114,6 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
         trunk.hasReceived = true;
         if (TrunkLayout.HELLO == type)
         {
-            trunk.readsRepeats = 0 != (TrunkLayout.features(buffer, offset, length) & TrunkLayout.READS_REPEATS);
             trunk.writer.open();
             trunk.writer.sayHello();
             return FrameAction.CONTINUE;
@@ -189,7 +188,7 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
             trunk.branches.put(branchId, branch);
             branches.add(branch);
             // In shared memory, the comparison would cost as much as the copy that it saves.
-            if (trunk.readsRepeats && trunk.branches.size() >= RepeatEncoder.MIN_BRANCHES && !branch.isSharedMemory())
+            if (trunk.branches.size() >= RepeatEncoder.MIN_BRANCHES && !branch.isSharedMemory())
             {
                 trunk.writer.encodeRepeats();
             }
@@ -291,14 +290,13 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
     {
         private final TrunkWriter writer;
         private final Int2ObjectHashMap<ServerBranch> branches = new Int2ObjectHashMap<>();
-        private boolean readsRepeats;
         private boolean hasReceived;
         private boolean wasUnused;
         private long lastAliveNs;
 
         Trunk(final Link link, final long nowNs)
         {
-            this.writer = new TrunkWriter(link, 0);
+            this.writer = new TrunkWriter(link);
             this.lastAliveNs = nowNs;
         }
 

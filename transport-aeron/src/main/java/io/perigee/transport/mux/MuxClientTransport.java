@@ -1,6 +1,5 @@
 package io.perigee.transport.mux;
 
-import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientTransport;
@@ -17,16 +16,11 @@ import java.util.stream.Stream;
 /**
  * Opens links as branches of one trunk for each broker and lane. Thread-safe; each link belongs to one thread at a
  * time.
- * <p>
- * If a broker turns out to have no trunks, the links that wait for it end with {@link ErrorCode#VERSION_UNSUPPORTED},
- * and further links to it are plain ones.
  */
 public final class MuxClientTransport extends ForwardingTransport
 {
     private final NanoClock clock;
     private final TrunkPolicy policy;
-    /** By host and port. A restarted broker, which may be newer, has another address. */
-    private final Map<String, BrokerAddress> withoutTrunks = new ConcurrentHashMap<>();
     private final Map<String, Object> locks = new ConcurrentHashMap<>();
     private volatile ClientTrunk[] trunks = {};
 
@@ -69,16 +63,12 @@ public final class MuxClientTransport extends ForwardingTransport
         // A slow look-up of one broker's host must not delay the links to other brokers.
         synchronized (locks.computeIfAbsent(name, (key) -> new Object()))
         {
-            return connect(name, address, lane, wake);
+            return openBranch(address, lane, wake);
         }
     }
 
-    private ClientLink connect(final String name, final BrokerAddress address, final Lane lane, final Runnable wake)
+    private ClientLink openBranch(final BrokerAddress address, final Lane lane, final Runnable wake)
     {
-        if (address.equals(withoutTrunks.get(name)))
-        {
-            return target().connect(address, lane);
-        }
         // Without a caller of poll(), nothing else would end the trunks that a lost broker has left.
         Arrays.stream(trunks).filter(ClientTrunk::isUnused).forEach(ClientTrunk::poll);
         for (final ClientTrunk trunk : trunks)
@@ -95,8 +85,7 @@ public final class MuxClientTransport extends ForwardingTransport
         {
             return link;
         }
-        final ClientTrunk trunk =
-            new ClientTrunk(address, lane, link, clock, policy, () -> withoutTrunks.put(name, address));
+        final ClientTrunk trunk = new ClientTrunk(address, lane, link, clock, policy);
         final ClientBranch branch = trunk.tryOpen(wake);
         add(trunk);
         return branch;

@@ -11,7 +11,6 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * <pre>
  *  branch id (4) | type (4) | body
  *
- *  HELLO          features (4), or nothing
  *  DATA           a frame of the branch
  *  CREDIT         limit (8)
  *  KEEP + slot    a frame of the branch
@@ -21,7 +20,6 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 final class TrunkLayout
 {
     static final int HEADER_LENGTH = 8;
-    static final int HELLO_LENGTH = HEADER_LENGTH + Integer.BYTES;
     static final int CREDIT_LENGTH = HEADER_LENGTH + Long.BYTES;
 
     /** With branch id 0: the client's first frame, and its keep-alive. The server repeats it. "MUX1" in ASCII. */
@@ -39,8 +37,6 @@ final class TrunkLayout
     static final int SLOTS = 64;
     /** A patch starts after the message header, which equal frames have in common. */
     static final int PATCH_OFFSET = 8;
-    /** The feature of a client that reads KEEP and REPEAT. */
-    static final int READS_REPEATS = 1;
 
     /** The limit of both directions of a new branch. */
     static final int FIRST_LIMIT = 64 * 1024;
@@ -79,16 +75,6 @@ final class TrunkLayout
     static int slot(final DirectBuffer buffer, final int offset)
     {
         return buffer.getInt(offset + Integer.BYTES, LITTLE_ENDIAN) & SLOTS - 1;
-    }
-
-    static int features(final DirectBuffer buffer, final int offset, final int length)
-    {
-        return length < HELLO_LENGTH ? 0 : buffer.getInt(offset + HEADER_LENGTH, LITTLE_ENDIAN);
-    }
-
-    static void putFeatures(final MutableDirectBuffer buffer, final int offset, final int features)
-    {
-        buffer.putInt(offset + HEADER_LENGTH, features, LITTLE_ENDIAN);
     }
 
     static long limit(final DirectBuffer buffer, final int offset)

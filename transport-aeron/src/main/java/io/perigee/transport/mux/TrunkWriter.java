@@ -17,7 +17,6 @@ import java.util.concurrent.atomic.AtomicReference;
 final class TrunkWriter
 {
     private final Link link;
-    private final int features;
     private final AtomicBoolean isTaken = new AtomicBoolean();
     /** The last branch that got in line; it refers to the one before. */
     private final AtomicReference<Branch> arrived = new AtomicReference<>();
@@ -30,11 +29,9 @@ final class TrunkWriter
     private volatile boolean isHelloDue;
     private volatile boolean isOpen;
 
-    /** @param features that this end announces in each Hello. */
-    TrunkWriter(final Link link, final int features)
+    TrunkWriter(final Link link)
     {
         this.link = link;
-        this.features = features;
     }
 
     Link link()
@@ -42,7 +39,7 @@ final class TrunkWriter
         return link;
     }
 
-    /** The other end has trunks, too: branches may write. */
+    /** The other end has said Hello: branches may write. */
     void open()
     {
         isOpen = true;
@@ -215,9 +212,8 @@ final class TrunkWriter
     /** Returns false if something still waits. */
     private boolean writeWaiting()
     {
-        if (isHelloDue && link.isConnected() && tryClaim(0, TrunkLayout.HELLO, TrunkLayout.HELLO_LENGTH))
+        if (isHelloDue && link.isConnected() && tryClaim(0, TrunkLayout.HELLO, TrunkLayout.HEADER_LENGTH))
         {
-            TrunkLayout.putFeatures(link.claimedBuffer(), link.claimedOffset(), features);
             link.commit();
             isHelloDue = false;
         }

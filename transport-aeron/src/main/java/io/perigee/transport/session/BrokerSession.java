@@ -10,6 +10,7 @@ import io.perigee.protocol.KeepAliveDecoder;
 import io.perigee.protocol.KeepAliveEncoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.StaleNoticeDecoder;
 import io.perigee.protocol.Staleness;
 import io.perigee.protocol.access.Identity;
@@ -435,6 +436,8 @@ public final class BrokerSession
         handshake.adopt(other.handshake);
         tracer.reset();
         tracer.sharesClock = other.tracer.sharesClock;
+        address = other.address;
+        brokerName = other.brokerName;
         link = other.link;
         sessionId = other.sessionId;
         nextOutSequence = other.nextOutSequence;
@@ -461,7 +464,8 @@ public final class BrokerSession
 
         if (State.LINKING == state && link.isClosed() && ErrorCode.VERSION_UNSUPPORTED == link.fault())
         {
-            connect(address, brokerName, nowNs); // The broker lacks trunks or TLS; the next link is a plain one.
+            // TLS is optional and the broker lacks it, so the next link is a plain one.
+            connect(address, brokerName, nowNs);
         }
         else if (link.isClosed())
         {
@@ -583,7 +587,10 @@ public final class BrokerSession
         final int templateId = FrameGuard.check(buffer, offset, length);
         if (templateId <= 0)
         {
-            end(ErrorCode.of(-templateId), "the broker sent a frame that is not valid");
+            end(ErrorCode.of(-templateId), FrameGuard.INVALID == templateId ?
+                "the broker sent a frame that is not valid" : ProtocolVersion.mismatch(
+                "broker " + brokerName + " at " + HostPort.text(address.host(), address.requestPort()),
+                buffer, offset, options.isReplica() ? "this broker" : "this client"));
             return FrameAction.BREAK;
         }
 

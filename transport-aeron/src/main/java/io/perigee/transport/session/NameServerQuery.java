@@ -4,6 +4,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.RouteQueryEncoder;
 import io.perigee.protocol.RouteReplyDecoder;
 import io.perigee.protocol.RouteScope;
@@ -78,6 +79,8 @@ public final class NameServerQuery<B>
     private boolean isPartial;
     /** Why a NameServer has no route, while others are queried; OK if none has answered that. */
     private ErrorCode denial = ErrorCode.OK;
+    /** The result if no NameServer of this protocol answers. */
+    private ErrorCode silence;
     private ErrorCode result = ErrorCode.OK;
 
     /**
@@ -104,6 +107,12 @@ public final class NameServerQuery<B>
         this.reader = reader;
     }
 
+    /** Whether a result says that no NameServer of this protocol has answered; {@link #servers()} has the reasons. */
+    public static boolean isUnanswered(final ErrorCode result)
+    {
+        return ErrorCode.NAMESERVER_UNREACHABLE == result || ErrorCode.VERSION_UNSUPPORTED == result;
+    }
+
     /** Start the next query at another NameServer than the one that has answered. */
     public void skipServer()
     {
@@ -127,6 +136,7 @@ public final class NameServerQuery<B>
         isPartial = false;
         partialRoute = List.of();
         denial = ErrorCode.OK;
+        silence = ErrorCode.NAMESERVER_UNREACHABLE;
         result = ErrorCode.OK;
     }
 
@@ -244,14 +254,21 @@ public final class NameServerQuery<B>
         }
         else if (servers.stream().allMatch((server) -> server.isRefused))
         {
-            finish(ErrorCode.NAMESERVER_UNREACHABLE);
+            finish(silence);
         }
     }
 
     private void onDatagram(
         final InetSocketAddress sender, final DirectBuffer buffer, final int offset, final int length)
     {
-        if (isPending && RouteReplyDecoder.TEMPLATE_ID == FrameGuard.check(buffer, offset, length))
+        final int templateId = FrameGuard.check(buffer, offset, length);
+        if (isPending && FrameGuard.UNSUPPORTED == templateId)
+        {
+            polled.refuse(ProtocolVersion.mismatch("this NameServer", buffer, offset, "this program"));
+            silence = ErrorCode.VERSION_UNSUPPORTED;
+            nextSendNs = polled == current ? pollTimeNs : nextSendNs;
+        }
+        else if (isPending && RouteReplyDecoder.TEMPLATE_ID == templateId)
         {
             replyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
             if (replyDecoder.correlationId() == correlationId)
@@ -271,7 +288,6 @@ public final class NameServerQuery<B>
         }
         else if (isExpectedPage())
         {
-            // An older NameServer sends no count, and leaves out the brokers that its one datagram has no room for.
             final int brokerCount = replyDecoder.brokerCount();
             final int countBefore = brokers.size();
             for (final RouteReplyDecoder.BrokersDecoder broker : replyDecoder.brokers())
@@ -310,7 +326,7 @@ public final class NameServerQuery<B>
     /** Whether the page follows those that came before. A change of the table between two pages makes them all void. */
     private boolean isExpectedPage()
     {
-        final int firstBroker = Math.max(0, replyDecoder.firstBroker());
+        final int firstBroker = replyDecoder.firstBroker();
         if (polled != source && 0 == firstBroker)
         {
             source = polled;
@@ -346,7 +362,7 @@ public final class NameServerQuery<B>
         isPartial = !partialRoute.isEmpty();
         brokers.clear();
         brokers.addAll(partialRoute);
-        finish(isPartial ? ErrorCode.OK : ErrorCode.OK == denial ? ErrorCode.NAMESERVER_UNREACHABLE : denial);
+        finish(isPartial ? ErrorCode.OK : ErrorCode.OK == denial ? silence : denial);
     }
 
     private void finish(final ErrorCode code)
@@ -354,7 +370,7 @@ public final class NameServerQuery<B>
         isPending = false;
         result = code;
         // The next query starts with the NameServer that answered.
-        next = ErrorCode.NAMESERVER_UNREACHABLE == code ? 0 : servers.indexOf(polled);
+        next = silence == code ? 0 : servers.indexOf(polled);
     }
 
     /** A NameServer during a query. */

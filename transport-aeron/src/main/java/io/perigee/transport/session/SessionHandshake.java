@@ -7,7 +7,6 @@ import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.LeaderNoticeDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
-import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.Staleness;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientProcess;
@@ -38,8 +37,6 @@ public final class SessionHandshake
     private long logId;
     private String ancestors = "";
     private long term;
-    private int protocolVersion;
-    private int schemaVersion;
     private int brokerId;
     private int memberCount;
     private int leaderId;
@@ -90,14 +87,12 @@ public final class SessionHandshake
         connectEncoder
             .wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
             .incarnation(incarnation)
-            .protocolVersion(ProtocolVersion.CURRENT)
             .lane(lane.code())
             .maxInFlight(options.maxInFlight())
             .sessionTimeoutMs((int)TimeUnit.NANOSECONDS.toMillis(options.timeoutNs()))
             .previousSessionId(previousSessionId)
             .standby(isStandby ? 1 : 0)
             .traces(options.isReplica() ? 0 : 1)
-            .patient(options.isPatient() ? 1 : 0)
             .processId(process.processId())
             .clientId(options.clientId())
             .clientVersion(version)
@@ -137,19 +132,13 @@ public final class SessionHandshake
             return false;
         }
 
-        final int version = replyDecoder.protocolVersion();
-        brokerId = Math.max(0, replyDecoder.brokerId());
-        memberCount = Math.max(0, replyDecoder.memberCount());
+        brokerId = replyDecoder.brokerId();
+        memberCount = replyDecoder.memberCount();
         refusal = ErrorCode.of(replyDecoder.status());
         if (ErrorCode.OK != refusal)
         {
             brokerName = replyDecoder.brokerName();
-            explanation = ErrorCode.VERSION_UNSUPPORTED == refusal ? versions(version) : replyDecoder.explanation();
-        }
-        else if (!ProtocolVersion.isSupported(version))
-        {
-            refusal = ErrorCode.VERSION_UNSUPPORTED;
-            explanation = versions(version);
+            explanation = replyDecoder.explanation();
         }
         else
         {
@@ -206,18 +195,6 @@ public final class SessionHandshake
         return term;
     }
 
-    /** Version of the broker's protocol, such as 1.0; 0.0 before the first session. */
-    public String protocolVersion()
-    {
-        return ProtocolVersion.toString(protocolVersion);
-    }
-
-    /** Version of the broker's schema, which decides the frames that it supports. */
-    public int schemaVersion()
-    {
-        return schemaVersion;
-    }
-
     /** Silence after which the session is over. */
     public long timeoutNs()
     {
@@ -229,7 +206,7 @@ public final class SessionHandshake
         return maxInFlight;
     }
 
-    /** Sends of an idempotent producer that may be unanswered at first; negative from an older broker. */
+    /** Sends of an idempotent producer that may be unanswered at first. */
     public int maxIdempotentInFlight()
     {
         return maxIdempotentInFlight;
@@ -285,7 +262,7 @@ public final class SessionHandshake
         return leaderId;
     }
 
-    /** The ids of the last logs that the broker's log continues, the newest last. Brokers before 0.5 name none. */
+    /** The ids of the last logs that the broker's log continues, the newest last. */
     public List<Long> ancestorIds()
     {
         return Stream.of(ancestors.split(",")).filter((id) -> id.matches("\\d{1,19}"))
@@ -299,9 +276,7 @@ public final class SessionHandshake
         logId = other.logId;
         ancestors = other.ancestors;
         term = other.term;
-        protocolVersion = other.protocolVersion;
         brokerId = other.brokerId;
-        schemaVersion = other.schemaVersion;
         memberCount = other.memberCount;
         traceInterval = other.traceInterval;
         maxInFlight = other.maxInFlight;
@@ -321,10 +296,8 @@ public final class SessionHandshake
         sessionId = replyDecoder.sessionId();
         logId = replyDecoder.logId();
         term = replyDecoder.term();
-        protocolVersion = replyDecoder.protocolVersion();
-        schemaVersion = headerDecoder.version();
-        leaderId = Math.max(0, replyDecoder.leaderId());
-        traceInterval = Math.max(0, replyDecoder.traceInterval());
+        leaderId = replyDecoder.leaderId();
+        traceInterval = replyDecoder.traceInterval();
         maxIdempotentInFlight = replyDecoder.maxIdempotentInFlight();
         staleness = Staleness.of(replyDecoder.staleness());
         brokerMaxInFlight = Math.max(1, replyDecoder.maxInFlight());
@@ -337,11 +310,5 @@ public final class SessionHandshake
         replyDecoder.skipExplanation();
         ancestors = replyDecoder.ancestors();
         previousSessionId = 0;
-    }
-
-    private static String versions(final int brokerVersion)
-    {
-        return "the broker speaks " + ProtocolVersion.toString(brokerVersion) +
-            ", this client " + ProtocolVersion.toString(ProtocolVersion.CURRENT);
     }
 }

@@ -18,7 +18,6 @@ import java.util.function.LongSupplier;
  * @param keepAliveIntervalNs longest time without a frame to the broker.
  * @param isReplica           whether the owner is a broker. It reads all frames at once and answers no traces. Its poll
  *                            leaves an ended link to {@link BrokerSession#close()}, because closing may wait.
- * @param isPatient           whether the broker may pause between its polls for this session.
  */
 public record SessionOptions(
     ClientTransport transport,
@@ -29,7 +28,6 @@ public record SessionOptions(
     long timeoutNs,
     long connectTimeoutNs,
     long keepAliveIntervalNs,
-    boolean isReplica,
-    boolean isPatient)
+    boolean isReplica)
 {
 }

@@ -117,7 +117,7 @@ final class TlsClientLink extends TlsLink implements ClientLink, FrameHandler
         {
             onRefusal(ErrorCode.of(TlsLayout.value(buffer, offset)));
         }
-        else if (null != identity() || ErrorReplyDecoder.TEMPLATE_ID != FrameGuard.check(buffer, offset, length))
+        else if (null != identity() || !isRefusal(FrameGuard.check(buffer, offset, length)))
         {
             fail(ErrorCode.FRAME_INVALID, "a frame arrived without TLS");
         }
@@ -130,6 +130,12 @@ final class TlsClientLink extends TlsLink implements ClientLink, FrameHandler
         {
             fail(ErrorCode.SERVER_NOT_SECURED, "the broker runs without TLS, which a client with credentials requires");
         }
+    }
+
+    /** A broker without TLS cannot decode the handshake, whichever protocol it speaks. */
+    private static boolean isRefusal(final int templateId)
+    {
+        return ErrorReplyDecoder.TEMPLATE_ID == templateId || FrameGuard.UNSUPPORTED == templateId;
     }
 
     private void onRefusal(final ErrorCode code)

@@ -40,7 +40,7 @@ class SlowConnectSystemTest
         pair.serverContext.nanoClock(() -> 0);
         pair.secure(directory).launch();
         session = new BrokerSession(
-            new SessionOptions(pair.client, clock, () -> 1, "slow", 1, timeoutNs, timeoutNs, timeoutNs, false, false),
+            new SessionOptions(pair.client, clock, () -> 1, "slow", 1, timeoutNs, timeoutNs, timeoutNs, false),
             Lane.REQUEST, (templateId, buffer, offset) -> FrameAction.CONTINUE);
         session.connect(pair.server.address(), "b0", clock.nanoTime());
         pair.await("the stream", () ->

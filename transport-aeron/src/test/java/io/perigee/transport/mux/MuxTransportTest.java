@@ -170,16 +170,13 @@ class MuxTransportTest
     }
 
     @Test
-    void shouldUsePlainLinksAfterABrokerHasRefusedATrunk()
+    void shouldEndABranchIfThePeerDoesNotAnswerTheHello()
     {
-        final MuxFixture old = new MuxFixture(1, NetworkSettings.calm(), false);
-        final Caller first = old.caller(10);
-        old.await(first.link::isClosed);
-        assertEquals(ErrorCode.VERSION_UNSUPPORTED, first.link.fault());
+        final MuxFixture plain = new MuxFixture(1, NetworkSettings.calm(), false);
+        final Caller first = plain.caller(10);
+        plain.await(first.link::isClosed);
 
-        final Caller second = old.caller(10);
-        old.await(second::isDone);
-        assertFalse(MuxClientTransport.isBranch(second.link));
+        assertEquals(ErrorCode.FRAME_INVALID, first.link.fault());
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.perigee.transport.mux;
 
 import com.sun.management.ThreadMXBean;
-import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.NetworkSettings;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
@@ -56,19 +55,6 @@ class OverflowTransportTest
     }
 
     @Test
-    void shouldUsePlainLinksWithABrokerWithoutTrunks()
-    {
-        mux = new MuxFixture(1, NetworkSettings.calm(), false);
-        transport = new OverflowTransport(mux.plain, mux.simulation::nowNs);
-        open(OWN_LINKS);
-        final ClientLink refused = mux.caller(connect(), 1).link;
-        mux.await(refused::isClosed);
-
-        assertEquals(ErrorCode.VERSION_UNSUPPORTED, refused.fault());
-        assertTrue(open(3).stream().noneMatch((caller) -> isBranch(caller.link)));
-    }
-
-    @Test
     void shouldDeliverInOnePollWhateverAStoppedBranchHasLeftInTheTrunk()
     {
         final ClientLink rare = openUnpolledBranches(2).get(1);
@@ -100,7 +86,7 @@ class OverflowTransportTest
     {
         final long[] nowNs = {0};
         final ClientTrunk trunk = new ClientTrunk(
-            mux.address, Lane.REQUEST, connect(), () -> nowNs[0], TrunkPolicy.OVERFLOW, () -> {});
+            mux.address, Lane.REQUEST, connect(), () -> nowNs[0], TrunkPolicy.OVERFLOW);
         final List<ClientBranch> branches = Stream.generate(() -> trunk.tryOpen(() -> {})).limit(10).toList();
         final ClientBranch last = branches.get(9);
         int before = 0;

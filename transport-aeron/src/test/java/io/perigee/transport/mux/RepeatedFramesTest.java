@@ -11,15 +11,12 @@ import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import static io.perigee.transport.mux.TrunkLayout.HEADER_LENGTH;
-import static io.perigee.transport.mux.TrunkLayout.HELLO_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class RepeatedFramesTest
@@ -34,13 +31,7 @@ class RepeatedFramesTest
     @Test
     void shouldSendOnlyTheHeadsOfFramesThatTwoBranchesHaveGot()
     {
-        assertEquals(List.of(LENGTH, LENGTH, LENGTH, LENGTH, 16, 16, 16, 16, 16, 16), fanOutTwoFrames(HELLO_LENGTH));
-    }
-
-    @Test
-    void shouldSendWholeFramesToAClientWithoutTheFeature()
-    {
-        assertEquals(Collections.nCopies(2 * BRANCHES, LENGTH), fanOutTwoFrames(HEADER_LENGTH));
+        assertEquals(List.of(LENGTH, LENGTH, LENGTH, LENGTH, 16, 16, 16, 16, 16, 16), fanOutTwoFrames());
     }
 
     @Test
@@ -90,7 +81,7 @@ class RepeatedFramesTest
         {
             mux = new MuxFixture(i, NetworkSettings.calm(), true);
             final ClientTrunk trunk = new ClientTrunk(
-                mux.address, Lane.REQUEST, connectPlain(), mux.simulation::nowNs, TrunkPolicy.OVERFLOW, () -> {});
+                mux.address, Lane.REQUEST, connectPlain(), mux.simulation::nowNs, TrunkPolicy.OVERFLOW);
             final ClientLink branch = trunk.tryOpen(() -> {});
             final int slot = random.nextInt(TrunkLayout.SLOTS);
             final int otherSlot = random.nextBoolean() ? slot : random.nextInt(2 * TrunkLayout.SLOTS);
@@ -109,16 +100,16 @@ class RepeatedFramesTest
     @Test
     void shouldEndATrunkWhoseClientSendsARepeat()
     {
-        offer(openTrunk(HELLO_LENGTH), trunkFrame(1, TrunkLayout.REPEAT, 0));
+        offer(openTrunk(), trunkFrame(1, TrunkLayout.REPEAT, 0));
         mux.await(() -> BRANCHES == mux.closed.size());
 
         assertEquals(1, mux.errors.size());
     }
 
     /** Returns the lengths of the bodies in the trunk. */
-    private List<Integer> fanOutTwoFrames(final int helloLength)
+    private List<Integer> fanOutTwoFrames()
     {
-        final ClientLink trunk = openTrunk(helloLength);
+        final ClientLink trunk = openTrunk();
         final List<byte[]> frames = List.of(randomFrame(LENGTH), randomFrame(LENGTH));
         for (final Link link : mux.opened)
         {
@@ -132,12 +123,10 @@ class RepeatedFramesTest
         return read(trunk).stream().skip(1).map((frame) -> frame.capacity() - HEADER_LENGTH).toList();
     }
 
-    private ClientLink openTrunk(final int helloLength)
+    private ClientLink openTrunk()
     {
         final ClientLink trunk = connectPlain();
-        final byte[] hello = trunkFrame(0, TrunkLayout.HELLO, Integer.BYTES);
-        TrunkLayout.putFeatures(new UnsafeBuffer(hello), 0, TrunkLayout.READS_REPEATS);
-        offer(trunk, Arrays.copyOf(hello, helloLength));
+        offer(trunk, trunkFrame(0, TrunkLayout.HELLO, 0));
         for (int id = 1; id <= BRANCHES; id++)
         {
             offer(trunk, trunkFrame(id, TrunkLayout.OPEN, 0));

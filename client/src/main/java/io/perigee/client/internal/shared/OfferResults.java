@@ -32,10 +32,6 @@ public final class OfferResults
             case (int)Publisher.QUEUE_NOT_FOUND -> ErrorCode.QUEUE_NOT_FOUND;
             case (int)Publisher.TOPIC_NOT_FOUND -> ErrorCode.TOPIC_NOT_FOUND;
             case (int)Publisher.KEY_AT_OTHER_BROKER -> ErrorCode.KEY_AT_OTHER_BROKER;
-            case (int)Publisher.DELAY_UNSUPPORTED -> ErrorCode.DELAY_UNSUPPORTED;
-            case (int)Publisher.TRANSACTIONS_UNSUPPORTED -> ErrorCode.TRANSACTIONS_UNSUPPORTED;
-            // The broker is too old. The code STEPS_UNSUPPORTED is that of a newer one, which waits for its replicas.
-            case (int)Publisher.STEPS_UNSUPPORTED -> ErrorCode.VERSION_UNSUPPORTED;
             case (int)Publisher.REWIND_NEEDED -> ErrorCode.STEP_AFTER_REFUSAL;
             // A refused session shows in every topic, so otherwise another topic of the step is denied.
             case (int)Publisher.REFUSED -> ErrorCode.OK == topic.refusal() ? ErrorCode.ACCESS_DENIED : topic.refusal();

@@ -17,7 +17,8 @@ class OfferResultsTest
         for (final Field field : Publisher.class.getFields())
         {
             final long result = field.getLong(null);
-            if (Publisher.REFUSED != result)
+            // No offer returns the results of unsupported features.
+            if (Publisher.REFUSED != result && !field.getName().endsWith("_UNSUPPORTED"))
             {
                 final ErrorCode code = OfferResults.codeOf(result, null);
                 assertNotEquals(ErrorCode.INTERNAL, code, field.getName());

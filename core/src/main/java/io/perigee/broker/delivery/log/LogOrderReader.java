@@ -313,7 +313,7 @@ public final class LogOrderReader
         {
             return add(log, topicId, RecordLayout.queueId(buffer, record), recordLength, 1);
         }
-        if (RecordType.LAST_VALUES == type() && log.getsLimits && log.wants(topicId))
+        if (RecordType.LAST_VALUES == type() && log.wants(topicId))
         {
             return add(log, topicId, NO_QUEUE, recordLength, 1);
         }
@@ -349,7 +349,8 @@ public final class LogOrderReader
     private boolean takeEntry(final LogSource log, final int topicId, final int entry)
     {
         excerpt.measure(
-            buffer, record, entry - record, log.scope, MAX_RUNS - runCount, publisher.room(), publisher.creditLeft());
+            buffer, record, entry - record, BatchExcerpt.Scope.TOPIC,
+            MAX_RUNS - runCount, publisher.room(), publisher.creditLeft());
         final int count = Math.max(1, excerpt.count());
 
         final int queueId = BatchLayout.queueId(buffer, record, entry);

@@ -8,7 +8,6 @@ import io.perigee.broker.state.Term;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.log.CommitLog;
-import io.perigee.journal.record.BatchExcerpt;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
@@ -22,8 +21,6 @@ public final class LogPullAdapter
     private static final long EARLIEST = -1;
     private static final long LATEST = -2;
     private static final long SAME_LOG = Long.MAX_VALUE;
-    /** An older client would take a LAST_VALUES record for a message. */
-    private static final int LIMITS_SCHEMA_VERSION = 16;
 
     private final TopicTable topics;
     private final CommitLog log;
@@ -43,9 +40,6 @@ public final class LogPullAdapter
     {
         final PullSession pull = new PullSession(session, frame.pullId(), Long.MAX_VALUE, frame.creditLimitBytes());
         final LogSource source = new LogSource(pull, reader, nowNs);
-        source.scope = frame.actingVersion() >= BatchExcerpt.ANY_ENTRY_SCHEMA_VERSION ?
-            BatchExcerpt.Scope.TOPIC : BatchExcerpt.Scope.SHORT;
-        source.getsLimits = frame.actingVersion() >= LIMITS_SCHEMA_VERSION;
         pull.turnTo(source);
 
         ErrorCode status = addTopics(source, frame.topics());

@@ -7,7 +7,6 @@ import io.perigee.broker.delivery.pull.Stretch;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
-import io.perigee.journal.record.BatchExcerpt;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.PullEndEncoder;
 import org.agrona.collections.IntHashSet;
@@ -59,10 +58,6 @@ final class LogSource implements PullSource
     int partedLength;
     TopicQueue partedQueue;
     long nextMarkNs;
-    /** The entries that the client reads in an excerpt. */
-    BatchExcerpt.Scope scope;
-    /** Whether the client also gets the LAST_VALUES records of its topics, in their place among the messages. */
-    boolean getsLimits;
 
     private final LogOrderReader reader;
     private final IntHashSet topicIds = new IntHashSet();

@@ -12,7 +12,6 @@ import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.log.CommitLog;
-import io.perigee.journal.record.BatchExcerpt;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.PullDecoder;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -66,22 +65,16 @@ public final class PullAdapter
         final TopicQueue queue = null == topic ? null : topic.queue(frame.queueId());
         final long longPollNs = Math.min(maxLongPollNs, TimeUnit.MILLISECONDS.toNanos(Math.max(1, frame.longPollMs())));
         // The leases in the log of a slave may be old ones.
-        final int groupId = session.term.isFollowing() ? 0 : Math.max(0, frame.groupId());
+        final int groupId = session.term.isFollowing() ? 0 : frame.groupId();
         final long requestedOffset = frame.queueOffset();
-        // Fields that an older client does not send are negative.
-        final long logId = Math.max(0, frame.logId());
+        final long logId = frame.logId();
         final long lastSharedTerm = 0 == logId ? SAME_LOG : log.lastSharedTerm(logId);
-        final long positionTerm = Math.max(0, frame.positionTerm());
+        final long positionTerm = frame.positionTerm();
         final long lastTerm = frame.lastTerm();
         final long readerTerm = Math.max(lastTerm, positionTerm);
 
         final PullSession pull = new PullSession(session, frame.pullId(), longPollNs, frame.creditLimitBytes());
         final QueueCursor cursor = new QueueCursor(pull, queue, groupId, frame.generation());
-        cursor.takesExcerpts = 1 == frame.takesExcerpts();
-        if (frame.actingVersion() >= BatchExcerpt.ANY_ENTRY_SCHEMA_VERSION)
-        {
-            cursor.scope = BatchExcerpt.Scope.QUEUE;
-        }
         cursor.nextOffset = requestedOffset;
         pull.turnTo(new QueueSource(cursor, pulls));
         pull.access = access(session, topic, groupId, tagCount, frame.filterId());

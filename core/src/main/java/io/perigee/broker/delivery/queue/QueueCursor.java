@@ -37,10 +37,8 @@ public final class QueueCursor
     /** 0 if no value is sent in parts. */
     public int longValueLength;
 
-    /** Whether the client reads excerpts of batch records. */
-    boolean takesExcerpts;
     /** The entries of an excerpt. Unlike other entries, short ones are all selected if the first is. */
-    BatchExcerpt.Scope scope = BatchExcerpt.Scope.SHORT;
+    BatchExcerpt.Scope scope = BatchExcerpt.Scope.QUEUE;
     /** Whether the catch-up reader serves the pull, not the tail reader. */
     boolean isCatchingUp = true;
     /** Finds where the pull starts; null once that is known. */
@@ -115,8 +113,7 @@ public final class QueueCursor
     /** Whether the message of an entry may be sent together with its neighbours. */
     boolean mayStartExcerpt(final ConsumeQueueEntry entry, final long queueOffset)
     {
-        return takesExcerpts && entry.distance() > 0 && 0 == pull.partOffset &&
-            entry.mayHaveNeighbour(entries(), queueOffset);
+        return entry.distance() > 0 && 0 == pull.partOffset && entry.mayHaveNeighbour(entries(), queueOffset);
     }
 
     /**

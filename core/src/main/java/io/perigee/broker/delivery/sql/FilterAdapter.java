@@ -70,7 +70,7 @@ public final class FilterAdapter
                 !memory.hasRoom(BrokerContext.HEAP_PER_FILTER_BYTE * countedLength(length)) ||
                 countedLength(length) > freeLength - (null == session.user ? 0 : session.user.filtersLength))
             {
-                return 1 == part.takesRefusal() && tryRefuse(session) ? ErrorCode.OK : ErrorCode.TOO_MANY_FILTERS;
+                return tryRefuse(session) ? ErrorCode.OK : ErrorCode.TOO_MANY_FILTERS;
             }
             filter = new SessionFilter(session, part.filterId(), length);
             filters.computeIfAbsent(session, (key) -> new Int2ObjectHashMap<>()).put(filter.id, filter);

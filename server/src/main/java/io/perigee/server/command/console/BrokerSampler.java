@@ -4,7 +4,6 @@ import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
-import io.perigee.client.StageLatency;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.server.command.cluster.RaftGroup;
@@ -169,7 +168,7 @@ final class BrokerSampler implements Agent
     {
         return null != source && null != request(source, (admin) ->
         {
-            latency.add(System.currentTimeMillis(), source.replicaId(), stageLatencies(admin));
+            latency.add(System.currentTimeMillis(), source.replicaId(), admin.stageLatencies());
             final long startNs = System.nanoTime();
             if (startNs - contentDueNs >= 0)
             {
@@ -180,24 +179,6 @@ final class BrokerSampler implements Agent
 
             return content;
         });
-    }
-
-    /** None for a broker of a version without them. */
-    private static List<StageLatency> stageLatencies(final Admin admin)
-    {
-        try
-        {
-            return admin.stageLatencies();
-        }
-        catch (final PerigeeException ex)
-        {
-            if (ErrorCode.VERSION_UNSUPPORTED != ex.code())
-            {
-                throw ex;
-            }
-
-            return List.of();
-        }
     }
 
     /** Returns null if the replica is silent. */

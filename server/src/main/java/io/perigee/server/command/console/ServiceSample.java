@@ -139,8 +139,8 @@ record ServiceSample(
         {
             return switch (ex.code())
             {
-                case ACCESS_DENIED, MESSAGE_NOT_FOUND, TOPIC_NOT_FOUND, TOPIC_NOT_READABLE, QUEUE_NOT_FOUND, CORRUPT,
-                    VERSION_UNSUPPORTED -> null;
+                case ACCESS_DENIED, MESSAGE_NOT_FOUND, TOPIC_NOT_FOUND, TOPIC_NOT_READABLE, QUEUE_NOT_FOUND, CORRUPT ->
+                    null;
                 default -> throw ex;
             };
         }

@@ -179,7 +179,7 @@ public final class NetworkChecks
         if (0 == check.echoedLength())
         {
             return Finding.warning("mtu", name + " returns no test datagrams, so the path's MTU is not known",
-                "upgrade that broker if it is older than version 0.6; one with an external media driver returns none");
+                "a broker with an external media driver returns none; run it with its own to test the path");
         }
 
         final String text = "the path to " + name + " and back carries datagrams of " + check.echoedLength() + " bytes";
@@ -201,9 +201,9 @@ public final class NetworkChecks
         return switch (check.segments())
         {
             case CARRIED, NOT_TRIED -> null;
-            case OLD_PEER -> Finding.warning(MachineChecks.SEGMENTATION_CHECK,
+            case NO_ECHO -> Finding.warning(MachineChecks.SEGMENTATION_CHECK,
                 name + " accepts no padding, so only datagrams of equal length share a system call",
-                "for the highest rate, run version 0.6 or later there, with its own media driver");
+                "for the highest rate, run that broker with its own media driver");
             case REFUSED_BY_PATH -> Finding.warning(MachineChecks.SEGMENTATION_CHECK,
                 "the path to " + name + " needs a system call for each datagram",
                 "for the highest rate, set " + AeronClientContext.UDP_MTU_LENGTH + " to a length that needs no IP " +
@@ -248,8 +248,7 @@ public final class NetworkChecks
         }
         catch (final PerigeeException ex)
         {
-            if (ErrorCode.VERSION_UNSUPPORTED == ex.code() || ErrorCode.NOT_AUTHORIZED == ex.code() ||
-                Failures.isRefusal(ex.code()))
+            if (ErrorCode.NOT_AUTHORIZED == ex.code() || Failures.isRefusal(ex.code()))
             {
                 return null;
             }
@@ -279,7 +278,7 @@ public final class NetworkChecks
         }
         catch (final PerigeeException ex)
         {
-            // The replica may be away or of an old version, and a user may lack the right to monitor.
+            // The replica may be away, and a user may lack the right to monitor.
             return Failures.isRefusal(ex.code()) && ErrorCode.ACCESS_DENIED != ex.code() ?
                 List.of(Finding.failed("broker", name + ": " + ex.getMessage(), ex.code().hint())) : List.of();
         }

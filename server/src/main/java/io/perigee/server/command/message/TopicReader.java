@@ -2,14 +2,12 @@ package io.perigee.server.command.message;
 
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
-import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorKind;
 import org.agrona.CloseHelper;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -36,7 +34,6 @@ public final class TopicReader implements AutoCloseable
 
     private final String topic;
     private final Map<String, Subscriber> subscribers;
-    private final TagFilter tags;
     private final Map<Queue, Long> uncommitted = new HashMap<>();
     private long untilMs = NEVER;
     private Supplier<Map<Queue, Long>> endLookup;
@@ -45,13 +42,11 @@ public final class TopicReader implements AutoCloseable
 
     /**
      * @param subscribers by broker; closed with the reader.
-     * @param tags        to hand out; empty for all.
      */
-    public TopicReader(final String topic, final Map<String, Subscriber> subscribers, final List<String> tags)
+    public TopicReader(final String topic, final Map<String, Subscriber> subscribers)
     {
         this.topic = topic;
         this.subscribers = subscribers;
-        this.tags = TagFilter.ofExpressions(tags);
     }
 
     /** Throw if the policy denies the topic. The subscriber outlasts other refusals, such as expired credentials. */
@@ -219,14 +214,7 @@ public final class TopicReader implements AutoCloseable
             return;
         }
 
-        if (tags.accepts(message))
-        {
-            handler.accept(broker, message);
-        }
-        else
-        {
-            release(broker, message);
-        }
+        handler.accept(broker, message);
         uncommitted.put(new Queue(broker, message.queueId()), message.queueOffset() + 1);
     }
 }

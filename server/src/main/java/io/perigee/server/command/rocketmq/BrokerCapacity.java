@@ -13,8 +13,7 @@ import java.util.Map;
 /** Counts the topics that an import creates at one broker, and reports the limits that they exceed to the plan. */
 final class BrokerCapacity
 {
-    private static final List<ErrorCode> UNLISTED =
-        List.of(ErrorCode.VERSION_UNSUPPORTED, ErrorCode.NOT_AUTHORIZED, ErrorCode.ACCESS_DENIED);
+    private static final List<ErrorCode> UNLISTED = List.of(ErrorCode.NOT_AUTHORIZED, ErrorCode.ACCESS_DENIED);
 
     private final Map<String, String> settings = new HashMap<>();
     private final Plan plan;

@@ -102,7 +102,6 @@ export async function topic({name}) {
   const [answer, {rows: [sum = {}]}, consumers, clients, lastValues] = await Promise.all([
     api('topic', {name}), api('topics', {name}), api('groups', {topic: name, sort: '-lag', limit: PAGE_LENGTH}),
     topicClients(name),
-    // A broker of version 0.2 refuses this request.
     api('last-values', {name}).then(({result}) => result.filter(({maxKeys}) => maxKeys > 0), () => []),
   ]);
   const {queues} = answer.result;

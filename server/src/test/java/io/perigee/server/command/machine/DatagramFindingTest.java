@@ -50,7 +50,7 @@ class DatagramFindingTest
         assertNull(NetworkChecks.segmentation("b0", new DatagramCheck(1408, 1408, Segments.CARRIED)));
         assertTrue(NetworkChecks.segmentation("b0", new DatagramCheck(1408, 1408, Segments.REFUSED_BY_PATH))
             .text().startsWith("the path to b0"));
-        assertTrue(NetworkChecks.segmentation("b0", new DatagramCheck(1408, 0, Segments.OLD_PEER))
+        assertTrue(NetworkChecks.segmentation("b0", new DatagramCheck(1408, 0, Segments.NO_ECHO))
             .text().startsWith("b0 accepts no padding"));
     }
 

@@ -69,7 +69,7 @@ final class FrameClient implements SessionFrameHandler, AutoCloseable
         final ClientContext context = client.context();
         session = new BrokerSession(new SessionOptions(transport, context.nanoClock(),
             context.random()::nextLong, context.clientId(), MAX_IN_FLIGHT, FullTables.TIMEOUT.toNanos(),
-            FullTables.TIMEOUT.toNanos(), context.keepAliveIntervalNs(), false, false), lane, this);
+            FullTables.TIMEOUT.toNanos(), context.keepAliveIntervalNs(), false), lane, this);
         session.connect(master.address(), master.name(), System.nanoTime());
         await(session::isOpen);
     }
@@ -118,18 +118,20 @@ final class FrameClient implements SessionFrameHandler, AutoCloseable
     }
 
     /** Send a body of one byte to queue 0. */
-    void send(final int topicId, final long producerId, final long sequence, final String keys)
+    void send(
+        final int topicId, final long producerId, final long sequence, final boolean isRepeated, final String keys)
     {
         final byte[] payload = (keys + '.').getBytes(StandardCharsets.US_ASCII);
-        write(new SendEncoder().wrapAndApplyHeader(frame, 0, header)
-            .topicId(topicId).producerId(producerId).producerSequence(sequence)
-            .keysLengthBytes(keys.length()).payloadLengthBytes(payload.length)
-            .putPayload(payload, 0, payload.length).limit());
+        final SendEncoder send = new SendEncoder().wrapAndApplyHeader(frame, 0, header);
+        send.head().producerId(producerId).producerSequence(sequence).isRepeated(isRepeated ? 1 : 0)
+            .payloadLengthBytes(payload.length);
+        send.message().topicId(topicId).keysLengthBytes(keys.length());
+        write(send.putPayload(payload, 0, payload.length).limit());
     }
 
     void addFilter(final int filterId, final String text)
     {
-        write(new FilterPartEncoder().wrapAndApplyHeader(frame, 0, header).filterId(filterId).takesRefusal(1)
+        write(new FilterPartEncoder().wrapAndApplyHeader(frame, 0, header).filterId(filterId)
             .lengthBytes(text.length()).putSlice(text.getBytes(StandardCharsets.US_ASCII), 0, text.length()).limit());
     }
 

@@ -13,7 +13,6 @@ import io.perigee.faultlab.load.DelayedLoad;
 import io.perigee.faultlab.process.BrokerSettings;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.ProducerSequence;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Quotas;
 import io.perigee.protocol.access.UserRules;
@@ -130,8 +129,8 @@ final class FullTables
         try (FrameClient frames = new FrameClient(client))
         {
             checkRefused(MAX_GROUPS, () -> frames.join("more", 0), frames::awaitAnswers);
-            checkRefused("--max-keys", () -> frames.send(VALUES_TOPIC, 0, 0, "more"), frames::awaitAnswers);
-            frames.send(PLAIN_TOPIC, producerCount, ProducerSequence.repeated(SENDS_OF_A_PRODUCER), "");
+            checkRefused("--max-keys", () -> frames.send(VALUES_TOPIC, 0, 0, false, "more"), frames::awaitAnswers);
+            frames.send(PLAIN_TOPIC, producerCount, SENDS_OF_A_PRODUCER, true, "");
             frames.awaitAnswers();
             checkEqual("the offset of a repeated send", lastSendOffset, frames.queueOffset);
         }
@@ -207,14 +206,14 @@ final class FullTables
             for (int i = 0; i < producerCount * SENDS_OF_A_PRODUCER; i++)
             {
                 frames.send(i < keyCount ? VALUES_TOPIC : PLAIN_TOPIC, 1 + i / SENDS_OF_A_PRODUCER,
-                    1 + i % SENDS_OF_A_PRODUCER, i < keyCount ? Integer.toString(i) : "");
+                    1 + i % SENDS_OF_A_PRODUCER, false, i < keyCount ? Integer.toString(i) : "");
             }
             frames.awaitAnswers();
             lastSendOffset = frames.queueOffset;
 
             for (int i = 0; i < share * INDEXED_KEYS / KEYS_OF_A_MESSAGE; i++)
             {
-                frames.send(PLAIN_TOPIC, 0, 0, keys);
+                frames.send(PLAIN_TOPIC, 0, 0, false, keys);
             }
             frames.awaitAnswers();
         }

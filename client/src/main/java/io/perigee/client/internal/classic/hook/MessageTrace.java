@@ -40,8 +40,6 @@ public final class MessageTrace implements Agent
     private static final String DEFAULT_TOPIC = "RMQ_SYS_TRACE_TOPIC";
     /** Of a batch with several records, in characters. */
     private static final int BATCH_LENGTH = 32 * 1024;
-    /** A broker before version 0.4 indexes only so many keys of a message. */
-    private static final int MAX_KEYS = 128;
     private static final int MAX_UTF8_BYTES_PER_CHAR = 3;
     private static final int BATCHES_PER_CYCLE = 8;
     private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -255,8 +253,7 @@ public final class MessageTrace implements Agent
         while (null != (next = waiting.peek()))
         {
             keysLength += next.keys().stream().mapToInt((key) -> key.length() + 1).sum();
-            if (!text.isEmpty() && (text.length() + next.text().length() > maxLength ||
-                keys.size() + next.keys().size() > MAX_KEYS || keysLength > maxKeysLength))
+            if (!text.isEmpty() && (text.length() + next.text().length() > maxLength || keysLength > maxKeysLength))
             {
                 break;
             }

@@ -9,7 +9,6 @@ import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.OriginProperty;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.HalfSend;
 import io.perigee.remoting.protocol.ResponseCode;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -91,11 +90,8 @@ public final class MessageAttributes
     public OutgoingMessage applyTo(final OutgoingMessage message, final UnsafeBuffer buffer)
     {
         buffer.wrap(bytes);
-        if (null != producerGroup)
-        {
-            message.queueId(HalfSend.mark(message.queueId()));
-        }
         return message.userFlag(flag).tagHash(tagHash).delay(delay.kind(), delay.value())
+            .isHalf(null != producerGroup)
             .keys(buffer, 0, keysLength)
             .properties(buffer, keysLength, bytes.length - keysLength);
     }

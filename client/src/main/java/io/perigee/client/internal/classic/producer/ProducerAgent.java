@@ -4,6 +4,7 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.shared.TopicRoutes;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.session.NameServerQuery;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.NanoClock;
@@ -192,7 +193,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         else
         {
             route.refusal(topicRoutes.refusal(topic));
-            route.onNoRoute(code, ErrorCode.NAMESERVER_UNREACHABLE == code ?
+            route.onNoRoute(code, NameServerQuery.isUnanswered(code) ?
                 "Asked " + topicRoutes.nameServers() : topicRoutes.explanation(topic));
         }
         onAnswered(route);

@@ -23,14 +23,12 @@ import java.util.function.ToLongFunction;
 /** The calls about access control. A policy is written and read in parts. */
 public final class AccessCalls
 {
-    public static final int FIRST_VERSION = 12;
-
     private static final int MAX_PART_LENGTH = 1024;
     private static final int PART_OVERHEAD =
         MessageHeaderEncoder.ENCODED_LENGTH + PolicyApplyEncoder.BLOCK_LENGTH + PolicyApplyEncoder.partHeaderLength();
 
     /**
-     * The status, with the limits that a gateway applies. An older broker reports them as negative.
+     * The status, with the limits that a gateway applies.
      *
      * @param access       as an admin reports it.
      * @param autoQueues   of a topic that is created at its first use.
@@ -50,15 +48,15 @@ public final class AccessCalls
 
     public static Call<Status> status()
     {
-        return checked(Call.reading(
+        return Call.reading(
             (out) -> out.write(out.frame(new AccessQueryEncoder()::wrapAndApplyHeader).encodedLength()),
-            AccessCalls::readStatus));
+            AccessCalls::readStatus);
     }
 
     /** It starts again if the policy changes between two parts. */
     public static Call<EncodedPolicy> policy()
     {
-        return checked(part(0)).then((first) -> readAfter(first, new ByteArrayOutputStream()));
+        return part(0).then((first) -> readAfter(first, new ByteArrayOutputStream()));
     }
 
     /** Write a policy from an offset on. The broker collects the parts of one session. */
@@ -72,14 +70,8 @@ public final class AccessCalls
             return out.write(out.frame(new PolicyApplyEncoder()::wrapAndApplyHeader).lengthBytes(policy.length)
                 .partOffset(offset).putPart(policy, offset, end.get() - offset).encodedLength());
         };
-        return checked(Call.reading(writer, AccessCalls::readStatus))
+        return Call.reading(writer, AccessCalls::readStatus)
             .then((status) -> end.get() < policy.length ? apply(policy, end.get()) : Call.value(status));
-    }
-
-    private static <T> Call<T> checked(final Call<T> call)
-    {
-        return call.since(
-            FIRST_VERSION, ErrorCode.VERSION_UNSUPPORTED, "broker %s has no access control; it needs version 0.3");
     }
 
     private static Call<EncodedPolicy> readAfter(final Part last, final ByteArrayOutputStream bytes)

@@ -36,30 +36,24 @@ public final class ClientCalls
     /** @param changes the rows of one frame; may be none. */
     public static Call<Orders> report(final List<ClientRow> changes)
     {
-        return checked(Call.reading(
+        return Call.reading(
             (out) -> out.write(ClientRow.encode(out.frame(new ClientRowsEncoder()::wrapAndApplyHeader)
                 .requestSequence(0).status(0).remaining(0).nextKey(0), changes)),
-            ClientCalls::readOrders));
+            ClientCalls::readOrders);
     }
 
     /** @param topic empty for all clients. */
     static Call<List<ClientInfo>> list(final String topic)
     {
-        return checked(Call.reading(query(topic, 0), (answer) -> collect(answer, topic, new ArrayList<>())));
+        return Call.reading(query(topic, 0), (answer) -> collect(answer, topic, new ArrayList<>()));
     }
 
     static Call<Boolean> disconnect(final ClientInfo client)
     {
         final ClientName name = new ClientName(client.name(), client.host(), client.processId(), client.user());
-        return checked(Call.of((out) -> out.write(out.frame(new ClientDisconnectEncoder()::wrapAndApplyHeader)
+        return Call.of((out) -> out.write(out.frame(new ClientDisconnectEncoder()::wrapAndApplyHeader)
             .processId(name.processId()).clientId(name.id()).hostName(name.host()).user(name.user()).encodedLength()),
-            (answer) -> true)).recover(ErrorCode.CLIENT_NOT_FOUND, false);
-    }
-
-    private static <T> Call<T> checked(final Call<T> call)
-    {
-        return call.since(
-            ClientRow.SCHEMA_VERSION, ErrorCode.VERSION_UNSUPPORTED, "broker %s lists no clients; it needs 0.5");
+            (answer) -> true).recover(ErrorCode.CLIENT_NOT_FOUND, false);
     }
 
     private static ToLongFunction<RequestProxy> query(final String topic, final long afterKey)

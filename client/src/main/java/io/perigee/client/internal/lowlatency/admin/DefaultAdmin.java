@@ -33,6 +33,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.LastValueBounds;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Permission;
+import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.RecordSearch;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.protocol.access.EncodedPolicy;
@@ -380,7 +381,7 @@ public final class DefaultAdmin implements Admin
     @Override
     public String protocolVersion()
     {
-        return connection.session().handshake().protocolVersion();
+        return String.valueOf(ProtocolVersion.CURRENT);
     }
 
     @Override

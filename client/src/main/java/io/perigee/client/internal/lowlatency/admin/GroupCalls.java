@@ -1,6 +1,5 @@
 package io.perigee.client.internal.lowlatency.admin;
 
-import io.perigee.client.Admin;
 import io.perigee.client.Admin.Group;
 import io.perigee.client.Admin.GroupQueue;
 import io.perigee.client.Admin.Rebalance;
@@ -131,13 +130,8 @@ public final class GroupCalls
         final List<GroupQueue> rows = new ArrayList<>();
         reply.rows().forEach((row) -> rows.add(new GroupQueue(row.topicId(), row.queueId(), row.queueOffset(),
             row.maxQueueOffset(), row.lag(), row.perSecond(), row.clientId())));
-        if (rows.stream().anyMatch((row) -> row.lag() < 0))
-        {
-            // An older broker does not send the lag.
-            return Call.failed(ErrorCode.VERSION_UNSUPPORTED, "");
-        }
         return Call.done(answer.result(new Page(
             reply.groupName(), reply.groupId(), reply.groupCount(), reply.nextGroupId(), reply.rowCount(), rows,
-            Math.max(Admin.UNKNOWN, reply.waitingRetries()), Math.max(Admin.UNKNOWN, reply.deadLetters()))));
+            reply.waitingRetries(), reply.deadLetters())));
     }
 }

@@ -49,9 +49,7 @@ public final class RecordCalls
 
         return TopicCalls.describe(topic).then((info) -> Call.reading(
             (out) -> out.search(kind, info.topicId(), 0, key, fromTimestampMs, 0, 0, 0),
-            (answer) -> new RecordCalls(copier).collect(answer)))
-            .since(RecordSearch.SCHEMA_VERSION, ErrorCode.VERSION_UNSUPPORTED,
-                "broker %s cannot search last values or delayed messages; that needs version 0.4");
+            (answer) -> new RecordCalls(copier).collect(answer)));
     }
 
     /** The first rows of a search of the kind {@link RecordSearch#QUEUE_VALUES}; none if no value is left. */

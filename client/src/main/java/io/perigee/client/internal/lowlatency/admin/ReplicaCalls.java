@@ -6,7 +6,6 @@ import io.perigee.client.internal.lowlatency.session.Answer;
 import io.perigee.client.internal.lowlatency.session.Call;
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.protocol.BrokerAlterEncoder;
-import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.LatencyQueryEncoder;
 import io.perigee.protocol.LatencyReplyDecoder;
 import io.perigee.protocol.MemberReplyDecoder;
@@ -27,7 +26,6 @@ import java.util.List;
 /** The calls about a broker as a whole. */
 public final class ReplicaCalls
 {
-    private static final int SETTINGS_SCHEMA_VERSION = 13;
     private static final int MAX_STAGES = 64;
 
     private record LatencyPart(StageLatency stage, int stageCount, long nextNs)
@@ -85,7 +83,6 @@ public final class ReplicaCalls
         final int firstRow = rows.size();
         return Call.of((out) -> out.write(out.frame(new SettingsQueryEncoder()::wrapAndApplyHeader)
             .firstRow(firstRow).encodedLength()), (answer) -> decodeSettings(answer, rows, firstRow))
-            .since(SETTINGS_SCHEMA_VERSION, ErrorCode.VERSION_UNSUPPORTED, "broker %s lists no settings; it needs 0.4")
             .then((hasMore) -> hasMore ? settings(rows) : Call.value(rows));
     }
 
@@ -128,14 +125,14 @@ public final class ReplicaCalls
     {
         final ReplicaReplyDecoder reply = answer.as(new ReplicaReplyDecoder()::wrapAndApplyHeader);
         final ReplicaRole[] roles = ReplicaRole.values();
-        final Admin.Storage storage = reply.logLengthBytes() < 0 ? null : new Admin.Storage(reply.logLengthBytes(),
+        final Admin.Storage storage = new Admin.Storage(reply.logLengthBytes(),
             reply.diskUsedBytes(), reply.diskFreeBytes(), reply.retentionTimeMs(), reply.retentionLengthBytes(),
-            reply.delayedMessages(), Math.max(0, reply.storedSteps()), Math.max(0, reply.refusedSteps()),
-            Math.max(0, reply.logOrderReaders()), Math.max(0, reply.logOrderLagBytes()));
+            reply.delayedMessages(), reply.storedSteps(), reply.refusedSteps(),
+            reply.logOrderReaders(), reply.logOrderLagBytes());
         return new Admin.Replica(
             reply.role() >= 0 && reply.role() < roles.length ? roles[reply.role()] : ReplicaRole.SLAVE,
             reply.appendPosition(), reply.durablePosition(), reply.dispatchPosition(), reply.lastStoreTimestampMs(),
             reply.requiredSlaves(), reply.peerCount(), storage, Obstacle.of(reply.obstacles()),
-            Math.max(1, reply.formatVersion()), Math.max(1, reply.supportedVersion()));
+            reply.formatVersion(), reply.supportedVersion());
     }
 }

@@ -27,10 +27,9 @@ public final class TopicCalls
     /** As a queue count: the broker decides, if it creates topics at their first use. */
     public static final int AUTOMATIC = 0;
 
-    private static final int LAST_VALUES_VERSION = 12;
     private static final int LIST_WINDOW = 32;
 
-    // The next id is 0 or less if the broker names none.
+    // The next id is 0 if the topic exists.
     private record Listed(TopicInfo topic, int highestId, int nextId)
     {
     }
@@ -92,8 +91,6 @@ public final class TopicCalls
         return Call.of((out) -> out.write(out.frame(new LastValuesRequestEncoder()::wrapAndApplyHeader)
             .maxKeys(maxKeys).maxLengthBytes(maxLengthBytes).topicName(out.namespace().qualify(name)).encodedLength()),
             TopicCalls::decodeLastValues)
-            .since(LAST_VALUES_VERSION, ErrorCode.VERSION_UNSUPPORTED,
-                "broker %s has no last values; they need version 0.3")
             .handle((result) -> Call.done(ErrorCode.LAST_VALUE_LIMITS_INVALID != result.status() ? result :
                 result.about(LastValueBounds.explain(topic, maxKeys, maxLengthBytes, result.value().keyCount()))));
     }
@@ -127,10 +124,8 @@ public final class TopicCalls
 
     private static TopicInfo decode(final Answer answer)
     {
-        // An older broker sends one number of queues and no permissions.
         final TopicReplyDecoder reply = answer.topic();
-        return reply.readQueueCount() < 0 ? new TopicInfo(reply.topicName(), reply.topicId(), reply.queueCount()) :
-            new TopicInfo(reply.topicName(), reply.topicId(), reply.readQueueCount(), reply.writeQueueCount(),
+        return new TopicInfo(reply.topicName(), reply.topicId(), reply.readQueueCount(), reply.writeQueueCount(),
             reply.permission() & reply.brokerPermission());
     }
 

@@ -10,8 +10,6 @@ import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.client.internal.shared.Namespace;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
-import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.HalfSend;
 import io.perigee.protocol.TransactionInfoDecoder;
 import io.perigee.protocol.access.Right;
 import org.agrona.ExpandableArrayBuffer;
@@ -91,9 +89,8 @@ public final class TransactionCalls
     private static <T> Call<T> call(
         final String group, final ToLongFunction<TransactionProxy> writer, final Function<Answer, T> decoder)
     {
-        return Call
-            .of((out) -> writer.applyAsLong(new TransactionProxy(out.session(), out.namespace(), group)), decoder)
-            .since(HalfSend.SCHEMA_VERSION, ErrorCode.TRANSACTIONS_UNSUPPORTED, "%s");
+        return Call.of(
+            (out) -> writer.applyAsLong(new TransactionProxy(out.session(), out.namespace(), group)), decoder);
     }
 
     private static <T> T get(final BlockingCalls calls, final String subject, final Call<T> call)

@@ -16,9 +16,7 @@ import io.perigee.client.internal.shared.CounterTable;
 import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.protocol.AckLevel;
-import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.HalfSend;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 
@@ -52,7 +50,6 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
     private final TopicLookup topic;
     private final int queueId;
     private final OutgoingMessage bodyOnly = new OutgoingMessage();
-    private final OutgoingMessage recall = new OutgoingMessage();
     private boolean isPolling;
     private volatile boolean isClosed;
 
@@ -158,13 +155,7 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
         final long result = SENDABLE != choice ? choice : check(
             target, message.queueId(), message.bodyLength(), message.payloadLength() - message.bodyLength());
 
-        if (SENDABLE != result)
-        {
-            return result;
-        }
-
-        return Delay.NONE == message.delayKind() ?
-            onSent(sends.send(target.topicId(), message)) : offerDelayed(target.topicId(), message);
+        return SENDABLE == result ? onSent(sends.send(target.topicId(), message)) : result;
     }
 
     @Override
@@ -194,7 +185,7 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
             return result;
         }
 
-        final long sequence = hasRoom(step.lengthBytes() + SendProxy.STEP_OVERHEAD - SendProxy.SEND_OVERHEAD) ?
+        final long sequence = hasRoom(step.lengthBytes()) ?
             onSent(sends.sendStep(step, 0, epoch.number())) : BACK_PRESSURED;
         if (sequence > 0)
         {
@@ -218,6 +209,13 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
     @Override
     public long recall(final PublishedTopic target, final long dueTime, final long position)
     {
+        return recall(target, dueTime, position, false);
+    }
+
+    /** @param isOnlyInTopic whether the broker checks the topic of the message even though it trusts this client. */
+    public long recall(
+        final PublishedTopic target, final long dueTime, final long position, final boolean isOnlyInTopic)
+    {
         final long outer = guard.enter();
         try
         {
@@ -228,7 +226,8 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
                 return isClosed() ? CLOSED : connection.isRefused() ? REFUSED : NOT_CONNECTED;
             }
 
-            return counted(offerDelayed(topicId, recall.delay(Delay.RECALL, dueTime).tagHash(position)));
+            return counted(
+                hasRoom(0) ? onSent(sends.recall(topicId, dueTime, position, isOnlyInTopic)) : BACK_PRESSURED);
         }
         finally
         {
@@ -636,12 +635,7 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
         }
         if (toQueueId < 0 || toQueueId >= target.queueCount())
         {
-            if (!HalfSend.isMarked(toQueueId))
-            {
-                return target.unknownQueue(toQueueId);
-            }
-            return session.handshake().schemaVersion() < HalfSend.SCHEMA_VERSION ?
-                TRANSACTIONS_UNSUPPORTED : check(target, HalfSend.queueId(toQueueId), length, attributesLength);
+            return target.unknownQueue(toQueueId);
         }
         if (attributesLength > maxAttributesLengthBytes())
         {
@@ -651,21 +645,10 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
         return hasRoom(length + (int)attributesLength) ? SENDABLE : BACK_PRESSURED;
     }
 
-    private long offerDelayed(final int topicId, final OutgoingMessage message)
-    {
-        if (session.handshake().schemaVersion() < Delay.SCHEMA_VERSION)
-        {
-            return DELAY_UNSUPPORTED;
-        }
-
-        return hasRoom((int)message.payloadLength() + SendProxy.DELAYED_OVERHEAD - SendProxy.SEND_OVERHEAD) ?
-            onSent(sends.sendDelayed(topicId, message)) : BACK_PRESSURED;
-    }
-
     private boolean hasRoom(final int payloadLength)
     {
         return inFlight.hasRoom() && !sends.isClaimed() && !sends.hasParts() &&
-            (null == copies || copies.hasRoom(SendProxy.SEND_OVERHEAD + payloadLength));
+            (null == copies || copies.hasRoom(SendProxy.MAX_OVERHEAD + payloadLength));
     }
 
     /** Returns the result of an offer or claim. */

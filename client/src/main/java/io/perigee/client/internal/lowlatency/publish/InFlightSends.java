@@ -143,9 +143,9 @@ final class InFlightSends
         while (hasUnsent() && count < REPEATS_PER_CALL && unsent - head < window && !sends.hasParts())
         {
             final int slot = (int)unsent & mask;
-            if (UNSENT == sequences[slot] && copyPositions[slot] >= 0 &&
-                sends.prepareRepeat(copies.buffer(), copies.offset(copyPositions[slot]), stepEpoch))
+            if (UNSENT == sequences[slot] && copyPositions[slot] >= 0)
             {
+                sends.prepareRepeat(copies.buffer(), copies.offset(copyPositions[slot]), stepEpoch);
                 final long sequence = sends.repeat(copies.buffer(), copies.offset(copyPositions[slot]));
                 if (sequence < 0)
                 {

@@ -5,11 +5,15 @@ import io.perigee.client.MessageBatch;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Step;
 import io.perigee.journal.record.Words;
+import io.perigee.protocol.Delay;
+import io.perigee.protocol.MessageFieldsEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
-import io.perigee.protocol.ProducerSequence;
+import io.perigee.protocol.RecallEncoder;
 import io.perigee.protocol.SendBatchEncoder;
 import io.perigee.protocol.SendDelayedEncoder;
 import io.perigee.protocol.SendEncoder;
+import io.perigee.protocol.SendHalfEncoder;
+import io.perigee.protocol.SendHeadEncoder;
 import io.perigee.protocol.SendPartEncoder;
 import io.perigee.protocol.SendStepEncoder;
 import io.perigee.protocol.StepLayout;
@@ -22,6 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.util.random.RandomGenerator;
 
 import static io.perigee.client.ClientContext.MAX_MESSAGE_LENGTH;
+import static io.perigee.protocol.SendEncoder.BYTE_ORDER;
 
 /**
  * Writes sends to a session. A send takes these steps:
@@ -31,31 +36,37 @@ import static io.perigee.client.ClientContext.MAX_MESSAGE_LENGTH;
  * <li>Copy a payload that is longer than a frame, and write its parts in further calls of {@link #sendParts()}. Until
  * the last part nothing else may be written.</li>
  * </ol>
- * Each send returns the sequence of its first frame, or a negative transport result if it was not written.
+ * The first frame of each kind of send starts with the same head, and that of a single message continues with the same
+ * fields. Each send returns the sequence of its first frame, or a negative transport result if it was not
+ * written.
  */
 final class SendProxy
 {
-    /** Length of a Send frame without its payload. */
-    static final int SEND_OVERHEAD =
-        MessageHeaderEncoder.ENCODED_LENGTH + SendEncoder.BLOCK_LENGTH + SendEncoder.payloadHeaderLength();
+    private static final long SEND = header(SendEncoder.TEMPLATE_ID, SendEncoder.BLOCK_LENGTH);
+    private static final long DELAYED = header(SendDelayedEncoder.TEMPLATE_ID, SendDelayedEncoder.BLOCK_LENGTH);
+    private static final long HALF = header(SendHalfEncoder.TEMPLATE_ID, SendHalfEncoder.BLOCK_LENGTH);
+    private static final long RECALL = header(RecallEncoder.TEMPLATE_ID, RecallEncoder.BLOCK_LENGTH);
+    private static final long BATCH = header(SendBatchEncoder.TEMPLATE_ID, SendBatchEncoder.BLOCK_LENGTH);
+    private static final long STEP = header(SendStepEncoder.TEMPLATE_ID, SendStepEncoder.BLOCK_LENGTH);
+    private static final long PART = header(SendPartEncoder.TEMPLATE_ID, SendPartEncoder.BLOCK_LENGTH);
 
-    static final int DELAYED_OVERHEAD =
-        MessageHeaderEncoder.ENCODED_LENGTH + SendDelayedEncoder.BLOCK_LENGTH + SendEncoder.payloadHeaderLength();
-    static final int STEP_OVERHEAD =
-        MessageHeaderEncoder.ENCODED_LENGTH + SendStepEncoder.BLOCK_LENGTH + SendStepEncoder.payloadHeaderLength();
-    private static final int BATCH_OVERHEAD =
-        MessageHeaderEncoder.ENCODED_LENGTH + SendBatchEncoder.BLOCK_LENGTH + SendBatchEncoder.payloadHeaderLength();
-    private static final int PART_OVERHEAD =
-        MessageHeaderEncoder.ENCODED_LENGTH + SendPartEncoder.BLOCK_LENGTH + SendPartEncoder.payloadHeaderLength();
-    private static final long SEND_HEADER = Words.pair(
-        SendEncoder.BLOCK_LENGTH | SendEncoder.TEMPLATE_ID << Short.SIZE,
-        SendEncoder.SCHEMA_ID | SendEncoder.SCHEMA_VERSION << Short.SIZE);
+    /** Length of a Send frame without its payload. */
+    static final int SEND_OVERHEAD = overhead(SEND);
+    /** The same for the longest kind of send. */
+    static final int MAX_OVERHEAD = Math.max(overhead(DELAYED), overhead(STEP));
+
+    private static final int BLOCK = MessageHeaderEncoder.ENCODED_LENGTH;
+    private static final int HEAD = BLOCK + SendEncoder.headEncodingOffset();
+    private static final int MESSAGE = BLOCK + SendEncoder.messageEncodingOffset();
+    private static final int IS_REPEATED = HEAD + SendHeadEncoder.isRepeatedEncodingOffset();
+    private static final int PAYLOAD_LENGTH = HEAD + SendHeadEncoder.payloadLengthBytesEncodingOffset();
     private static final int PARTS_PER_CALL = 64;
     private static final int SENDS_PER_CLOCK_READING = 16;
 
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final SendBatchEncoder batchEncoder = new SendBatchEncoder();
     private final SendDelayedEncoder delayedEncoder = new SendDelayedEncoder();
+    private final RecallEncoder recallEncoder = new RecallEncoder();
     private final SendStepEncoder stepEncoder = new SendStepEncoder();
     private final SendPartEncoder partEncoder = new SendPartEncoder();
     private final ShortSends shortSends = new ShortSends();
@@ -91,7 +102,7 @@ final class SendProxy
 
     void onSessionOpen()
     {
-        shortSends.onSessionOpen(session.handshake().schemaVersion());
+        shortSends.onSessionOpen();
         maxMessageLength = Math.min(
             Math.min(context.get(MAX_MESSAGE_LENGTH), session.handshake().maxMessageLengthBytes()),
             null == copies ? Integer.MAX_VALUE : SendCopies.MAX_PAYLOAD_LENGTH);
@@ -130,21 +141,28 @@ final class SendProxy
 
     long send(final int topicId, final OutgoingMessage message)
     {
+        final long header = message.isHalf() ? HALF : Delay.NONE == message.delayKind() ? SEND : DELAYED;
         final int length = (int)message.payloadLength();
-        final int sliceLength = Math.min(length, maxSliceLength());
-        session.tracer().beforeSend();
-        if (sliceLength == length && shortSends.fits(session.nextSequence(), topicId, message, peekBornTimestampMs()))
+        final boolean isWhole = sliceLength(header, length) == length;
+        if (DELAYED != header)
+        {
+            session.tracer().beforeSend();
+        }
+        if (SEND == header && isWhole &&
+            shortSends.fits(session.nextSequence(), topicId, message, peekBornTimestampMs()))
         {
             return sendShort(topicId, message, length);
         }
 
-        final long sequence = session.claim(SEND_OVERHEAD + sliceLength);
+        final long sequence = begin(header, length, false);
         if (sequence > 0)
         {
+            final MutableDirectBuffer source = isWhole ? session.buffer() : payload(length);
+            final int sourceOffset = isWhole ? session.offset() + overhead(header) : 0;
             try
             {
-                putHeader(sequence, topicId, message, length, sliceLength);
-                putPayload(message, SEND_OVERHEAD, length, sliceLength);
+                putMessage(session.buffer(), session.offset(), topicId, message);
+                message.copyPayload(source, sourceOffset);
             }
             catch (final RuntimeException ex)
             {
@@ -152,16 +170,22 @@ final class SendProxy
                 session.abort();
                 throw ex;
             }
-            if (sliceLength == length)
+            if (DELAYED == header)
             {
-                commit(length);
+                delayedEncoder.wrap(session.buffer(), session.offset() + BLOCK)
+                    .delayKind(message.delayKind()).delay(message.delay());
+            }
+            if (!isWhole)
+            {
+                commitWithPayload(header, source, length, 1);
+                return sequence;
+            }
+
+            commit(header, source, sourceOffset, length, 1);
+            if (SEND == header)
+            {
                 shortSends.onModel(sequence, bornTimestampMs, message.userFlag());
             }
-            else
-            {
-                commit(SEND_OVERHEAD, payload, 0, length, 1);
-            }
-            startParts(length, sliceLength);
         }
 
         return sequence;
@@ -176,7 +200,7 @@ final class SendProxy
             final int payloadOffset = session.offset() + ShortSends.OVERHEAD;
             try
             {
-                shortSends.putHeader(buffer, session.offset(), topicId, message, bornTimestampMs(), length);
+                shortSends.putHeader(buffer, session.offset(), topicId, message, takeBornTimestampMs(), length);
                 message.copyPayload(buffer, payloadOffset);
             }
             catch (final RuntimeException ex)
@@ -186,7 +210,8 @@ final class SendProxy
             }
             if (null != copies)
             {
-                putHeader(fullHeader, 0, sequence, topicId, message, bornTimestampMs, length, length);
+                putHead(fullHeader, 0, SEND, sequence, length, length);
+                putMessage(fullHeader, 0, topicId, message);
                 copyPosition = copies.add(fullHeader, 0, SEND_OVERHEAD, buffer, payloadOffset, length);
                 producerSequence++;
             }
@@ -197,32 +222,14 @@ final class SendProxy
         return sequence;
     }
 
-    /** The block of this frame starts like that of a Send. */
-    long sendDelayed(final int topicId, final OutgoingMessage message)
+    long recall(final int topicId, final long dueTime, final long position, final boolean isOnlyInTopic)
     {
-        final int length = (int)message.payloadLength();
-        final int sliceLength = Math.min(length, session.maxFrameLengthBytes() - DELAYED_OVERHEAD);
-        final long sequence = session.claim(DELAYED_OVERHEAD + sliceLength);
+        final long sequence = begin(RECALL, 0, false);
         if (sequence > 0)
         {
-            try
-            {
-                putHeader(sequence, topicId, message, length, sliceLength);
-                delayedEncoder.wrapAndApplyHeader(session.buffer(), session.offset(), headerEncoder)
-                    .delayKind(message.delayKind())
-                    .delay(message.delay());
-                session.buffer().putInt(delayedEncoder.limit(), sliceLength, SendEncoder.BYTE_ORDER);
-                putPayload(message, DELAYED_OVERHEAD, length, sliceLength);
-            }
-            catch (final RuntimeException ex)
-            {
-                session.abort();
-                throw ex;
-            }
-            final boolean isWhole = sliceLength == length;
-            commit(DELAYED_OVERHEAD,
-                isWhole ? session.buffer() : payload, isWhole ? session.offset() + DELAYED_OVERHEAD : 0, length, 1);
-            startParts(length, sliceLength);
+            recallEncoder.wrap(session.buffer(), session.offset() + BLOCK)
+                .topicId(topicId).position(position).dueTimestampMs(dueTime).isOnlyInTopic(isOnlyInTopic ? 1 : 0);
+            commit(RECALL, payload, 0, 0, 1);
         }
 
         return sequence;
@@ -232,10 +239,10 @@ final class SendProxy
     long claim(final int topicId, final OutgoingMessage header, final int length)
     {
         session.tracer().beforeSend();
-        final long sequence = session.claim(SEND_OVERHEAD + length, true);
+        final long sequence = begin(SEND, length, true);
         if (sequence > 0)
         {
-            putHeader(sequence, topicId, header, length, length);
+            putMessage(session.buffer(), session.offset(), topicId, header);
             isClaimed = true;
             claimedLength = length;
         }
@@ -251,7 +258,7 @@ final class SendProxy
     void commitClaim()
     {
         isClaimed = false;
-        commit(claimedLength);
+        commit(SEND, session.buffer(), session.offset() + SEND_OVERHEAD, claimedLength, 1);
     }
 
     void abortClaim()
@@ -263,37 +270,14 @@ final class SendProxy
         }
     }
 
-    /** Send a message that lies in one frame, with the open claim. */
-    private void commit(final int length)
+    /** Mark the copy of a step if an earlier step has failed: the broker has no record of that in a new session. */
+    void prepareRepeat(final MutableDirectBuffer copy, final int offset, final StepEpoch epoch)
     {
-        if (null == copies)
+        final int field = offset + BLOCK + SendStepEncoder.epochEncodingOffset();
+        if (STEP == copy.getLong(offset, BYTE_ORDER) && !epoch.isOpen(copy.getInt(field, BYTE_ORDER)))
         {
-            session.commit();
+            copy.putInt(field, StepLayout.REFUSED_EPOCH, BYTE_ORDER);
         }
-        else
-        {
-            commit(SEND_OVERHEAD, session.buffer(), session.offset() + SEND_OVERHEAD, length, 1);
-        }
-    }
-
-    /**
-     * Mark the copy of a step if an earlier step has failed: the broker has no record of that in a new session.
-     *
-     * @return false for a step that the broker is too old for.
-     */
-    boolean prepareRepeat(final MutableDirectBuffer copy, final int offset, final StepEpoch epoch)
-    {
-        if (SendStepEncoder.TEMPLATE_ID != templateId(copy, offset))
-        {
-            return true;
-        }
-
-        final int field = offset + MessageHeaderEncoder.ENCODED_LENGTH + SendStepEncoder.epochEncodingOffset();
-        if (!epoch.isOpen(copy.getInt(field, SendEncoder.BYTE_ORDER)))
-        {
-            copy.putInt(field, StepLayout.REFUSED_EPOCH, SendEncoder.BYTE_ORDER);
-        }
-        return session.handshake().schemaVersion() >= StepLayout.SCHEMA_VERSION;
     }
 
     /**
@@ -304,22 +288,17 @@ final class SendProxy
      */
     long repeat(final MutableDirectBuffer copy, final int offset)
     {
-        final boolean isBatch = isBatch(copy, offset);
-        final int block = offset + MessageHeaderEncoder.ENCODED_LENGTH;
-        final int overhead = MessageHeaderEncoder.ENCODED_LENGTH + SendEncoder.payloadHeaderLength() +
-            copy.getShort(offset + MessageHeaderEncoder.blockLengthEncodingOffset(), SendEncoder.BYTE_ORDER);
-        final int length = copy.getInt(block + (isBatch ? SendBatchEncoder.payloadLengthBytesEncodingOffset() :
-            SendEncoder.payloadLengthBytesEncodingOffset()), SendEncoder.BYTE_ORDER);
-        final int sliceLength = Math.min(length, session.maxFrameLengthBytes() - overhead);
+        final long header = copy.getLong(offset, BYTE_ORDER);
+        final int overhead = overhead(header);
+        final int length = copy.getInt(offset + PAYLOAD_LENGTH, BYTE_ORDER);
+        final int sliceLength = sliceLength(header, length);
         final long sequence = session.claim(overhead + sliceLength);
         if (sequence > 0)
         {
-            final int field = producerSequenceOffset(copy, offset);
-            copy.putLong(field,
-                ProducerSequence.repeated(copy.getLong(field, SendEncoder.BYTE_ORDER)), SendEncoder.BYTE_ORDER);
-            copy.putLong(block + SendEncoder.sessionIdEncodingOffset(), session.sessionId(), SendEncoder.BYTE_ORDER);
-            copy.putLong(block + SendEncoder.sequenceEncodingOffset(), sequence, SendEncoder.BYTE_ORDER);
-            copy.putInt(offset + overhead - Integer.BYTES, sliceLength, SendEncoder.BYTE_ORDER);
+            copy.putInt(offset + IS_REPEATED, 1, BYTE_ORDER);
+            copy.putLong(offset + BLOCK + SendEncoder.sessionIdEncodingOffset(), session.sessionId(), BYTE_ORDER);
+            copy.putLong(offset + BLOCK + SendEncoder.sequenceEncodingOffset(), sequence, BYTE_ORDER);
+            copy.putInt(offset + overhead - Integer.BYTES, sliceLength, BYTE_ORDER);
             session.buffer().putBytes(session.offset(), copy, offset, overhead + sliceLength);
             session.commit();
             if (sliceLength < length)
@@ -335,32 +314,18 @@ final class SendProxy
     /** Whether a send was written again, so that the broker knows its outcome better than this client. */
     static boolean isRepeated(final DirectBuffer copy, final int offset)
     {
-        return ProducerSequence.isRepeated(
-            copy.getLong(producerSequenceOffset(copy, offset), SendEncoder.BYTE_ORDER));
+        return 0 != copy.getInt(offset + IS_REPEATED, BYTE_ORDER);
     }
 
     long sendBatch(final int topicId, final int queueId, final MessageBatch batch)
     {
-        final int length = batch.lengthBytes();
-        final int sliceLength = Math.min(length, session.maxFrameLengthBytes() - BATCH_OVERHEAD);
         session.tracer().beforeSend();
-        final long sequence = session.claim(BATCH_OVERHEAD + sliceLength);
+        final long sequence = begin(BATCH, batch.lengthBytes(), false);
         if (sequence > 0)
         {
-            final MutableDirectBuffer buffer = session.buffer();
-            batchEncoder
-                .wrapAndApplyHeader(buffer, session.offset(), headerEncoder)
-                .sessionId(session.sessionId())
-                .sequence(sequence)
-                .bornTimestampMs(bornTimestampMs())
-                .producerId(producerId)
-                .producerSequence(producerSequence)
-                .producerEpoch(0)
-                .topicId(topicId)
-                .queueId(queueId)
-                .messageCount(batch.messageCount())
-                .payloadLengthBytes(length);
-            commitMessages(BATCH_OVERHEAD, batch.buffer(), length, sliceLength, batch.messageCount());
+            batchEncoder.wrap(session.buffer(), session.offset() + BLOCK)
+                .topicId(topicId).queueId(queueId).messageCount(batch.messageCount());
+            commitWithPayload(BATCH, batch.buffer(), batch.lengthBytes(), batch.messageCount());
         }
 
         return sequence;
@@ -373,46 +338,22 @@ final class SendProxy
      */
     long sendStep(final Step step, final int groupId, final int epoch)
     {
-        final DirectBuffer rows = step.payload();
-        final int length = step.lengthBytes();
-        final int sliceLength = Math.min(length, session.maxFrameLengthBytes() - STEP_OVERHEAD);
         session.tracer().beforeSend();
-        final long sequence = session.claim(STEP_OVERHEAD + sliceLength);
+        final long sequence = begin(STEP, step.lengthBytes(), false);
         if (sequence > 0)
         {
-            stepEncoder
-                .wrapAndApplyHeader(session.buffer(), session.offset(), headerEncoder)
-                .sessionId(session.sessionId())
-                .sequence(sequence)
-                .bornTimestampMs(bornTimestampMs())
-                .producerId(producerId)
-                .producerSequence(producerSequence)
-                .producerEpoch(0)
+            stepEncoder.wrap(session.buffer(), session.offset() + BLOCK)
+                .messageCount(step.messageCount())
                 .conditionCount(step.conditionCount())
                 .inputCount(step.inputCount())
-                .messageCount(step.messageCount())
-                .payloadLengthBytes(length)
+                .groupId(groupId)
                 .epoch(epoch)
                 .logId(step.logId())
-                .term(step.term())
-                .groupId(groupId);
-            commitMessages(STEP_OVERHEAD, rows, length, sliceLength, step.messageCount());
+                .term(step.term());
+            commitWithPayload(STEP, step.payload(), step.lengthBytes(), step.messageCount());
         }
 
         return sequence;
-    }
-
-    /** Add the payload to the open claim of a batch or step, and send it. */
-    private void commitMessages(
-        final int overhead, final DirectBuffer source, final int length, final int sliceLength, final int messageCount)
-    {
-        putSlice(session.offset() + overhead - Integer.BYTES, source, 0, sliceLength);
-        commit(overhead, source, 0, length, messageCount);
-        if (sliceLength < length)
-        {
-            payload(length).putBytes(0, source, 0, length);
-        }
-        startParts(length, sliceLength);
     }
 
     /** Time has passed since the last send. */
@@ -427,9 +368,8 @@ final class SendProxy
         int count = 0;
         while (hasParts() && count < PARTS_PER_CALL)
         {
-            final int sliceLength =
-                Math.min(session.maxFrameLengthBytes() - PART_OVERHEAD, payloadLength - sentLength);
-            final long sequence = session.claim(PART_OVERHEAD + sliceLength);
+            final int sliceLength = sliceLength(PART, payloadLength - sentLength);
+            final long sequence = session.claim(overhead(PART) + sliceLength);
             if (sequence < 0)
             {
                 break;
@@ -439,8 +379,8 @@ final class SendProxy
                 .wrapAndApplyHeader(session.buffer(), session.offset(), headerEncoder)
                 .sessionId(session.sessionId())
                 .sequence(sequence)
-                .payloadOffset(sentLength);
-            putSlice(partEncoder.limit(), payload, sentLength, sliceLength);
+                .payloadOffset(sentLength)
+                .putPayload(payload, sentLength, sliceLength);
             session.commit();
             sentLength += sliceLength;
             count++;
@@ -458,75 +398,87 @@ final class SendProxy
         sentLength = 0;
     }
 
+    /** Claim the first frame of a send, and write its head. */
+    private long begin(final long header, final int length, final boolean isLong)
+    {
+        final int sliceLength = sliceLength(header, length);
+        final long sequence = session.claim(overhead(header) + sliceLength, isLong);
+        if (sequence > 0)
+        {
+            takeBornTimestampMs();
+            putHead(session.buffer(), session.offset(), header, sequence, length, sliceLength);
+        }
+
+        return sequence;
+    }
+
+    /** Copy the start of a payload into the claimed frame, send that, and keep the rest for the parts. */
+    private void commitWithPayload(
+        final long header, final DirectBuffer source, final int length, final int messageCount)
+    {
+        final int sliceLength = sliceLength(header, length);
+        session.buffer().putBytes(session.offset() + overhead(header), source, 0, sliceLength);
+        commit(header, source, 0, length, messageCount);
+        if (sliceLength < length && source != payload)
+        {
+            payload(length).putBytes(0, source, 0, length);
+        }
+        startParts(length, sliceLength);
+    }
+
     private void commit(
-        final int overhead,
-        final DirectBuffer source,
-        final int sourceOffset,
-        final int length,
-        final int messageCount)
+        final long header, final DirectBuffer source, final int sourceOffset, final int length, final int messageCount)
     {
         if (null != copies)
         {
-            copyPosition = copies.add(session.buffer(), session.offset(), overhead, source, sourceOffset, length);
+            copyPosition =
+                copies.add(session.buffer(), session.offset(), overhead(header), source, sourceOffset, length);
             producerSequence += messageCount;
         }
         session.commit();
     }
 
-    private void putHeader(
-        final long sequence, final int topicId, final OutgoingMessage message, final int length, final int sliceLength)
-    {
-        putHeader(
-            session.buffer(), session.offset(), sequence, topicId, message, bornTimestampMs(), length, sliceLength);
-    }
-
-    private void putHeader(
+    private void putHead(
         final MutableDirectBuffer buffer,
         final int offset,
+        final long header,
         final long sequence,
-        final int topicId,
-        final OutgoingMessage message,
-        final long bornMs,
         final int length,
         final int sliceLength)
     {
+        final byte[] base = buffer.byteArray();
+        final long frame = Words.address(buffer, offset, overhead(header));
+        final long head = frame + HEAD;
+        Words.putLong(base, frame, header);
+        Words.putLong(base, frame + BLOCK + SendEncoder.sessionIdEncodingOffset(), session.sessionId());
+        Words.putLong(base, frame + BLOCK + SendEncoder.sequenceEncodingOffset(), sequence);
+        Words.putLong(base, head + SendHeadEncoder.bornTimestampMsEncodingOffset(), bornTimestampMs);
+        Words.putLong(base, head + SendHeadEncoder.producerIdEncodingOffset(), producerId);
+        Words.putLong(base, head + SendHeadEncoder.producerSequenceEncodingOffset(), producerSequence);
+        // The epoch and isRepeated, which follows it, are both 0.
+        Words.putLong(base, head + SendHeadEncoder.producerEpochEncodingOffset(), 0);
+        buffer.putInt(offset + PAYLOAD_LENGTH, length, BYTE_ORDER);
+        buffer.putInt(offset + overhead(header) - Integer.BYTES, sliceLength, BYTE_ORDER);
+    }
+
+    private static void putMessage(
+        final MutableDirectBuffer buffer, final int offset, final int topicId, final OutgoingMessage message)
+    {
         // Fields of four bytes are written in pairs, in the order of the schema.
         final byte[] base = buffer.byteArray();
-        final long frame = Words.address(buffer, offset, SEND_OVERHEAD);
-        final long block = frame + MessageHeaderEncoder.ENCODED_LENGTH;
-        Words.putLong(base, frame, SEND_HEADER);
-        Words.putLong(base, block + SendEncoder.sessionIdEncodingOffset(), session.sessionId());
-        Words.putLong(base, block + SendEncoder.sequenceEncodingOffset(), sequence);
-        Words.putLong(base, block + SendEncoder.tagHashEncodingOffset(), message.tagHash());
-        Words.putLong(base, block + SendEncoder.bornTimestampMsEncodingOffset(), bornMs);
-        Words.putLong(base, block + SendEncoder.producerIdEncodingOffset(), producerId);
-        Words.putLong(base, block + SendEncoder.producerSequenceEncodingOffset(), producerSequence);
-        Words.putLong(base, block + SendEncoder.producerEpochEncodingOffset(), Words.pair(0, topicId));
+        final long fields = Words.address(buffer, offset + MESSAGE, MessageFieldsEncoder.ENCODED_LENGTH);
         Words.putLong(
-            base, block + SendEncoder.queueIdEncodingOffset(), Words.pair(message.queueId(), message.userFlag()));
-        Words.putLong(
-            base, block + SendEncoder.payloadLengthBytesEncodingOffset(), Words.pair(length, message.keysLength()));
-        Words.putLong(base, block + SendEncoder.propertiesLengthBytesEncodingOffset(),
-            Words.pair(message.propertiesLength(), sliceLength));
+            base, fields + MessageFieldsEncoder.topicIdEncodingOffset(), Words.pair(topicId, message.queueId()));
+        Words.putLong(base, fields + MessageFieldsEncoder.tagHashEncodingOffset(),
+            Words.pair((int)message.tagHash(), message.userFlag()));
+        Words.putLong(base, fields + MessageFieldsEncoder.keysLengthBytesEncodingOffset(),
+            Words.pair(message.keysLength(), message.propertiesLength()));
     }
 
-    private void putPayload(final OutgoingMessage message, final int overhead, final int length, final int sliceLength)
+    /** The bytes of a payload that fit one frame. */
+    private int sliceLength(final long header, final int length)
     {
-        if (sliceLength == length)
-        {
-            message.copyPayload(session.buffer(), session.offset() + overhead);
-        }
-        else
-        {
-            message.copyPayload(payload(length), 0);
-            session.buffer().putBytes(session.offset() + overhead, payload, 0, sliceLength);
-        }
-    }
-
-    private void putSlice(final int limit, final DirectBuffer source, final int sourceOffset, final int length)
-    {
-        session.buffer().putInt(limit, length, SendEncoder.BYTE_ORDER);
-        session.buffer().putBytes(limit + Integer.BYTES, source, sourceOffset, length);
+        return Math.min(length, Math.max(0, session.maxFrameLengthBytes() - overhead(header)));
     }
 
     private void startParts(final int length, final int sliceLength)
@@ -551,7 +503,7 @@ final class SendProxy
         sendsLeftWithTimestamp = 1;
     }
 
-    private long bornTimestampMs()
+    private long takeBornTimestampMs()
     {
         peekBornTimestampMs();
         sendsLeftWithTimestamp--;
@@ -580,22 +532,17 @@ final class SendProxy
         return payload;
     }
 
-    /** A step has its producer sequence and its length where a batch has them. */
-    private static boolean isBatch(final DirectBuffer copy, final int offset)
+    /** The message header of a frame, as one word. */
+    static long header(final int templateId, final int blockLength)
     {
-        final int templateId = templateId(copy, offset);
-        return SendBatchEncoder.TEMPLATE_ID == templateId || SendStepEncoder.TEMPLATE_ID == templateId;
+        return Words.pair(
+            blockLength | templateId << Short.SIZE, SendEncoder.SCHEMA_ID | SendEncoder.SCHEMA_VERSION << Short.SIZE);
     }
 
-    private static int templateId(final DirectBuffer copy, final int offset)
+    /** The length of a frame without its payload. */
+    private static int overhead(final long header)
     {
-        return copy.getShort(offset + MessageHeaderEncoder.templateIdEncodingOffset(), SendEncoder.BYTE_ORDER);
-    }
-
-    private static int producerSequenceOffset(final DirectBuffer copy, final int offset)
-    {
-        return offset + MessageHeaderEncoder.ENCODED_LENGTH + (isBatch(copy, offset) ?
-            SendBatchEncoder.producerSequenceEncodingOffset() : SendEncoder.producerSequenceEncodingOffset());
+        return MessageHeaderEncoder.ENCODED_LENGTH + (char)header + SendEncoder.payloadHeaderLength();
     }
 
     private static long newProducerId(final RandomGenerator random)

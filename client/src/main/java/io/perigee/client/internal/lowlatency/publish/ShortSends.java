@@ -17,27 +17,22 @@ final class ShortSends
     static final int OVERHEAD =
         MessageHeaderEncoder.ENCODED_LENGTH + ShortSendEncoder.BLOCK_LENGTH + ShortSendEncoder.payloadHeaderLength();
 
-    private static final int FIRST_SCHEMA_VERSION = 16;
-    private static final long HEADER = Words.pair(
-        ShortSendEncoder.BLOCK_LENGTH | ShortSendEncoder.TEMPLATE_ID << Short.SIZE,
-        ShortSendEncoder.SCHEMA_ID | ShortSendEncoder.SCHEMA_VERSION << Short.SIZE);
+    private static final long HEADER = SendProxy.header(ShortSendEncoder.TEMPLATE_ID, ShortSendEncoder.BLOCK_LENGTH);
 
-    private boolean isSupported;
     /** The only sequence that a short send can have; 0 for none. */
     private long nextSequence;
     private long modelBornMs;
     private int modelUserFlag;
 
-    void onSessionOpen(final int brokerSchemaVersion)
+    void onSessionOpen()
     {
-        isSupported = brokerSchemaVersion >= FIRST_SCHEMA_VERSION;
         nextSequence = 0;
     }
 
     /** A Send frame with a whole message was written. */
     void onModel(final long sequence, final long bornMs, final int userFlag)
     {
-        nextSequence = isSupported ? sequence + 1 : 0;
+        nextSequence = sequence + 1;
         modelBornMs = bornMs;
         modelUserFlag = userFlag;
     }
@@ -58,7 +53,7 @@ final class ShortSends
             0 == (message.keysLength() | message.propertiesLength()) >>> Byte.SIZE;
     }
 
-    /** Write the header of a message that {@link #fits}. The broker keeps only 32 bits of any tag hash. */
+    /** Write the header of a message that {@link #fits}. */
     void putHeader(
         final MutableDirectBuffer buffer,
         final int offset,

@@ -30,10 +30,6 @@ final class StepResolver implements Step.Resolver
     long resolve(final Step step, final int firstMessage, final int firstCondition)
     {
         refusedTopic = null;
-        if (session.isOpen() && session.handshake().schemaVersion() < StepLayout.SCHEMA_VERSION)
-        {
-            return Publisher.STEPS_UNSUPPORTED;
-        }
         if (step.lengthBytes() > sends.maxMessageLength() || step.messageCount() > StepLayout.MAX_MESSAGES ||
             step.conditionCount() > StepLayout.MAX_CONDITIONS || step.inputCount() > StepLayout.MAX_INPUTS)
         {

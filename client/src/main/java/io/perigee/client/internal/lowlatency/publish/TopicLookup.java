@@ -266,10 +266,8 @@ final class TopicLookup implements PublishedTopic
         {
             isOutdated = false;
             topicId = reply.topicId();
-            // Fields that an older broker does not send are negative.
-            final boolean isOlder = reply.writeQueueCount() < 0;
-            queueCount = isOlder ? reply.queueCount() : reply.writeQueueCount();
-            isWritable = isOlder || Permission.isWritable(reply.permission() & reply.brokerPermission());
+            queueCount = reply.writeQueueCount();
+            isWritable = Permission.isWritable(reply.permission() & reply.brokerPermission());
             keepsLastValues = reply.keepsLastValues() > 0;
             clearFault();
         }

@@ -9,7 +9,6 @@ import io.perigee.client.internal.lowlatency.session.RequestProxy;
 import io.perigee.client.internal.lowlatency.session.RouteQueries;
 import io.perigee.client.internal.shared.TopicRoutes;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.TopicWatch;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -251,7 +250,7 @@ final class TopicLookups
 
     private boolean request(final TopicLookup topic, final long nowNs)
     {
-        final boolean isWritten = requested.add(topic, requests.topicDescribe(topic.name(), TopicWatch.TOPIC_ID));
+        final boolean isWritten = requested.add(topic, requests.topicWatch(topic.name()));
         if (isWritten)
         {
             topic.isQueued(false);

@@ -9,7 +9,6 @@ import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.PendingCall;
 import io.perigee.client.internal.lowlatency.session.Retry;
 import io.perigee.journal.record.RecordView;
-import io.perigee.protocol.RecordSearch;
 
 import java.util.ArrayDeque;
 import java.util.List;
@@ -17,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * Searches the source for the last values that a snapshot lacks. A removed queue keeps its values, but no subscriber
- * can read it. A source before version 0.6 has no such search, and so gives no values.
+ * can read it.
  */
 final class RemovedQueueValues implements AutoCloseable
 {
@@ -82,10 +81,6 @@ final class RemovedQueueValues implements AutoCloseable
     private Call<List<RecordList.Row>> search(final Start start)
     {
         final Connection source = session.connection();
-        if (source.session().handshake().schemaVersion() < RecordSearch.QUEUE_VALUES_SCHEMA_VERSION)
-        {
-            return Call.value(List.of());
-        }
         return RecordCalls.queueValues(start.topic, start.queueId, start.queueOffset,
             (value) -> new StoredMessage(start.topic, source.broker(), value)).map(RecordList::rows).about(start.topic);
     }

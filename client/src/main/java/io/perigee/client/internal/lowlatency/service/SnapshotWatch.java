@@ -21,10 +21,7 @@ final class SnapshotWatch
     private final int topicId;
     private long queriedNs;
     private long answeredNs;
-    /** Of a session with a broker before version 0.5, which reports only the first chunk that it has. */
-    private long oldSessionId;
     private long logStart;
-    private long firstChunk;
     private long chunkEnd = -1;
     private int equalCount;
 
@@ -49,7 +46,7 @@ final class SnapshotWatch
         if (nowNs - queriedNs >= INTERVAL_NS && queries.isEmpty() && connection.session().isOpen())
         {
             queriedNs = nowNs;
-            query(oldSessionId == connection.session().sessionId() ? RequestProxy.OFFSET_MIN : RequestProxy.LOG_START);
+            query(RequestProxy.LOG_START);
             if (watchesChunks)
             {
                 query(RequestProxy.OFFSET_MAX);
@@ -65,7 +62,7 @@ final class SnapshotWatch
 
     boolean isExpired(final Manifest snapshot)
     {
-        return snapshot.bookmark().position() < logStart || snapshot.firstChunk() < firstChunk;
+        return snapshot.bookmark().position() < logStart;
     }
 
     /** Whether no chunk has arrived for a while. */
@@ -92,14 +89,9 @@ final class SnapshotWatch
             equalCount = chunkEnd == answer.queueOffset() ? equalCount + 1 : 0;
             chunkEnd = answer.queueOffset();
         }
-        else if (ErrorCode.REQUEST_INVALID == answer.status())
-        {
-            oldSessionId = connection.session().sessionId();
-        }
         else if (ErrorCode.OK == answer.status())
         {
-            logStart = RequestProxy.LOG_START == kind ? answer.queueOffset() : 0;
-            firstChunk = RequestProxy.LOG_START == kind ? 0 : answer.queueOffset();
+            logStart = answer.queueOffset();
         }
     }
 }

@@ -230,13 +230,13 @@ final class BrokerChoice
 
     private void onNoRoute(final ErrorCode result)
     {
-        if ((ErrorCode.NAMESERVER_UNREACHABLE == result || ErrorCode.ROUTE_INCOMPLETE == result) && !replicas.isEmpty())
+        if ((NameServerQuery.isUnanswered(result) || ErrorCode.ROUTE_INCOMPLETE == result) && !replicas.isEmpty())
         {
             choose(replicas);
         }
         else
         {
-            fail(result, result == ErrorCode.NAMESERVER_UNREACHABLE ? "asked " + query.servers() : "");
+            fail(result, NameServerQuery.isUnanswered(result) ? "asked " + query.servers() : "");
         }
     }
 

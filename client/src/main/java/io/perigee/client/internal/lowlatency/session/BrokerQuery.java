@@ -98,7 +98,8 @@ public final class BrokerQuery
                 !query.isPending() && ErrorCode.OK == query.result() && !query.isPartial()) ?
                 ErrorCode.OK : ErrorCode.ROUTE_INCOMPLETE;
         }
-        return Stream.of(ErrorCode.TOPIC_NOT_FOUND, ErrorCode.ROUTE_INCOMPLETE, ErrorCode.NO_BROKER)
+        return Stream.of(
+            ErrorCode.TOPIC_NOT_FOUND, ErrorCode.ROUTE_INCOMPLETE, ErrorCode.NO_BROKER, ErrorCode.VERSION_UNSUPPORTED)
             .filter(this::hasEnded).findFirst().orElse(ErrorCode.NAMESERVER_UNREACHABLE);
     }
 

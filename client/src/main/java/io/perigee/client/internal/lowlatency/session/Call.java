@@ -1,8 +1,6 @@
 package io.perigee.client.internal.lowlatency.session;
 
-import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.session.SessionHandshake;
 
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -61,24 +59,6 @@ public final class Call<T>
     public static <T> Call<T> failed(final ErrorCode status, final String explanation)
     {
         return done(new Result<>(status, null, explanation, ""));
-    }
-
-    /**
-     * Fail without a request at an older broker, which would end the session.
-     *
-     * @param detail of the error; {@code %s} is the broker's name.
-     */
-    public Call<T> since(final int schemaVersion, final ErrorCode code, final String detail)
-    {
-        return new Call<>((out) ->
-        {
-            final SessionHandshake broker = out.session().handshake();
-            if (broker.schemaVersion() < schemaVersion)
-            {
-                throw new PerigeeException(code, detail.formatted(broker.brokerName()));
-            }
-            return writer.applyAsLong(out);
-        }, reader, null);
     }
 
     /** Continue after a success or a refusal. */

@@ -488,9 +488,7 @@ public final class Connection
         search = null == search ? newProbe(choice.besides(broker)) : search;
         search.poll(nowNs, 1);
         final BrokerSession other = search.session;
-        // An older replica does not report whether it is stale.
-        if (other.isOpen() && Staleness.NONE == other.staleness() &&
-            other.handshake().schemaVersion() >= Staleness.SCHEMA_VERSION)
+        if (other.isOpen() && Staleness.NONE == other.staleness())
         {
             found = search.broker;
             session.leave(ErrorCode.REPLICA_STALE, "replica " + found.replicaId() + " of " + found.name() +

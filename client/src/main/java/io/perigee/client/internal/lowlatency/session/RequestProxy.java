@@ -86,8 +86,19 @@ public class RequestProxy
      */
     public final long topicDescribe(final String topic, final int topicId)
     {
+        return topicDescribe(topic, topicId, false);
+    }
+
+    /** Describe a topic, and start the {@link io.perigee.protocol.TopicWatch} of the session. */
+    public final long topicWatch(final String topic)
+    {
+        return topicDescribe(topic, 0, true);
+    }
+
+    private long topicDescribe(final String topic, final int topicId, final boolean watches)
+    {
         topicDescribeEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .topicId(topicId).topicName(namespace.qualify(topic));
+            .topicId(topicId).watchesLastValues(watches ? 1 : 0).topicName(namespace.qualify(topic));
         return write(topicDescribeEncoder.encodedLength());
     }
 

@@ -156,7 +156,7 @@ public final class RouteQueries implements TopicRoutes
         }
         else
         {
-            // The first route of a new topic, or from an older NameServer after its restart, may lack brokers.
+            // The first route of a new topic may lack brokers.
             route.pauseNs = ErrorCode.OK == code ?
                 Math.min(intervalNs, Math.max(RETRY_NS, route.pauseNs * 5 / 4)) : RETRY_NS;
         }

@@ -26,7 +26,7 @@ public final class Sessions
     {
         return new BrokerSession(new SessionOptions(context.transport(), context.nanoClock(),
             context.random()::nextLong, context.clientId(), context.maxInFlight(), context.sessionTimeoutNs(),
-            context.connectTimeoutNs(), context.keepAliveIntervalNs(), false, false),
+            context.connectTimeoutNs(), context.keepAliveIntervalNs(), false),
             lane, handler);
     }
 
@@ -42,6 +42,6 @@ public final class Sessions
             context.nameServerTimeoutNs(), context.nameServerResendNs(), scope,
             (broker, name, address) -> new BrokerInfo(name, ClusterName.orDefault(broker.cluster()), broker.brokerId(),
             broker.term(), broker.readQueueCount(), broker.writeQueueCount(), broker.permission(), address,
-            Math.max(0, broker.memberId())));
+            broker.memberId()));
     }
 }

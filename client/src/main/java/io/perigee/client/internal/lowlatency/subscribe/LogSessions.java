@@ -26,7 +26,6 @@ import java.util.stream.Stream;
  */
 final class LogSessions extends SessionPair
 {
-    private static final int FIRST_SCHEMA_VERSION = 13;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     final LogProgress progress;
@@ -215,13 +214,6 @@ final class LogSessions extends SessionPair
 
     private void describe()
     {
-        if (session.handshake().schemaVersion() < FIRST_SCHEMA_VERSION)
-        {
-            stopOrWait(ErrorCode.VERSION_UNSUPPORTED,
-                "broker " + connection.broker().name() + " has no log order; it needs version 0.4");
-            return;
-        }
-
         isDescribed = describeMissing(session.handshake().maxInFlight());
     }
 

@@ -38,8 +38,7 @@ public final class LogSubscriber extends PolledSubscriber
     }
 
     /**
-     * Let polls also hand out the LAST_VALUES records of the topics, in their place among the messages. A broker before
-     * version 0.6 sends none.
+     * Let polls also hand out the LAST_VALUES records of the topics, in their place among the messages.
      *
      * @param handler must not throw.
      */
@@ -49,8 +48,8 @@ public final class LogSubscriber extends PolledSubscriber
     }
 
     /**
-     * The bookmark that skips only the damage at which this subscriber has stopped. It is null without damage, if no
-     * record follows, and at a broker before version 0.6.
+     * The bookmark that skips only the damage at which this subscriber has stopped. It is null without damage, and
+     * if no record follows.
      */
     public Bookmark afterDamage()
     {

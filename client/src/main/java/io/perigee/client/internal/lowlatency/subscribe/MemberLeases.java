@@ -41,8 +41,6 @@ import java.util.concurrent.TimeUnit;
 final class MemberLeases
 {
     private static final int MAX_REQUESTS = 128;
-    private static final int OFFER_VERSION = 9;
-    private static final int ORDERLY_VERSION = 13;
     /** Renewals in the time of a lease. */
     private static final int RENEWALS = 16;
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
@@ -106,7 +104,7 @@ final class MemberLeases
     /** The session has joined the group, and the queues are known. */
     void onJoined(final long newNowNs)
     {
-        if (!membership.hasLeases())
+        if (!membership.hasGroup())
         {
             return;
         }
@@ -145,24 +143,12 @@ final class MemberLeases
     /** Whether each queue of this member is read, or still belongs to another one. */
     boolean isSettled()
     {
-        return lifecycle.isSettled() || !membership.hasLeases();
-    }
-
-    /** At a broker without leases the only member of a group reads all queues. */
-    void acquireAll()
-    {
-        if (membership.isMember() && !membership.hasLeases())
-        {
-            for (final QueueSubscription queue : topics.queues())
-            {
-                listener.onQueueAcquired(queue.topic().name(), queue.queueId());
-            }
-        }
+        return lifecycle.isSettled() || !membership.hasGroup();
     }
 
     void poll(final long newNowNs)
     {
-        if (!membership.hasLeases())
+        if (!membership.hasGroup())
         {
             return;
         }
@@ -185,7 +171,7 @@ final class MemberLeases
         }
     }
 
-    /** Leave the group, and keep the leases. Returns false if there is none, or the broker cannot do it. */
+    /** Leave the group, and keep the leases. Returns false if there is none. */
     boolean leave()
     {
         if (requestForAll(SubscriberProxy.LEAVE))
@@ -284,8 +270,7 @@ final class MemberLeases
         {
             if (queue.lease().isHeld())
             {
-                return connection.session().handshake().schemaVersion() >= ORDERLY_VERSION &&
-                    requests.lease(membership, queue, action) > 0;
+                return requests.lease(membership, queue, action) > 0;
             }
         }
 
@@ -319,8 +304,7 @@ final class MemberLeases
     private void assign()
     {
         // The next owner may have died, and is listed until its session times out.
-        final boolean isOffering = assignment.membersVersion() > assignedVersion &&
-            null == assignment.refusingBroker() && connection.session().handshake().schemaVersion() >= OFFER_VERSION;
+        final boolean isOffering = assignment.membersVersion() > assignedVersion && null == assignment.refusingBroker();
         final long offerEndNs = isOffering ? nowNs + timeoutNs() : nowNs;
         assignedVersion = assignment.version();
         for (final QueueSubscription queue : topics.queues())

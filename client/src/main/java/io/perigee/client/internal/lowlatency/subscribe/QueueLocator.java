@@ -115,11 +115,7 @@ final class QueueLocator
     {
         final TopicSubscription topic = queue.topic();
         final BrokerStart start = TopicFilter.LATEST == queue.startOffset() ? starts.of(topic) : null;
-        if (QueueSubscription.State.GROUP_OFFSET_DUE == queue.state())
-        {
-            query(queue, membership.groupId(), RequestProxy.OFFSET_COMMITTED);
-        }
-        else if (null != start && start.isDenied())
+        if (null != start && start.isDenied())
         {
             refusals.refuse(queue, ErrorCode.ACCESS_DENIED, "");
         }
@@ -203,11 +199,6 @@ final class QueueLocator
         {
             search.queueOffset = answer.queueOffset();
             search.reading = starts.of(queue.topic()).nextReading();
-        }
-        else if (QueueSubscription.State.GROUP_OFFSET_DUE == queue.state())
-        {
-            // An older broker sends no epoch.
-            onGroupOffset(queue, answer.queueOffset(), Math.max(0, answer.offsets().resetEpoch()));
         }
         else if (TopicFilter.LATEST != queue.startOffset() && awaitsMaster(answer.queueOffset()))
         {

@@ -34,12 +34,6 @@ final class SentBackMessages
     boolean send(
         final QueueSubscription queue, final long position, final int delayLevel, final int maxReconsumeCount)
     {
-        if (membership.isMember() && !membership.hasLeases())
-        {
-            // A broker of an older version, which cannot do it.
-            listener.onSentBack(position, ErrorCode.REQUEST_INVALID, "");
-            return true;
-        }
         if (membership.isMember() && !queue.topic().isDescribed())
         {
             // This session gets no lease of the queue, and messages of other topics must not wait for one.

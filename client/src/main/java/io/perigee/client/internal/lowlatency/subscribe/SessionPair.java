@@ -99,7 +99,9 @@ abstract class SessionPair implements ConnectionHandler
     abstract boolean isReading();
 
     /** The subscriber has started to read. The listener is called next. */
-    abstract void onConnected();
+    void onConnected()
+    {
+    }
 
     /**
      * Called once a second while the subscriber is connected, so that the broker can list its lag.

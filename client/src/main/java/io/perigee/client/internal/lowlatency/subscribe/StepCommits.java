@@ -299,10 +299,6 @@ final class StepCommits implements OffsetCommits
             failures.clear();
             dropHeldStep();
         }
-        if (session.handshake().schemaVersion() < StepLayout.SCHEMA_VERSION)
-        {
-            refuseAll(ErrorCode.VERSION_UNSUPPORTED, "steps need version 0.4 at broker " + connection.broker().name());
-        }
     }
 
     @Override

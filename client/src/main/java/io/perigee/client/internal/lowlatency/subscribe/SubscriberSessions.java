@@ -220,12 +220,6 @@ final class SubscriberSessions extends SessionPair
     }
 
     @Override
-    void onConnected()
-    {
-        leases.acquireAll();
-    }
-
-    @Override
     void reportProgress(final boolean isBehind)
     {
         delivery.pulls().reportProgress(isBehind);

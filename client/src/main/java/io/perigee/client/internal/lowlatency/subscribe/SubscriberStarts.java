@@ -88,7 +88,7 @@ final class SubscriberStarts
         {
             if (start.topic().isDescribed())
             {
-                start.begin(nowNs);
+                start.begin();
             }
         }
     }

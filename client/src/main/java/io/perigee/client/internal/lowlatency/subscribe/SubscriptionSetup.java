@@ -216,7 +216,7 @@ final class SubscriptionSetup
         if (ErrorCode.OK == status)
         {
             membership.assignment().onJoinAnswered(connection.broker().name(), true);
-            membership.onJoined(reply.groupId(), reply.generation(), 1 == reply.hasLeases());
+            membership.onJoined(reply.groupId(), reply.generation());
             beginStarts();
         }
         final String limit = answer.limit();

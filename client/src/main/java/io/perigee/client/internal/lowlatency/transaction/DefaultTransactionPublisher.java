@@ -98,26 +98,14 @@ public final class DefaultTransactionPublisher implements TransactionPublisher, 
             return isClosed() ? Publisher.CLOSED : Publisher.BACK_PRESSURED;
         }
 
-        final long choice = message.chooseQueue(publisher.topic());
-        if (choice < 0 && !publisher.isClosed())
-        {
-            return choice;
-        }
-
-        final boolean isByKey = message.isByKey();
-        final int queueId = message.queueId();
         final int propertiesLength = message.propertiesLength();
         try
         {
-            return publisher.offer(message.property(HalfSend.GROUP, group).queueId(HalfSend.mark(queueId)));
+            return publisher.offer(message.property(HalfSend.GROUP, group).isHalf(true));
         }
         finally
         {
-            message.queueId(queueId).truncateProperties(propertiesLength);
-            if (isByKey)
-            {
-                message.queueByKey();
-            }
+            message.isHalf(false).truncateProperties(propertiesLength);
         }
     }
 

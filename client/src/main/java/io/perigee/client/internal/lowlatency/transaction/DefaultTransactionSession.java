@@ -8,7 +8,6 @@ import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.ConnectionHandler;
 import io.perigee.client.internal.shared.TransactionSession;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.HalfSend;
 import io.perigee.protocol.TransactionReplyDecoder;
 import io.perigee.protocol.access.Right;
 import io.perigee.transport.FrameAction;
@@ -54,7 +53,7 @@ public final class DefaultTransactionSession implements TransactionSession, Conn
     @Override
     public void leaveOpen(final long id)
     {
-        if (isConnected() && session.handshake().schemaVersion() >= HalfSend.UNDECIDED_SCHEMA_VERSION)
+        if (isConnected())
         {
             checks.leaveOpen(id);
         }
@@ -65,13 +64,8 @@ public final class DefaultTransactionSession implements TransactionSession, Conn
     {
         nowNs = clock.nanoTime();
         final int workCount = connection.poll(nowNs, FRAME_LIMIT) + (isConnected() ? checks.handOut(clock) : 0);
-        if (isTooOld())
-        {
-            ends.abandon(ErrorCode.TRANSACTIONS_UNSUPPORTED);
-        }
 
-        return isConnected() && !isTooOld() ?
-            workCount + ends.send(requests, nowNs) + checks.send(requests, nowNs) : workCount;
+        return isConnected() ? workCount + ends.send(requests, nowNs) + checks.send(requests, nowNs) : workCount;
     }
 
     @Override
@@ -101,7 +95,7 @@ public final class DefaultTransactionSession implements TransactionSession, Conn
     @Override
     public ErrorCode fault()
     {
-        return isTooOld() ? ErrorCode.TRANSACTIONS_UNSUPPORTED : connection.fault();
+        return connection.fault();
     }
 
     @Override
@@ -155,10 +149,5 @@ public final class DefaultTransactionSession implements TransactionSession, Conn
         {
             session.end(ErrorCode.FRAME_INVALID, "unexpected frame of template " + TransactionReplyDecoder.TEMPLATE_ID);
         }
-    }
-
-    private boolean isTooOld()
-    {
-        return isConnected() && session.handshake().schemaVersion() < HalfSend.SCHEMA_VERSION;
     }
 }

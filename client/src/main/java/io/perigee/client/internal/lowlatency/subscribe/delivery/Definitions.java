@@ -34,8 +34,6 @@ import java.util.stream.Stream;
  */
 final class Definitions
 {
-    private static final int FIRST_FILTER_VERSION = 12;
-    private static final int FIRST_LIST_VERSION = 13;
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final BrokerSession session;
@@ -95,16 +93,10 @@ final class Definitions
         endLists();
     }
 
-    /** Whether the broker of the open session has watch lists, and reports the offsets that it skips. */
-    boolean supportsLists()
-    {
-        return session.handshake().schemaVersion() >= FIRST_LIST_VERSION;
-    }
-
     /** Define the tags of a topic if they need a list. Returns false until its queues may be pulled. */
     boolean defineTags(final TopicSelection topic)
     {
-        if (!topic.needsTagList() || !supportsLists())
+        if (!topic.needsTagList())
         {
             return true;
         }
@@ -241,13 +233,6 @@ final class Definitions
     /** Returns false if there was no room for the rest of the text. */
     private boolean sendFilter(final TopicSelection topic)
     {
-        if (session.handshake().schemaVersion() < FIRST_FILTER_VERSION)
-        {
-            onFilterRefused(topic, ErrorCode.VERSION_UNSUPPORTED,
-                "broker " + session.handshake().brokerName() + " has no SQL filters; they need version 0.3");
-            return true;
-        }
-
         int length;
         do
         {
@@ -301,12 +286,7 @@ final class Definitions
 
     private void define(final TopicSubscription topic)
     {
-        if (null != topic.keys() && !supportsLists())
-        {
-            session.end(ErrorCode.VERSION_UNSUPPORTED,
-                "broker " + session.handshake().brokerName() + " cannot select by key; that needs version 0.4");
-        }
-        else if (null != topic.keys())
+        if (null != topic.keys())
         {
             final Definition list = newDefinition(topic, topic.keys());
             keyLists.add(list);

@@ -4,10 +4,8 @@ import io.perigee.client.DirectReadState;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.shared.WindowMapper;
-import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.WindowLayout;
-import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.WindowReplyDecoder;
 import io.perigee.transport.Transitions;
 import io.perigee.transport.session.BrokerSession;
@@ -15,10 +13,8 @@ import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.perigee.client.DirectReadState.CONNECTING;
-import static io.perigee.client.DirectReadState.NEWER_RECORDS;
 import static io.perigee.client.DirectReadState.NOT_OFFERED;
 import static io.perigee.client.DirectReadState.NO_ACCESS;
-import static io.perigee.client.DirectReadState.OLD_BROKER;
 import static io.perigee.client.DirectReadState.OTHER_HOST;
 import static io.perigee.client.DirectReadState.READY;
 
@@ -28,10 +24,9 @@ import static io.perigee.client.DirectReadState.READY;
  */
 final class DirectWindow
 {
-    private static final int SCHEMA_VERSION = 12;
     private static final Transitions<DirectReadState> TRANSITIONS = new Transitions<DirectReadState>()
-        .from(CONNECTING, READY, OLD_BROKER, OTHER_HOST, NEWER_RECORDS, NO_ACCESS, NOT_OFFERED)
-        .from(NOT_OFFERED, READY, OTHER_HOST, NEWER_RECORDS, NO_ACCESS)
+        .from(CONNECTING, READY, OTHER_HOST, NO_ACCESS, NOT_OFFERED)
+        .from(NOT_OFFERED, READY, OTHER_HOST, NO_ACCESS)
         .from(READY, NOT_OFFERED, NO_ACCESS)
         .fromAny(CONNECTING);
 
@@ -84,14 +79,11 @@ final class DirectWindow
     {
         if (isPassRequestDue)
         {
-            final int version = session.handshake().schemaVersion();
-            if (CONNECTING == state && (!isAskedFor || version < SCHEMA_VERSION))
+            if (CONNECTING == state && !isAskedFor)
             {
-                transition(isAskedFor ? OLD_BROKER : NOT_OFFERED);
-                isWindowRequestDue = false;
+                transition(NOT_OFFERED);
             }
-            isPassRequestDue = version >= PassFrames.SCHEMA_VERSION &&
-                requests.passRequest(isAllowed && isSameHost && NOT_OFFERED == state) < 0;
+            isPassRequestDue = requests.passRequest(isAllowed && isSameHost && NOT_OFFERED == state) < 0;
         }
         if (isWindowRequestDue && !isPassRequestDue)
         {
@@ -110,7 +102,6 @@ final class DirectWindow
         if (isAskedFor ? CONNECTING == state : isAllowed && NOT_OFFERED == state && 0 != reply.epoch())
         {
             transition(!isSameHost || 0 == reply.epoch() ? OTHER_HOST :
-                reply.recordVersion() > RecordFormat.CURRENT.version() ? NEWER_RECORDS :
                 map(reply.epoch(), reply.lengthBytes(), reply.path()));
             isPassRequestDue = READY != state;
         }

@@ -98,7 +98,6 @@ public final class QueueReads extends PullStream<QueueRead>
         {
             return;
         }
-        read.selection().sendsTags(definitions.supportsLists());
         read.position().readFrom(session.handshake().logId(), session.handshake().term());
         read.pull().start(++lastPullId, creditBytes, false);
         if (requests.pull(read, LONG_POLL_MS) > 0)

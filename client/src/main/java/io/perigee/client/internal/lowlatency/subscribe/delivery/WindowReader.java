@@ -159,7 +159,7 @@ final class WindowReader
         try
         {
             own.putBytes(0, window, offset(), recordLength);
-            return isIntact(copy.buffer().getLong(offset)) ? 0 : LOST;
+            return isIntact() ? 0 : LOST;
         }
         catch (final InternalError ignore)
         {
@@ -231,7 +231,7 @@ final class WindowReader
         {
             buffer.putBytes(start, window, offset() + start - record, end - start);
         }
-        final boolean isValid = isIntact(buffer.getLong(record));
+        final boolean isValid = isIntact();
         if (isValid)
         {
             copy.extendTo(end);
@@ -241,14 +241,12 @@ final class WindowReader
         return isValid;
     }
 
-    /** Whether all that was read from the position on is valid, given the first word of the record in the copy. */
-    private boolean isIntact(final long firstWord)
+    /** Whether all that was read from the position on is valid. */
+    private boolean isIntact()
     {
         VarHandle.acquireFence();
         final long reservedPosition = window.getLongAcquire(length + WindowLayout.RESERVED_OFFSET);
-        // A broker of version 0.2 keeps the epoch. It erases the window in ascending order.
-        final boolean isErased = window.getLong(offset()) != firstWord;
-        return hasEpoch() && reservedPosition - position <= length && !isErased;
+        return hasEpoch() && reservedPosition - position <= length;
     }
 
     private int onFault()

@@ -30,7 +30,6 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
  */
 public final class BrokerStart
 {
-    private static final int FIRST_VERSION = 12;
     /** The round trip is the error of a converted time, so a slower reading is repeated. */
     private static final long SLOW_READING_NS = MILLISECONDS.toNanos(20);
     private static final int MAX_READINGS = 3;
@@ -143,20 +142,10 @@ public final class BrokerStart
     }
 
     /** The topic is described, and the session has joined its group, if it has one. */
-    public void begin(final long nowNs)
+    public void begin()
     {
-        canStore = isSupported() && membership.isMember() && connection.broker().isMaster();
-        if (isSupported())
-        {
-            transition(State.READING);
-        }
-        else
-        {
-            // An older broker does not report its clock.
-            clockMs = context.epochClock().time();
-            clockNs = context.nanoClock().nanoTime();
-            onRead(nowNs);
-        }
+        canStore = membership.isMember() && connection.broker().isMaster();
+        transition(State.READING);
     }
 
     /** Whether the queues can be located. */
@@ -188,7 +177,7 @@ public final class BrokerStart
     /** Whether {@link #startMs()} is as of a reading; rereads it if not. A start moves when the clock steps back. */
     public boolean ensureCurrent(final long reading)
     {
-        final boolean isCurrent = State.DONE != state || !isSupported() || answeredReadings >= reading;
+        final boolean isCurrent = State.DONE != state || answeredReadings >= reading;
         if (!isCurrent && request.isEmpty())
         {
             read();
@@ -230,11 +219,6 @@ public final class BrokerStart
             request.add(topic, requests.groupStart(GroupStartAction.STORE,
                 membership.groupId(), topic.topicId(), chosen.id(), earliestMs(), storedId));
         }
-    }
-
-    private boolean isSupported()
-    {
-        return connection.session().handshake().schemaVersion() >= FIRST_VERSION;
     }
 
     private void read()
@@ -296,8 +280,7 @@ public final class BrokerStart
     private void setClock(final GroupStartReplyDecoder reply)
     {
         clockMs = reply.nowMs();
-        // An older broker reports no steps, which read as negative.
-        Arrays.setAll(steps, (i) -> Math.max(0, reply.steps(i)));
+        Arrays.setAll(steps, reply::steps);
         clockNs = context.nanoClock().nanoTime();
     }
 

@@ -31,7 +31,6 @@ public final class DefinitionProxy extends RequestProxy
         filterPartEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
             .filterId(topic.filterId())
             .lengthBytes(topic.sql().length)
-            .takesRefusal(1)
             .putSlice(topic.sql(), offset, length);
         return write(filterPartEncoder.encodedLength()) > 0 ? length : 0;
     }

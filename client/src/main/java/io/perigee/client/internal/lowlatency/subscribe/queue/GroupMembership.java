@@ -6,8 +6,7 @@ import io.perigee.protocol.CommitKind;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The membership of a session in its group. A member has leases of its queues; at a broker of an older version it is
- * alone and has none.
+ * The membership of a session in its group. A member has leases of its queues.
  */
 public final class GroupMembership
 {
@@ -24,7 +23,7 @@ public final class GroupMembership
     private long slowPollNs;
     private long slowEndNs;
     private int slowPollCount;
-    private volatile boolean hasLeases;
+    private volatile boolean hasGroup;
     private volatile long leaseEndNs;
 
     public GroupMembership(final GroupAssignment assignment)
@@ -53,17 +52,17 @@ public final class GroupMembership
         return 0 != groupId;
     }
 
-    /** Whether the queues are shared with other members; also after the session, until another one begins. */
-    public boolean hasLeases()
+    /** Whether a session has joined the group; also after that session. */
+    public boolean hasGroup()
     {
-        return hasLeases;
+        return hasGroup;
     }
 
-    public void onJoined(final int newGroupId, final long newGeneration, final boolean isShared)
+    public void onJoined(final int newGroupId, final long newGeneration)
     {
         groupId = newGroupId;
         generation = newGeneration;
-        hasLeases = isShared;
+        hasGroup = true;
     }
 
     public void onSessionEnded()
@@ -85,13 +84,13 @@ public final class GroupMembership
     /** Whether the queues are certainly still this member's. Any thread. */
     public boolean isLeaseValid(final long nowNs)
     {
-        return !hasLeases || leaseEndNs - nowNs > 0;
+        return !hasGroup || leaseEndNs - nowNs > 0;
     }
 
     /** Whether this member may commit in a queue: between two sessions, if the queue was its own before. */
     public boolean mayCommit(final QueueLease lease)
     {
-        return !hasLeases || lease.isHeld() || 0 != lease.lastGeneration();
+        return !hasGroup || lease.isHeld() || 0 != lease.lastGeneration();
     }
 
     /** A poll has taken about as long as a session lasts without one, or longer. */

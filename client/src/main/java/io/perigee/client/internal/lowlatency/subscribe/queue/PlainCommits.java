@@ -156,12 +156,10 @@ public final class PlainCommits implements OffsetCommits
     private boolean send(final QueueSubscription queue)
     {
         // A crash may have taken back the messages, or another member may have moved the group, since the commit.
-        final boolean isHeld = queue.commit().isHeld() || !queue.lease().isHeld() &&
-            (membership.hasLeases() || QueueSubscription.State.GROUP_OFFSET_DUE == queue.state());
-        final long generation = membership.hasLeases() ? queue.lease().generation() : membership.generation();
+        final boolean isHeld = queue.commit().isHeld() || !queue.lease().isHeld();
         final boolean isSent = !isHeld && pending.add(queue, requests.offsetCommit(
-            queue.topic().topicId(), queue.queueId(), membership.groupId(), generation, queue.commit().offset(),
-            queue.position().logId(), queue.resetEpoch(), isFlushing && canStore));
+            queue.topic().topicId(), queue.queueId(), membership.groupId(), queue.lease().generation(),
+            queue.commit().offset(), queue.position().logId(), queue.resetEpoch(), isFlushing && canStore));
         if (isSent)
         {
             queue.commit().onSent(isFlushing && canStore);

@@ -28,8 +28,6 @@ public final class QueueSubscription extends PullCursor
     {
         /** Another member of the group reads it, or none. */
         NOT_OWNED,
-        /** To ask where the group is: another member may have read on between two sessions. */
-        GROUP_OFFSET_DUE,
         /** To ask where to start. */
         START_OFFSET_DUE,
         /** The position is known, and no pull is open. */
@@ -41,7 +39,7 @@ public final class QueueSubscription extends PullCursor
     /** A new session may put a queue into any state, except that it is located before it is pulled. */
     private static final Transitions<State> TRANSITIONS = new Transitions<State>()
         .from(State.PULL_DUE, State.PULLING)
-        .fromAny(State.NOT_OWNED, State.GROUP_OFFSET_DUE, State.START_OFFSET_DUE, State.PULL_DUE);
+        .fromAny(State.NOT_OWNED, State.START_OFFSET_DUE, State.PULL_DUE);
 
     private final TopicSubscription topic;
     private final QueueCommit commit = new QueueCommit();
@@ -102,7 +100,7 @@ public final class QueueSubscription extends PullCursor
     /** Whether the broker must be asked where to go on. */
     public boolean isLocationDue()
     {
-        return State.GROUP_OFFSET_DUE == state || State.START_OFFSET_DUE == state;
+        return State.START_OFFSET_DUE == state;
     }
 
     /** Whether it waits for the answer to a request for where to go on. */
@@ -209,8 +207,7 @@ public final class QueueSubscription extends PullCursor
         wasPulled = false;
         keys.selectAtBroker();
         startAtFixedOffset();
-        transition(!membership.isMember() ? afterGroupOffset() :
-            membership.hasLeases() ? State.NOT_OWNED : State.GROUP_OFFSET_DUE, "session opened");
+        transition(membership.isMember() ? State.NOT_OWNED : afterGroupOffset(), "session opened");
     }
 
     private void startAtFixedOffset()
@@ -314,8 +311,7 @@ public final class QueueSubscription extends PullCursor
         isSought = true;
         clearRefusal();
         pull.end();
-        final boolean mustWait = State.NOT_OWNED == state || State.GROUP_OFFSET_DUE == state;
-        transition(mustWait ? state : State.PULL_DUE, "sought");
+        transition(State.NOT_OWNED == state ? state : State.PULL_DUE, "sought");
     }
 
     @Override

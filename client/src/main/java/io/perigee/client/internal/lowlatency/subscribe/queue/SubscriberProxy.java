@@ -3,7 +3,6 @@ package io.perigee.client.internal.lowlatency.subscribe.queue;
 import io.perigee.client.internal.lowlatency.session.RequestProxy;
 import io.perigee.client.internal.shared.Namespace;
 import io.perigee.client.internal.shared.start.StartPoint;
-import io.perigee.protocol.ClientRow;
 import io.perigee.protocol.CreditEncoder;
 import io.perigee.protocol.DirectReportEncoder;
 import io.perigee.protocol.GroupPollEncoder;
@@ -146,7 +145,6 @@ public final class SubscriberProxy extends RequestProxy
             .positionTerm(queue.position().term())
             .generation(0)
             .groupId(0)
-            .takesExcerpts(1)
             .filterId(queue.selection().filterId())
             .tagHashesCount(tagHashes.length);
         for (final long hash : tagHashes)
@@ -234,15 +232,12 @@ public final class SubscriberProxy extends RequestProxy
     }
 
     /**
-     * Report how far the application has handled the messages of a pull. An older broker has no use for it. With the
-     * pull id 0, the offset is the number of messages that are left in stopped queues.
+     * Report how far the application has handled the messages of a pull. With the pull id 0, the offset is the number
+     * of messages that are left in stopped queues.
      */
     public void reportProgress(final long pullId, final long handledOffset)
     {
-        if (session().handshake().schemaVersion() >= ClientRow.SCHEMA_VERSION)
-        {
-            write(directReportEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
-                .pullId(pullId).nextQueueOffset(handledOffset).messageCount(0).creditLimitBytes(-1).encodedLength());
-        }
+        write(directReportEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(pullId).nextQueueOffset(handledOffset).messageCount(0).creditLimitBytes(-1).encodedLength());
     }
 }

@@ -23,7 +23,6 @@ public class TopicSelection
     /** Null until a session sends the filter, which many selections can share. */
     private byte[] sql;
     private int tagListId;
-    private boolean sendsTags = true;
     private ErrorCode sqlRefusal = ErrorCode.OK;
     private String sqlRefusalDetail = "";
 
@@ -82,16 +81,10 @@ public class TopicSelection
         tagListId = id;
     }
 
-    /** With false the next pulls name no tags, so that the client passes every offset. */
-    public void sendsTags(final boolean areSent)
-    {
-        sendsTags = areSent;
-    }
-
     /** Those that a pull carries itself. */
     public long[] tagHashes()
     {
-        return sendsTags && tagHashes.length <= MAX_TAG_HASHES ? tagHashes : NO_TAGS;
+        return tagHashes.length <= MAX_TAG_HASHES ? tagHashes : NO_TAGS;
     }
 
     public boolean hasSql()

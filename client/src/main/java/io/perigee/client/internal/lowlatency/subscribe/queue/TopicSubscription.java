@@ -250,7 +250,7 @@ public final class TopicSubscription extends TopicSelection
         }
         logId = brokerLogId;
         topicId = reply.topicId();
-        queueCount = readQueueCount(reply);
+        queueCount = reply.readQueueCount();
         firstQueueCount = 0 == firstQueueCount ? queueCount : firstQueueCount;
         if (lacksQueues(queueCount))
         {
@@ -322,12 +322,12 @@ public final class TopicSubscription extends TopicSelection
         {
             return ErrorCode.TOPIC_CHANGED;
         }
-        if (ErrorCode.OK != status || lacksQueues(readQueueCount(reply)))
+        if (ErrorCode.OK != status || lacksQueues(reply.readQueueCount()))
         {
             return isDescribed() ? status : ErrorCode.OK;
         }
 
-        return isDescribed() && reply.topicId() == topicId && readQueueCount(reply) == queueCount ?
+        return isDescribed() && reply.topicId() == topicId && reply.readQueueCount() == queueCount ?
             ErrorCode.OK : ErrorCode.TOPIC_CHANGED;
     }
 
@@ -340,14 +340,8 @@ public final class TopicSubscription extends TopicSelection
 
     private static ErrorCode status(final TopicReplyDecoder reply)
     {
-        // Fields that an older broker does not send are negative.
         final ErrorCode status = ErrorCode.of(reply.status());
-        final boolean isReadable = reply.permission() < 0 || Permission.isReadable(reply.permission());
+        final boolean isReadable = Permission.isReadable(reply.permission());
         return ErrorCode.OK == status && !isReadable ? ErrorCode.TOPIC_NOT_READABLE : status;
-    }
-
-    private static int readQueueCount(final TopicReplyDecoder reply)
-    {
-        return reply.readQueueCount() < 0 ? reply.queueCount() : reply.readQueueCount();
     }
 }

@@ -136,7 +136,7 @@ class QueueSubscriptionTest
     @Test
     void shouldFollowResetOfTheGroup()
     {
-        membership.onJoined(1, 1, false);
+        membership.onJoined(1, 1);
         queue.onSessionOpen(membership, LOG, 1);
         assertFalse(queue.onGroupOffset(10, 2));
         assertEquals(10, position.nextOffset());
@@ -155,7 +155,7 @@ class QueueSubscriptionTest
     @Test
     void shouldFollowAResetWhoseEpochARestoredLogReuses()
     {
-        membership.onJoined(1, 1, false);
+        membership.onJoined(1, 1);
         queue.onSessionOpen(membership, LOG, 1);
         queue.onGroupOffset(10, 3);
         queue.onSessionOpen(membership, LOG, 2);

@@ -7,7 +7,7 @@ import io.perigee.protocol.ConnectReplyEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.KeepAliveDecoder;
 import io.perigee.protocol.KeepAliveEncoder;
-import io.perigee.protocol.ProtocolVersion;
+import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
@@ -18,8 +18,6 @@ import io.perigee.transport.session.SessionFrameHandler;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -28,6 +26,7 @@ import java.util.List;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class BrokerSessionTest extends ClientFixture implements SessionFrameHandler
@@ -77,15 +76,16 @@ class BrokerSessionTest extends ClientFixture implements SessionFrameHandler
         assertTrue(link(Lane.REQUEST).isClosed());
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"OK", "VERSION_UNSUPPORTED"})
-    void shouldReportUnsupportedVersionOfBroker(final ErrorCode answer)
+    @Test
+    void shouldNameBothProtocolsIfTheBrokerIsOlder()
     {
-        edit(ConnectReplyEncoder.TEMPLATE_ID, 1,
-            (frame) -> new ConnectReplyEncoder().wrap(frame, 0).status(answer.status()).protocolVersion(9 << 16));
+        edit(ConnectReplyEncoder.TEMPLATE_ID, 1, (block) -> new MessageHeaderEncoder()
+            .wrap(new UnsafeBuffer(block.byteArray()), block.wrapAdjustment() - MessageHeaderEncoder.ENCODED_LENGTH)
+            .version(16));
         open();
-        assertEquals(List.of("VERSION_UNSUPPORTED the broker speaks 9.0, this client " +
-            ProtocolVersion.toString(ProtocolVersion.CURRENT)), events);
+
+        assertLinesMatch(List.of("VERSION_UNSUPPORTED (broker b0 at \\S+) speaks protocol 1 .Perigee 0.6 or older. " +
+            "and this client speaks protocol 2 .Perigee 0.7., so upgrade \\1"), events);
     }
 
     @Test
