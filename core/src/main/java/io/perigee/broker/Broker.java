@@ -27,7 +27,6 @@ import io.perigee.broker.lastvalue.LastValueFeed;
 import io.perigee.broker.member.RaftReplica;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.RecordVersions;
-import io.perigee.broker.producer.WindowGrant;
 import io.perigee.broker.replication.LogShipper;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.LargePayloadPool;
@@ -117,7 +116,6 @@ public final class Broker implements AutoCloseable
         scheduler = new AgentScheduler(
             ctx.get(THREADING), ctx.get(BrokerContext.THREAD_FACTORY), failStop());
         consumeQueues = ConsumeQueueStore.open(journal);
-        consumeQueues.packWhen(ctx.versions()::allowsPacking);
         consumeQueues.onRequest(ctx.signals()::wakeHousekeeping);
         final int segmentLength = journal.get(JournalContext.SEGMENT_LENGTH);
         final double share = ctx.get(BrokerContext.PRODUCERS_SHARE);
@@ -467,7 +465,7 @@ public final class Broker implements AutoCloseable
             ctx, deliveryAcceptor, tables.groups, commitLog, consumeQueues, dispatcher, damaged, shipper);
         final DeferredReporter<String> slowClients = new DeferredReporter<>(ctx.counters().slowClients());
         final SessionPublisher sessions = new SessionPublisher(
-            ctx, logId(), commitLog.identity().ancestorIds(), new WindowGrant(ctx, tables.producers));
+            ctx, logId(), commitLog.identity().ancestorIds(), tables.producers::window);
         final Duty ack = new AckStage(ctx, stages[1], ring, role.ackPolicy(), sessions, replyPool, slowClients);
         final ThreadAllocations allocations = new ThreadAllocations(ctx.counters());
         final Housekeeping housekeeping = new Housekeeping(ctx, commitLog, consumeQueues, ring, allocations,

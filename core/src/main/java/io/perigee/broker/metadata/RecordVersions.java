@@ -35,11 +35,6 @@ public final class RecordVersions implements ReplicatedTable
         return committed;
     }
 
-    public boolean allowsPacking()
-    {
-        return true;
-    }
-
     /**
      * A committed record or a snapshot raises the version.
      *

@@ -108,7 +108,7 @@ final class ConsumeQueueFiles
     {
         final long entries = Math.min(queue.maxOffset(), endOfLastFile()) - endOffset;
         final int count = (int)Math.min(ConsumeQueueStorage.BLOCKS_PER_WRITE, entries / ConsumeQueuePage.ENTRIES);
-        if (count > (storage.mayPack() ? 0 : 1) && isWritable(queue.minOffset()))
+        if (count > 0 && isWritable(queue.minOffset()))
         {
             final long block = endOffset / ConsumeQueuePage.ENTRIES;
             endOffset += (long)openOrCreate(endOffset).appendBlocks(queue, block, count) * ConsumeQueuePage.ENTRIES;

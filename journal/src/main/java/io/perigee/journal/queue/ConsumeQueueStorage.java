@@ -13,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 
 /**
  * What the files of all consume queues share: a bound on those that are open, and which must be forced. Owned by
@@ -48,7 +47,6 @@ final class ConsumeQueueStorage
     private final ByteBuffer block = ByteBuffer.allocateDirect(ConsumeQueuePage.LENGTH);
     private final UnsafeBuffer shortForms = new UnsafeBuffer(block);
     private final AtomicLong damagedBlocks = new AtomicLong();
-    private BooleanSupplier mayPack = () -> false;
     private ByteBuffer blocks;
     private int filesToForce = -1;
 
@@ -106,16 +104,6 @@ final class ConsumeQueueStorage
         return blocks.clear();
     }
 
-    void packWhen(final BooleanSupplier condition)
-    {
-        mayPack = condition;
-    }
-
-    boolean mayPack()
-    {
-        return mayPack.getAsBoolean();
-    }
-
     /**
      * Put the shortest form of a full page at an offset into the {@link #blocks()}.
      *
@@ -128,7 +116,7 @@ final class ConsumeQueueStorage
         {
             return ConsumeQueueRuns.LENGTH;
         }
-        return mayPack() && ConsumeQueuePacking.encode(page.buffer(), shortForms, offset) ?
+        return ConsumeQueuePacking.encode(page.buffer(), shortForms, offset) ?
             ConsumeQueuePacking.LENGTH : ConsumeQueuePage.LENGTH;
     }
 

@@ -15,7 +15,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BooleanSupplier;
 
 import static io.perigee.journal.JournalContext.DIRECTORY;
 import static io.perigee.journal.JournalContext.IS_SYNC;
@@ -87,12 +86,6 @@ public final class ConsumeQueueStore implements AutoCloseable
             context.conclude();
         }
         return new ConsumeQueueStore(context);
-    }
-
-    /** Before any agent runs: write packed blocks while a condition holds. Perigee 0.3 takes them for damaged. */
-    public void packWhen(final BooleanSupplier condition)
-    {
-        storage.packWhen(condition);
     }
 
     /** Before any agent runs: set what wakes housekeeping when a reader waits for it, or pages become short. */

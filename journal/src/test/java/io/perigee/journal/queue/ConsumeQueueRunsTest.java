@@ -34,7 +34,6 @@ class ConsumeQueueRunsTest
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
     /** Batch records have 70 messages. */
     private IntUnaryOperator distances = (offset) -> 96 + offset % 70 * STEP;
-    private boolean mayPack;
 
     @BeforeEach
     void setUp()
@@ -76,13 +75,14 @@ class ConsumeQueueRunsTest
     }
 
     @Test
-    void shouldWriteShortFormOnlyForBatchRecords()
+    void shouldWriteRunsOnlyForBatchRecords()
     {
         distances = (offset) -> offset / 400 % 2 == 0 ? 96 + offset % 70 * STEP : 0;
         write(0, 4_000);
 
-        final long plainLength = 10 * ConsumeQueuePage.LENGTH;
-        assertTrue(storageIo.writtenBytes() > plainLength && storageIo.writtenBytes() < plainLength * 5 / 4,
+        final long packedLength =
+            10 * ConsumeQueuePacking.LENGTH + 9 * ConsumeQueueRuns.LENGTH + ConsumeQueuePage.LENGTH;
+        assertTrue(storageIo.writtenBytes() > packedLength && storageIo.writtenBytes() < packedLength * 5 / 4,
             storageIo.writtenBytes() + " bytes were written");
         assertEntries(4_000);
         try (StorageFile file = storageIo.open(FILE);
@@ -113,7 +113,6 @@ class ConsumeQueueRunsTest
     @Test
     void shouldPackBlocksWithoutRunsAndContinueThemAsOfCheckpoint()
     {
-        mayPack = true;
         distances = (offset) -> offset / 400 % 2 == 0 ? 96 + offset % 70 * STEP : 0;
         write(0, 4_000);
         // The first block of a queue is written in full.
@@ -124,11 +123,9 @@ class ConsumeQueueRunsTest
         assertEntries(3_700);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldServeOnlyRightEntriesAfterPowerLosses(final boolean isPacked)
+    @Test
+    void shouldServeOnlyRightEntriesAfterPowerLosses()
     {
-        mayPack = isPacked;
         distances = (offset) -> offset / 600 % 4 < 3 ? 96 + offset % 70 * STEP : 0;
         final SplittableRandom random = new SplittableRandom(1);
         int checkpoint = 0;
@@ -190,10 +187,8 @@ class ConsumeQueueRunsTest
 
     private ConsumeQueueStore open()
     {
-        final ConsumeQueueStore store = ConsumeQueueStore.open(LogFixture.context(storageIo, 4096)
+        return ConsumeQueueStore.open(LogFixture.context(storageIo, 4096)
             .set(QUEUE_PAGE_POOL, 64 * 4096L).set(QUEUE_FILE_ENTRIES, FILE_ENTRIES));
-        store.packWhen(() -> mayPack);
-        return store;
     }
 
     private void write(final int from, final int to)
