@@ -14,7 +14,7 @@ import static com.tngtech.archunit.lang.conditions.ArchConditions.have;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMembers;
 
 /** An application needs no internal type to use the client's API. */
-class ClientSignaturesTest
+abstract class ClientSignaturesTest
 {
     @Test
     void shouldExposeNoInternalType()

@@ -30,7 +30,7 @@ import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Each name that the manual of version 0.6 shows exists. */
-class ReleasedNamesTest
+abstract class ReleasedNamesTest
 {
     private static final Path NAMES = Path.of("src/test/resources/released/0.6-names.txt");
     private static final Path REFERENCE = Path.of("../../docs/reference");

@@ -31,4 +31,14 @@ class WholeCodeTest
     class ProducerStages extends ProducerStagesTest
     {
     }
+
+    @Nested
+    class ClientSignatures extends ClientSignaturesTest
+    {
+    }
+
+    @Nested
+    class ReleasedNames extends ReleasedNamesTest
+    {
+    }
 }
