@@ -1,10 +1,10 @@
 package io.perigee.client;
 
+import io.perigee.platform.thread.CoreLayout;
+import io.perigee.platform.thread.PlacementException;
+import io.perigee.platform.thread.PlacementSettings;
+import io.perigee.platform.thread.ThreadPlacement;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.TransportException;
-import io.perigee.transport.thread.CoreLayout;
-import io.perigee.transport.thread.PlacementSettings;
-import io.perigee.transport.thread.ThreadPlacement;
 
 /**
  * Pins a thread that sends or polls messages to the hot cores, which are the CPU cores reserved for latency-critical
@@ -73,9 +73,9 @@ public final class HotThread implements AutoCloseable
         {
             return new HotThread(ThreadPlacement.tryPlaceClient(cores));
         }
-        catch (final TransportException ex)
+        catch (final PlacementException ex)
         {
-            throw new PerigeeException(ex.code(), ex.getMessage(), ex);
+            throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, ex.getMessage(), ex);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.platform.address.HostNames;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
@@ -11,7 +12,6 @@ import io.perigee.sim.Simulation;
 import io.perigee.transport.DatagramHandler;
 import io.perigee.transport.DatagramPort;
 import io.perigee.transport.DatagramTransport;
-import io.perigee.transport.HostNames;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.NoOpIdleStrategy;

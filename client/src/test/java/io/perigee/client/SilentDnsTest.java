@@ -1,8 +1,8 @@
 package io.perigee.client;
 
 import io.perigee.client.internal.shared.NameServerAddresses;
+import io.perigee.platform.address.HostNames;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.HostNames;
 import io.perigee.transport.session.NameServerQuery;
 import org.junit.jupiter.api.Test;
 

@@ -15,10 +15,10 @@ import io.perigee.pipeline.EventLoop;
 import io.perigee.pipeline.EventLoop.Source;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
-import io.perigee.transport.idle.Doorbell;
-import io.perigee.transport.idle.Lull;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
+import io.perigee.platform.idle.Doorbell;
+import io.perigee.platform.idle.Lull;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.util.LinkedHashMap;
@@ -31,11 +31,11 @@ import static io.perigee.broker.config.BrokerContext.FLUSH_INTERVAL;
 import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
 import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
 import static io.perigee.broker.config.BrokerContext.THREADING;
-import static io.perigee.transport.idle.WaitPlan.FOLLOW_UP_NS;
-import static io.perigee.transport.idle.WaitPlan.FOREVER;
-import static io.perigee.transport.idle.WaitPlan.LULL_NS;
-import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
-import static io.perigee.transport.idle.WaitPlan.REST_NS;
+import static io.perigee.platform.idle.WaitPlan.FOLLOW_UP_NS;
+import static io.perigee.platform.idle.WaitPlan.FOREVER;
+import static io.perigee.platform.idle.WaitPlan.LULL_NS;
+import static io.perigee.platform.idle.WaitPlan.MAX_WAIT_NS;
+import static io.perigee.platform.idle.WaitPlan.REST_NS;
 
 /**
  * Groups the duties of a broker into agents, and starts each with its idle strategy. A background thread wakes for a

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import static io.perigee.broker.config.BrokerContext.FULL_DISK_PAUSE_NS;
-import static io.perigee.transport.idle.WaitPlan.TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.TICK_NS;
 
 /**
  * Removes old segments, writes pages of consume queues and checks the log for damage, so that the data path never waits

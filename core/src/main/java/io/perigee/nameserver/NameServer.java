@@ -1,5 +1,6 @@
 package io.perigee.nameserver;
 
+import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.BrokerRegisterDecoder;
 import io.perigee.protocol.BrokerUnregisterDecoder;
 import io.perigee.protocol.ClusterName;
@@ -15,7 +16,6 @@ import io.perigee.protocol.access.SecurityMode;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.DatagramHandler;
 import io.perigee.transport.DatagramPort;
-import io.perigee.transport.HostPort;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;

@@ -1,5 +1,6 @@
 package io.perigee.nameserver;
 
+import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.BrokerRegisterEncoder;
 import io.perigee.protocol.BrokerUnregisterEncoder;
 import io.perigee.protocol.ErrorCode;
@@ -14,7 +15,6 @@ import io.perigee.protocol.RegisterReplyDecoder;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.DatagramHandler;
 import io.perigee.transport.DatagramPort;
-import io.perigee.transport.HostPort;
 import io.perigee.transport.TransportException;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;

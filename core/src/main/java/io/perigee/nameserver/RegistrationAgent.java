@@ -1,9 +1,9 @@
 package io.perigee.nameserver;
 
+import io.perigee.platform.address.HostNames;
+import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.DatagramPort;
-import io.perigee.transport.HostNames;
-import io.perigee.transport.HostPort;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;

@@ -1,6 +1,6 @@
 package io.perigee.pipeline;
 
-import io.perigee.transport.idle.Waiter;
+import io.perigee.platform.idle.Waiter;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;

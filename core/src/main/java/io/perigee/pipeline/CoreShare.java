@@ -1,13 +1,13 @@
 package io.perigee.pipeline;
 
-import io.perigee.transport.idle.Flow;
+import io.perigee.platform.idle.Flow;
 
 import java.util.function.LongSupplier;
 
-import static io.perigee.transport.idle.WaitPlan.FOLLOW_UP_NS;
-import static io.perigee.transport.idle.WaitPlan.NAP_NS;
-import static io.perigee.transport.idle.WaitPlan.REST_NS;
-import static io.perigee.transport.idle.WaitPlan.TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.FOLLOW_UP_NS;
+import static io.perigee.platform.idle.WaitPlan.NAP_NS;
+import static io.perigee.platform.idle.WaitPlan.REST_NS;
+import static io.perigee.platform.idle.WaitPlan.TICK_NS;
 
 /**
  * Limits an agent on a shared core to a seventh of the time while messages flow, so that most of them meet no delay.

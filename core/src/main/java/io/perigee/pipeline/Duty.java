@@ -1,6 +1,6 @@
 package io.perigee.pipeline;
 
-import io.perigee.transport.idle.WaitPlan;
+import io.perigee.platform.idle.WaitPlan;
 
 /**
  * A task of the broker, stepped by a {@link DutyAgent}. A duty does not depend on which other duties share its thread.

@@ -4,8 +4,8 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.status.AtomicCounter;
 
-import static io.perigee.transport.idle.WaitPlan.FOREVER;
-import static io.perigee.transport.idle.WaitPlan.NAP_NS;
+import static io.perigee.platform.idle.WaitPlan.FOREVER;
+import static io.perigee.platform.idle.WaitPlan.NAP_NS;
 
 /**
  * Runs duties one after the other on one thread. Reads the clock once a cycle, and reports the longest cycle in a

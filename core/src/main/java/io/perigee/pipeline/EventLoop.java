@@ -1,24 +1,24 @@
 package io.perigee.pipeline;
 
+import io.perigee.platform.host.CpuBudget;
+import io.perigee.platform.idle.Doorbell;
+import io.perigee.platform.idle.Flow;
+import io.perigee.platform.idle.Lull;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
 import io.perigee.transport.ServerTransport;
 import io.perigee.transport.Sockets;
-import io.perigee.transport.host.CpuBudget;
-import io.perigee.transport.idle.Doorbell;
-import io.perigee.transport.idle.Flow;
-import io.perigee.transport.idle.Lull;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.util.function.LongSupplier;
 
-import static io.perigee.transport.idle.WaitPlan.MAX_TICK_NS;
-import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
-import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
-import static io.perigee.transport.idle.WaitPlan.QUIET_NS;
-import static io.perigee.transport.idle.WaitPlan.REST_NS;
-import static io.perigee.transport.idle.WaitPlan.SILENCE_NS;
-import static io.perigee.transport.idle.WaitPlan.TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.MAX_TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.MAX_WAIT_NS;
+import static io.perigee.platform.idle.WaitPlan.MIN_TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.QUIET_NS;
+import static io.perigee.platform.idle.WaitPlan.REST_NS;
+import static io.perigee.platform.idle.WaitPlan.SILENCE_NS;
+import static io.perigee.platform.idle.WaitPlan.TICK_NS;
 
 /**
  * The sockets and the waits of the thread that runs all hot duties. It receives, works and sends, and then selects a

@@ -1,16 +1,16 @@
 package io.perigee.pipeline;
 
-import io.perigee.transport.idle.Flow;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
+import io.perigee.platform.idle.Flow;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.function.LongSupplier;
 
-import static io.perigee.transport.idle.WaitPlan.FOLLOW_UP_NS;
-import static io.perigee.transport.idle.WaitPlan.NAP_NS;
-import static io.perigee.transport.idle.WaitPlan.TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.FOLLOW_UP_NS;
+import static io.perigee.platform.idle.WaitPlan.NAP_NS;
+import static io.perigee.platform.idle.WaitPlan.TICK_NS;
 
 /**
  * The strategy of an agent without work.

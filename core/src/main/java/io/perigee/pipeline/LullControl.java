@@ -1,10 +1,10 @@
 package io.perigee.pipeline;
 
-import io.perigee.transport.idle.Flow;
-import io.perigee.transport.idle.Lull;
+import io.perigee.platform.idle.Flow;
+import io.perigee.platform.idle.Lull;
 
-import static io.perigee.transport.idle.WaitPlan.BURST_NS;
-import static io.perigee.transport.idle.WaitPlan.MAX_TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.BURST_NS;
+import static io.perigee.platform.idle.WaitPlan.MAX_TICK_NS;
 
 /**
  * Begins and ends the lull for the {@link EventLoop}.

@@ -1,6 +1,6 @@
 package io.perigee.raft;
 
-import io.perigee.invariant.Invariant;
+import io.perigee.platform.invariant.Invariant;
 
 /**
  * The state of a Raft leader. An instance lasts for one term, so no member's report from an older term is ever counted.

@@ -1,6 +1,6 @@
 package io.perigee.raft;
 
-import io.perigee.invariant.Invariant;
+import io.perigee.platform.invariant.Invariant;
 import io.perigee.raft.RaftMessage.Type;
 
 import java.util.ArrayDeque;

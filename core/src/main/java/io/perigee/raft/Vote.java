@@ -1,6 +1,6 @@
 package io.perigee.raft;
 
-import io.perigee.invariant.Invariant;
+import io.perigee.platform.invariant.Invariant;
 
 /**
  * The state that a member forces to its disk before it sends any message.

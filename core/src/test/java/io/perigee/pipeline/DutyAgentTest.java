@@ -6,11 +6,11 @@ import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
 
-import static io.perigee.transport.idle.WaitPlan.FOREVER;
-import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
-import static io.perigee.transport.idle.WaitPlan.NAP_NS;
-import static io.perigee.transport.idle.WaitPlan.REST_NS;
-import static io.perigee.transport.idle.WaitPlan.TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.FOREVER;
+import static io.perigee.platform.idle.WaitPlan.MAX_WAIT_NS;
+import static io.perigee.platform.idle.WaitPlan.NAP_NS;
+import static io.perigee.platform.idle.WaitPlan.REST_NS;
+import static io.perigee.platform.idle.WaitPlan.TICK_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class DutyAgentTest

@@ -1,29 +1,29 @@
 package io.perigee.pipeline;
 
 import io.perigee.pipeline.EventLoop.Source;
+import io.perigee.platform.host.CpuBudget;
+import io.perigee.platform.idle.Doorbell;
+import io.perigee.platform.idle.Lull;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
 import io.perigee.transport.ServerTransport;
 import io.perigee.transport.Sockets;
-import io.perigee.transport.host.CpuBudget;
-import io.perigee.transport.idle.Doorbell;
-import io.perigee.transport.idle.Lull;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
 
 import static io.perigee.pipeline.EventLoop.BUSY_LENGTH;
-import static io.perigee.transport.idle.WaitPlan.BURST_NS;
-import static io.perigee.transport.idle.WaitPlan.FOLLOW_UP_NS;
-import static io.perigee.transport.idle.WaitPlan.MAX_TICK_NS;
-import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
-import static io.perigee.transport.idle.WaitPlan.QUIET_NS;
-import static io.perigee.transport.idle.WaitPlan.REST_NS;
-import static io.perigee.transport.idle.WaitPlan.SILENCE_NS;
+import static io.perigee.platform.idle.WaitPlan.BURST_NS;
+import static io.perigee.platform.idle.WaitPlan.FOLLOW_UP_NS;
+import static io.perigee.platform.idle.WaitPlan.MAX_TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.MIN_TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.QUIET_NS;
+import static io.perigee.platform.idle.WaitPlan.REST_NS;
+import static io.perigee.platform.idle.WaitPlan.SILENCE_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

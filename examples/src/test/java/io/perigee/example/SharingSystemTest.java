@@ -8,7 +8,7 @@ import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
-import io.perigee.testkit.process.Await;
+import io.perigee.process.Await;
 import io.perigee.transport.aeron.AeronClientContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

@@ -8,8 +8,8 @@ import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.cluster.Ports;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.RemotingServer;
+import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.access.EncodedPolicy;
-import io.perigee.transport.HostPort;
 import org.agrona.CloseHelper;
 
 import java.net.InetSocketAddress;

@@ -8,9 +8,9 @@ import io.perigee.gateway.admin.MessageAdmin;
 import io.perigee.gateway.cluster.Ports;
 import io.perigee.gateway.produce.LastValueQueue;
 import io.perigee.gateway.standby.GatewayMode;
+import io.perigee.platform.address.HostNames;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
-import io.perigee.transport.HostNames;
 import org.agrona.ErrorHandler;
 
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package io.perigee.perf;
 
 import io.perigee.perf.jmh.AppendCostBenchmark;
 import io.perigee.perf.scenario.Spread;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;

@@ -13,14 +13,14 @@ import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.UseCase;
+import io.perigee.platform.thread.CoreLayout;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.ProcessCluster;
+import io.perigee.process.Shell;
 import io.perigee.protocol.access.Principal.Kind;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.ProcessCluster;
-import io.perigee.testkit.process.Shell;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
-import io.perigee.transport.thread.CoreLayout;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 
@@ -31,8 +31,8 @@ import java.util.List;
 
 import static io.perigee.perf.process.Topology.CLIENTS;
 import static io.perigee.perf.process.Topology.with;
-import static io.perigee.testkit.process.ProcessCluster.READY_TIMEOUT;
-import static io.perigee.testkit.process.ProcessCluster.awaitReady;
+import static io.perigee.process.ProcessCluster.READY_TIMEOUT;
+import static io.perigee.process.ProcessCluster.awaitReady;
 
 /**
  * One run against new servers of Perigee: a broker with its slaves, or a Raft group.

@@ -6,7 +6,7 @@ import io.perigee.perf.process.PeerJars;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

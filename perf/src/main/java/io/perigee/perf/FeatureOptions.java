@@ -7,7 +7,7 @@ import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.UseCase;
 import io.perigee.perf.scenario.Workload;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import picocli.CommandLine.Option;
 
 import java.util.List;

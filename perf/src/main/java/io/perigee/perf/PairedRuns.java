@@ -12,10 +12,10 @@ import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.RateSearch;
 import io.perigee.perf.scenario.WarmUpTime;
-import io.perigee.testkit.process.RunException;
-import io.perigee.transport.TransportException;
-import io.perigee.transport.thread.CoreLayout;
-import io.perigee.transport.thread.ThreadPlacement;
+import io.perigee.platform.thread.CoreLayout;
+import io.perigee.platform.thread.PlacementException;
+import io.perigee.platform.thread.ThreadPlacement;
+import io.perigee.process.RunException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -220,7 +220,7 @@ final class PairedRuns
         {
             ThreadPlacement.layout(CoreLayout.AUTO);
         }
-        catch (final TransportException exception)
+        catch (final PlacementException exception)
         {
             throw invalid("--rows must leave out " + row.name() + ", because " + exception.getMessage());
         }

@@ -9,10 +9,10 @@ import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.workload.WorkloadKeys;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
 import io.perigee.server.FreePorts;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
 
 import java.io.File;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.perigee.perf;
 
+import io.perigee.process.RunException;
+import io.perigee.process.Shutdown;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.input.ArgumentFiles;
 import io.perigee.server.terminal.BuildVersion;
@@ -9,8 +11,6 @@ import io.perigee.server.terminal.ShutdownHook;
 import io.perigee.server.terminal.ShutdownSignal;
 import io.perigee.server.terminal.UserErrors;
 import io.perigee.settings.TypedText;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shutdown;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -15,12 +15,12 @@ import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.turn.Turns;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.ProcessCluster;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
+import io.perigee.process.Shutdown;
 import io.perigee.server.FreePorts;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.ProcessCluster;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
-import io.perigee.testkit.process.Shutdown;
 import org.agrona.IoUtil;
 
 import java.io.IOException;

@@ -9,10 +9,10 @@ import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.workload.WorkloadKeys;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.RocketMqServers;
 import io.perigee.protocol.ClusterName;
 import io.perigee.server.FreePorts;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.RocketMqServers;
 
 import java.io.File;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.perigee.perf;
 
 import io.perigee.perf.compare.Row;
 import io.perigee.perf.compare.Rows;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

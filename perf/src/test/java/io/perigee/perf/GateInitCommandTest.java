@@ -1,7 +1,7 @@
 package io.perigee.perf;
 
 import io.perigee.perf.process.TextFiles;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.Shell;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.perigee.perf;
 
+import io.perigee.process.RunException;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.testkit.process.RunException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,9 +2,9 @@ package io.perigee.perf;
 
 import io.perigee.perf.process.Topology;
 import io.perigee.perf.report.Results;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.JavaCommand;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.Deadline;
+import io.perigee.process.JavaCommand;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;

@@ -70,7 +70,7 @@ class ProtocolPageTest
 
         <!-- ProtocolPageTest generates this page from the schema. -->
 
-        These are the frames of the SBE schema `perigee-protocol.xml`, which is in the jar of `perigee-transport-aeron`.
+        These are the frames of the SBE schema `perigee-protocol.xml`, which is in the jar of `perigee-protocol`.
         [The protocol](../internals/protocol.md) explains how they are used.
 
         The schema has id %s and version %s. Each frame is listed with the length of its fixed block. `int32@8` is a
@@ -104,7 +104,7 @@ class ProtocolPageTest
             Files.writeString(page, expected);
         }
         assertEquals(expected.toString(), Files.readString(page), page + " is not up to date. This writes it: " +
-            "mvn test -pl transport-aeron -am -Dtest=ProtocolPageTest " +
+            "mvn test -pl protocol -am -Dtest=ProtocolPageTest " +
             "-Dsurefire.failIfNoSpecifiedTests=false -Dwrite.docs=true");
     }
 

@@ -4,11 +4,11 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.pipeline.DutyAgent;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
-import io.perigee.transport.TransportException;
-import io.perigee.transport.host.CpuBudget;
-import io.perigee.transport.thread.CoreLayout;
-import io.perigee.transport.thread.Cores;
-import io.perigee.transport.thread.ThreadPlacement;
+import io.perigee.platform.host.CpuBudget;
+import io.perigee.platform.thread.CoreLayout;
+import io.perigee.platform.thread.Cores;
+import io.perigee.platform.thread.PlacementException;
+import io.perigee.platform.thread.ThreadPlacement;
 import org.agrona.concurrent.AgentRunner;
 
 import java.util.List;
@@ -56,7 +56,7 @@ public final class BrokerPlacement implements ThreadFactory, AutoCloseable
     /**
      * Returns null if threads are not placed.
      *
-     * @throws TransportException if the setting names cores that cannot be used.
+     * @throws PlacementException if the setting names cores that cannot be used.
      */
     static BrokerPlacement tryCreate(final PerigeeServerContext context, final Consumer<String> warnings)
     {
@@ -183,7 +183,7 @@ public final class BrokerPlacement implements ThreadFactory, AutoCloseable
         {
             placements.add(ThreadPlacement.place(layout, cores));
         }
-        catch (final TransportException ex)
+        catch (final PlacementException ex)
         {
             warnings.accept(ex.getMessage());
         }

@@ -3,10 +3,10 @@ package io.perigee.server;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.journal.JournalContext;
-import io.perigee.transport.thread.CoreLayout;
-import io.perigee.transport.thread.Cores;
-import io.perigee.transport.thread.DiskInterrupts;
-import io.perigee.transport.thread.PlacementSettings;
+import io.perigee.platform.thread.CoreLayout;
+import io.perigee.platform.thread.Cores;
+import io.perigee.platform.thread.DiskInterrupts;
+import io.perigee.platform.thread.PlacementSettings;
 
 /**
  * Where the flusher of a placed broker runs. With sync flush every message waits for it. On two cores it joins the hot

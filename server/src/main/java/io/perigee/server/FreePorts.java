@@ -1,7 +1,7 @@
 package io.perigee.server;
 
+import io.perigee.platform.address.HostNames;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.HostNames;
 import io.perigee.transport.TransportException;
 
 import java.io.IOException;

@@ -3,14 +3,14 @@ package io.perigee.server;
 import io.perigee.broker.config.AuditEvent;
 import io.perigee.gateway.Gateway;
 import io.perigee.gateway.GatewayContext;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
 import io.perigee.protocol.access.Principal;
 import io.perigee.server.metrics.GatewayMetrics;
 import io.perigee.server.metrics.HttpEndpoint;
 import io.perigee.server.metrics.ProcessMetrics;
 import io.perigee.server.terminal.BuildVersion;
 import io.perigee.transport.aeron.AeronServerContext;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 

@@ -6,12 +6,12 @@ import io.perigee.gateway.GatewayContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.nameserver.NameServerContext;
 import io.perigee.nameserver.RegistrationContext;
+import io.perigee.platform.thread.PlacementSettings;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
-import io.perigee.transport.thread.PlacementSettings;
 
 import java.util.LinkedHashMap;
 import java.util.List;

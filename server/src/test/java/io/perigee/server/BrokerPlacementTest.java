@@ -4,11 +4,11 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
-import io.perigee.transport.TransportException;
-import io.perigee.transport.host.CpuBudget;
-import io.perigee.transport.thread.CoreLayout;
-import io.perigee.transport.thread.Cores;
-import io.perigee.transport.thread.DiskInterrupts;
+import io.perigee.platform.host.CpuBudget;
+import io.perigee.platform.thread.CoreLayout;
+import io.perigee.platform.thread.Cores;
+import io.perigee.platform.thread.DiskInterrupts;
+import io.perigee.platform.thread.PlacementException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,7 +47,7 @@ class BrokerPlacementTest
     {
         final PerigeeServerContext context = new PerigeeServerContext()
             .set(BrokerContext.THREADING, mode).set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.SPIN);
-        assertThrows(TransportException.class, () -> CoreLayout.of("auto", Cores.tryParse("0")));
+        assertThrows(PlacementException.class, () -> CoreLayout.of("auto", Cores.tryParse("0")));
 
         for (int last = 1; last < 128; last++)
         {

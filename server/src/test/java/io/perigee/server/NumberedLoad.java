@@ -5,7 +5,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
-import io.perigee.testkit.process.Await;
+import io.perigee.process.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.file.Path;

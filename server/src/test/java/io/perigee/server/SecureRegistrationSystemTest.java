@@ -1,10 +1,10 @@
 package io.perigee.server;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.process.Await;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.server.metrics.HttpAnswer;
-import io.perigee.testkit.process.Await;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.tls.TestAuthority;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,7 @@
 package io.perigee.server;
 
+import io.perigee.process.Shell;
 import io.perigee.settings.ShellWord;
-import io.perigee.testkit.process.Shell;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;

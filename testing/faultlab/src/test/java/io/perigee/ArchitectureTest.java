@@ -37,7 +37,6 @@ abstract class ArchitectureTest
     private static final String SIMULATED_STORAGE = "io.perigee.journal.storage.Simulated.*";
     private static final String[] CORE =
     {
-        "io.perigee.invariant",
         "io.perigee.pipeline..",
         "io.perigee.raft..",
         "io.perigee.replication..",
@@ -115,6 +114,14 @@ abstract class ArchitectureTest
     }
 
     @Test
+    void shouldKeepPlatformIndependent()
+    {
+        check(classes().that().resideInAPackage("io.perigee.platform..").should().onlyDependOnClassesThat()
+            .resideInAnyPackage("io.perigee.platform..", "io.perigee.settings", "org.agrona..", "java..")
+            .because("hosts, threads and waiting are about neither frames nor links"));
+    }
+
+    @Test
     void shouldKeepProtocolIndependent()
     {
         check(classes().that().resideInAPackage("io.perigee.protocol..")
@@ -135,7 +142,7 @@ abstract class ArchitectureTest
     @Test
     void shouldKeepPerfIndependentOfTesting()
     {
-        check(noClasses().that().resideInAnyPackage("io.perigee.perf..", "io.perigee.testkit.process")
+        check(noClasses().that().resideInAnyPackage("io.perigee.perf..", "io.perigee.process")
             .should().dependOnClassesThat()
             .resideInAnyPackage("io.perigee.testkit", "io.perigee.sim..", "io.perigee.faultlab..")
             .because("the distribution contains the rig, and faultlab is built on it"));
@@ -147,7 +154,7 @@ abstract class ArchitectureTest
         check(classes().that().resideInAPackage("io.perigee.transport..")
             .should().onlyDependOnClassesThat()
             .resideInAnyPackage(
-                "io.perigee.transport..", "io.perigee.protocol..", "io.perigee.settings",
+                "io.perigee.transport..", "io.perigee.protocol..", "io.perigee.platform..", "io.perigee.settings",
                 "io.aeron..", "org.agrona..", "java..", "javax.net..", "javax.security..", "io.netty.internal.tcnative")
             .because("clients and brokers are built on it"));
     }
@@ -159,7 +166,7 @@ abstract class ArchitectureTest
             .should().onlyDependOnClassesThat()
             .resideInAnyPackage(
                 "io.perigee.client..", "io.perigee.common..", "io.perigee.remoting..", "io.perigee.transport..",
-                "io.perigee.protocol..", "io.perigee.journal.record..", "io.perigee.settings",
+                "io.perigee.protocol..", "io.perigee.platform..", "io.perigee.journal.record..", "io.perigee.settings",
                 "org.agrona..", "java..", "net.jpountz..", "com.github.luben.zstd", "io.opentracing..")
             .because("a client does not depend on the broker or the files of the journal"));
     }
@@ -261,7 +268,8 @@ abstract class ArchitectureTest
     {
         check(classes().that().resideInAPackage(GATEWAY)
             .should().onlyDependOnClassesThat(resideInAnyPackage(CLIENT).or(resideInAnyPackage(
-                GATEWAY, "io.perigee.transport..", "io.perigee.protocol..", "io.perigee.journal.record",
+                GATEWAY, "io.perigee.transport..", "io.perigee.protocol..", "io.perigee.platform..",
+                "io.perigee.journal.record",
                 "io.perigee.settings", "io.netty..", "tools.jackson.core..", "org.agrona..", "java..", "javax.."))));
         check(noClasses().that().resideOutsideOfPackages(GATEWAY, "io.perigee.server..")
             .should().dependOnClassesThat().resideInAPackage(GATEWAY));
@@ -384,8 +392,8 @@ abstract class ArchitectureTest
             .should().dependOnClassesThat().resideInAnyPackage("io.perigee.sim..", "io.perigee.testkit")
             .orShould().dependOnClassesThat().haveNameMatching(SIMULATED_STORAGE));
         check(noClasses().that()
-            .resideOutsideOfPackages("io.perigee.testkit..", "io.perigee.perf..", "io.perigee.faultlab..")
-            .should().dependOnClassesThat().resideInAPackage("io.perigee.testkit.process"));
+            .resideOutsideOfPackages("io.perigee.process", "io.perigee.perf..", "io.perigee.faultlab..")
+            .should().dependOnClassesThat().resideInAPackage("io.perigee.process"));
     }
 
     @Test
@@ -475,7 +483,9 @@ abstract class ArchitectureTest
         check(noClasses().that().resideInAPackage("io.perigee.raft..")
             .should().dependOnClassesThat()
             .resideInAnyPackage(
-                "io.perigee.broker..", "io.perigee.transport..", "io.perigee.pipeline..", "java.io..", "java.nio..")
+                "io.perigee.broker..", "io.perigee.transport..", "io.perigee.pipeline..", "java.io..", "java.nio..",
+                "io.perigee.platform.address", "io.perigee.platform.host", "io.perigee.platform.idle",
+                "io.perigee.platform.thread")
             .because("Raft is a function of state, event and time"));
     }
 

@@ -3,7 +3,7 @@ package io.perigee;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
-import io.perigee.transport.HostNames;
+import io.perigee.platform.address.HostNames;
 import org.junit.jupiter.api.Test;
 
 import java.util.regex.Pattern;
@@ -33,7 +33,7 @@ abstract class HostProcessTest
     void shouldCreateThreadsThatInheritNothing()
     {
         // Only servers use the package tcp.
-        noClasses().that().resideInAnyPackage("io.perigee.client..", "io.perigee.transport..")
+        noClasses().that().resideInAnyPackage("io.perigee.client..", "io.perigee.transport..", "io.perigee.platform..")
             .and().resideOutsideOfPackage("io.perigee.transport.tcp")
             .and().haveNameNotMatching(".*\\.(Shared|Simulator)Thread")
             .should().accessTargetWhere(matches(

@@ -126,7 +126,7 @@ final class ProductionCode
      * own.
      */
     static final DescribedPredicate<JavaClass> DETERMINISTIC = resideInAnyPackage(
-        "io.perigee.invariant",
+        "io.perigee.platform.invariant",
         "io.perigee.pipeline..",
         "io.perigee.raft..",
         "io.perigee.replication..",

@@ -1,5 +1,6 @@
 package io.perigee.transport;
 
+import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.ErrorCode;
 
 /**

@@ -1,6 +1,6 @@
 package io.perigee.transport;
 
-import io.perigee.transport.idle.Doorbell;
+import io.perigee.platform.idle.Doorbell;
 
 /**
  * The network interface of a client: links to brokers.

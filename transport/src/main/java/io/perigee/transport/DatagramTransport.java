@@ -1,5 +1,7 @@
 package io.perigee.transport;
 
+import io.perigee.platform.address.HostNames;
+
 import java.net.InetSocketAddress;
 
 /**

@@ -1,6 +1,6 @@
 package io.perigee.transport;
 
-import io.perigee.transport.idle.Doorbell;
+import io.perigee.platform.idle.Doorbell;
 
 /**
  * Passes each call to another transport. A subclass overrides the calls that it changes, and defines what closing does.

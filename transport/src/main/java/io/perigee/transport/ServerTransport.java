@@ -1,7 +1,7 @@
 package io.perigee.transport;
 
-import io.perigee.transport.idle.Doorbell;
-import io.perigee.transport.idle.Lull;
+import io.perigee.platform.idle.Doorbell;
+import io.perigee.platform.idle.Lull;
 
 import java.util.Map;
 

@@ -1,6 +1,6 @@
 package io.perigee.transport;
 
-import io.perigee.transport.idle.Blocker;
+import io.perigee.platform.idle.Blocker;
 
 /**
  * The sockets of a transport. The thread that polls the links can serve them, too, so that a frame changes no thread on

@@ -6,7 +6,7 @@ import io.perigee.client.consumer.listener.MessageListenerOrderly;
 import io.perigee.client.consumer.listener.StepListener;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.classic.consumer.ConsumerOptions;
-import io.perigee.transport.thread.PlacementSettings;
+import io.perigee.platform.thread.PlacementSettings;
 
 import static io.perigee.client.internal.classic.consumer.ConsumerOptions.NO_LIMIT;
 

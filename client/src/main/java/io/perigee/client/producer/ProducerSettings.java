@@ -10,7 +10,7 @@ import io.perigee.client.internal.classic.producer.MessageSender;
 import io.perigee.client.internal.shared.thread.ClientRuntime;
 import io.perigee.client.internal.shared.thread.SharedTransport;
 import io.perigee.common.compression.CompressionType;
-import io.perigee.transport.thread.PlacementSettings;
+import io.perigee.platform.thread.PlacementSettings;
 
 import java.util.Arrays;
 import java.util.List;

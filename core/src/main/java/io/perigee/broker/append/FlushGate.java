@@ -1,6 +1,6 @@
 package io.perigee.broker.append;
 
-import io.perigee.transport.idle.Waiter;
+import io.perigee.platform.idle.Waiter;
 
 /**
  * How the sequencer talks to the flusher: wakes it, and keeps it from forcing while sends gather or the log is cut.

@@ -13,8 +13,8 @@ import org.agrona.concurrent.status.AtomicCounter;
 import static io.perigee.broker.config.BrokerContext.FLUSH_INTERVAL;
 import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
 import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
-import static io.perigee.transport.idle.WaitPlan.FOREVER;
-import static io.perigee.transport.idle.WaitPlan.REST_NS;
+import static io.perigee.platform.idle.WaitPlan.FOREVER;
+import static io.perigee.platform.idle.WaitPlan.REST_NS;
 
 /**
  * Decides when the log is forced to the disk (fsync), on a thread of its own. Each duty cycle has these steps:

@@ -1,7 +1,7 @@
 package io.perigee.broker.append;
 
 import io.perigee.journal.record.BatchLayout;
-import io.perigee.transport.Transitions;
+import io.perigee.platform.invariant.Transitions;
 
 import java.util.concurrent.TimeUnit;
 

@@ -4,7 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.log.LogPreparer;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.pipeline.Duty;
-import io.perigee.transport.idle.WaitPlan;
+import io.perigee.platform.idle.WaitPlan;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.status.AtomicCounter;
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import static io.perigee.broker.config.BrokerContext.CHECKPOINT_INTERVAL;
 import static io.perigee.broker.config.BrokerContext.CHECKPOINT_LENGTH;
 import static io.perigee.broker.config.BrokerContext.FULL_DISK_PAUSE_NS;
-import static io.perigee.transport.idle.WaitPlan.FOREVER;
+import static io.perigee.platform.idle.WaitPlan.FOREVER;
 
 /**
  * Follows the log and makes checkpoints, so that a start has little to read and old segments can be removed. Runs on

@@ -6,8 +6,8 @@ import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.concurrent.TimeUnit;
 
-import static io.perigee.transport.idle.WaitPlan.FOREVER;
-import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
+import static io.perigee.platform.idle.WaitPlan.FOREVER;
+import static io.perigee.platform.idle.WaitPlan.MAX_WAIT_NS;
 
 /**
  * Writes the durable position to the checkpoint file, so that the next start can tell rot from a torn tail. Each record

@@ -5,7 +5,7 @@ import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.Signals;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.pipeline.Duty;
-import io.perigee.transport.idle.WaitPlan;
+import io.perigee.platform.idle.WaitPlan;
 
 /**
  * Cuts the log of a follower. Part of housekeeping, which owns the checkpoint file; it borrows the appender, the

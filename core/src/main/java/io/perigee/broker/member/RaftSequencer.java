@@ -8,10 +8,10 @@ import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.state.Term;
 import io.perigee.pipeline.Duty;
+import io.perigee.platform.invariant.Transitions;
 import io.perigee.raft.Leadership;
 import io.perigee.raft.RaftLog;
 import io.perigee.raft.RaftNode;
-import io.perigee.transport.Transitions;
 
 /**
  * The single writer of a member's log. It steps the Raft node, and does what the role requires. A follower applies

@@ -7,8 +7,8 @@ import io.perigee.journal.log.LogReader;
 import io.perigee.journal.log.LogRepairs;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.pipeline.Duty;
+import io.perigee.platform.idle.WaitPlan;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.idle.WaitPlan;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 

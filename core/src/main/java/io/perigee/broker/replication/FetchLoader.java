@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import static io.perigee.transport.idle.WaitPlan.FOREVER;
-import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
-import static io.perigee.transport.idle.WaitPlan.TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.FOREVER;
+import static io.perigee.platform.idle.WaitPlan.MAX_WAIT_NS;
+import static io.perigee.platform.idle.WaitPlan.TICK_NS;
 
 /**
  * Waits for the disk on behalf of the shipper: compares the logs at the start of a fetch, reads snapshots, and

@@ -2,13 +2,13 @@ package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.state.StoredPolicy;
+import io.perigee.platform.invariant.Transitions;
 import io.perigee.protocol.AuthorizeEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
-import io.perigee.transport.Transitions;
 import io.perigee.transport.session.BrokerSession;
 import io.perigee.transport.session.SessionHandshake;
 import io.perigee.transport.session.SessionOptions;

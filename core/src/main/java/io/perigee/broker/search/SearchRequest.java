@@ -3,7 +3,7 @@ package io.perigee.broker.search;
 import io.perigee.broker.session.Session;
 import io.perigee.journal.index.KeyLookup;
 import io.perigee.journal.index.MessageKeys;
-import io.perigee.transport.Transitions;
+import io.perigee.platform.invariant.Transitions;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 import static io.perigee.broker.config.BrokerContext.FULL_DISK_PAUSE_NS;
-import static io.perigee.transport.idle.WaitPlan.FOREVER;
+import static io.perigee.platform.idle.WaitPlan.FOREVER;
 
 /**
  * Keeps the index of the keys and does the searches that clients ask for, one after the other, each in bounded slices.

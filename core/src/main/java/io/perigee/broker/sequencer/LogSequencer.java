@@ -12,10 +12,10 @@ import io.perigee.broker.request.Server;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.state.Term;
-import io.perigee.invariant.Invariant;
 import io.perigee.pipeline.EventRing;
 import io.perigee.pipeline.Position;
 import io.perigee.pipeline.RingStage;
+import io.perigee.platform.invariant.Invariant;
 import io.perigee.raft.Leadership;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -9,7 +9,7 @@ import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.state.Term;
 import io.perigee.pipeline.Duty;
-import io.perigee.transport.Transitions;
+import io.perigee.platform.invariant.Transitions;
 
 import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
 

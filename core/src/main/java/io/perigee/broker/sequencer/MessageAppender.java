@@ -6,11 +6,11 @@ import io.perigee.broker.lastvalue.LastValueKeys;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.EventKind;
 import io.perigee.broker.topic.TopicQueue;
-import io.perigee.invariant.Invariant;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.RecordHeaderEncoder;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
+import io.perigee.platform.invariant.Invariant;
 import io.perigee.protocol.BatchEntry;
 import org.agrona.concurrent.UnsafeBuffer;
 

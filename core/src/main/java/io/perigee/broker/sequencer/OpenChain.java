@@ -3,8 +3,8 @@ package io.perigee.broker.sequencer;
 import io.perigee.broker.lastvalue.LastValueKeys;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.topic.TopicQueue;
-import io.perigee.invariant.Invariant;
 import io.perigee.journal.log.LogAppender;
+import io.perigee.platform.invariant.Invariant;
 import io.perigee.protocol.StepLayout;
 
 /**

@@ -11,10 +11,10 @@ import io.perigee.broker.request.Server;
 import io.perigee.broker.session.User;
 import io.perigee.broker.state.AuditQueue;
 import io.perigee.broker.state.Term;
-import io.perigee.invariant.Invariant;
 import io.perigee.pipeline.EventRing;
 import io.perigee.pipeline.Position;
 import io.perigee.pipeline.RingStage;
+import io.perigee.platform.invariant.Invariant;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.raft.Leadership;
 

@@ -9,13 +9,13 @@ import io.perigee.broker.request.RunResults;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
-import io.perigee.invariant.Invariant;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.BatchPacker;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.pipeline.PayloadSlab;
+import io.perigee.platform.invariant.Invariant;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -6,7 +6,7 @@ import io.perigee.broker.request.EventKind;
 import io.perigee.broker.request.StepInputs;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.broker.topic.TopicTable;
-import io.perigee.invariant.Invariant;
+import io.perigee.platform.invariant.Invariant;
 
 /**
  * Passes each send to the appender of its kind: {@link MessageAppender}, {@link RunAppender} or {@link StepAppender}.

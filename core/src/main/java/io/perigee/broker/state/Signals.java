@@ -1,7 +1,7 @@
 package io.perigee.broker.state;
 
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
 
 /**
  * Wakes the background threads of a broker. An agent calls a method after it has published a request for that thread,

@@ -7,14 +7,14 @@ import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.pipeline.Duty;
-import io.perigee.transport.Transitions;
+import io.perigee.platform.invariant.Transitions;
 import org.agrona.collections.LongArrayList;
 
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import static io.perigee.transport.idle.WaitPlan.FOREVER;
-import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.FOREVER;
+import static io.perigee.platform.idle.WaitPlan.MIN_TICK_NS;
 
 /**
  * Keeps the index of the timers on every replica, and answers the requests of a leader's sequencer from it. Runs on a

@@ -4,7 +4,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
-import io.perigee.transport.HostPort;
+import io.perigee.platform.address.HostPort;
 
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;

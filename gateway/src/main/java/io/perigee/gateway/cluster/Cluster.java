@@ -4,9 +4,9 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.platform.address.HostNames;
 import io.perigee.protocol.ClusterName;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.HostNames;
 
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;

@@ -1,8 +1,8 @@
 package io.perigee.gateway.cluster;
 
 import io.perigee.client.PerigeeException;
+import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.HostPort;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;

@@ -5,9 +5,9 @@ import io.netty.channel.ManualIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
-import io.perigee.transport.idle.Blocker;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
+import io.perigee.platform.idle.Blocker;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.EpochClock;
@@ -23,8 +23,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
-import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.MAX_WAIT_NS;
+import static io.perigee.platform.idle.WaitPlan.MIN_TICK_NS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 

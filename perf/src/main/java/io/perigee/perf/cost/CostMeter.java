@@ -2,7 +2,7 @@ package io.perigee.perf.cost;
 
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.transport.host.CpuTimes;
+import io.perigee.platform.host.CpuTimes;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;

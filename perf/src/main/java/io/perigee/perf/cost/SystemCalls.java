@@ -1,6 +1,6 @@
 package io.perigee.perf.cost;
 
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.Shell;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.BufferedReader;

@@ -2,8 +2,8 @@ package io.perigee.perf.gate;
 
 import io.perigee.perf.process.ShellSession;
 import io.perigee.perf.process.Workspace;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
 
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.perigee.perf.gate;
 
 import io.perigee.perf.gate.Decision.Doubt;
 import io.perigee.perf.gate.Decision.Finding;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 
 import java.util.ArrayList;
 import java.util.Arrays;

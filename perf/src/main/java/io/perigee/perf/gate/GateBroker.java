@@ -5,12 +5,12 @@ import io.perigee.perf.process.BrokerMetrics;
 import io.perigee.perf.process.JvmFlags;
 import io.perigee.perf.process.Topology;
 import io.perigee.perf.process.Workspace;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.Deadline;
+import io.perigee.process.ProcessCluster;
+import io.perigee.process.RunException;
 import io.perigee.server.input.TextFile;
 import io.perigee.server.terminal.CommandException;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.ProcessCluster;
-import io.perigee.testkit.process.RunException;
 import org.agrona.CloseHelper;
 
 import java.nio.file.Path;

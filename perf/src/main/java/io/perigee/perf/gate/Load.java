@@ -13,7 +13,7 @@ public interface Load extends AutoCloseable
      *
      * @param directory of the build.
      * @param delayNs   to plant in the path of each message; 0 except in a calibration.
-     * @throws io.perigee.testkit.process.RunException if the run fails.
+     * @throws io.perigee.process.RunException if the run fails.
      */
     Sample run(Path directory, long delayNs);
 

@@ -1,6 +1,6 @@
 package io.perigee.perf.gate;
 
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import io.perigee.process.Shell;
 import io.perigee.server.input.HoconFile;
 import io.perigee.server.input.TextFile;
 import io.perigee.server.terminal.CommandException;
@@ -12,7 +13,6 @@ import io.perigee.server.terminal.SimilarNames;
 import io.perigee.settings.SettingWarnings;
 import io.perigee.settings.TypedText;
 import io.perigee.settings.Unit;
-import io.perigee.testkit.process.Shell;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

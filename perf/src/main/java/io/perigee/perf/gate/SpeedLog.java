@@ -1,8 +1,8 @@
 package io.perigee.perf.gate;
 
 import io.perigee.perf.process.CoreSpeed;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -7,7 +7,7 @@ import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueStore;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
-import io.perigee.testkit.process.TemporaryDirectory;
+import io.perigee.process.TemporaryDirectory;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;

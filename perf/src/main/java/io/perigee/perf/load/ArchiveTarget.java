@@ -14,7 +14,7 @@ import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Sizes;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;

@@ -18,10 +18,10 @@ import io.perigee.common.message.MessageQueue;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.testkit.process.RunException;
+import io.perigee.platform.thread.CoreLayout;
+import io.perigee.platform.thread.PlacementSettings;
+import io.perigee.process.RunException;
 import io.perigee.transport.aeron.AeronClientContext;
-import io.perigee.transport.thread.CoreLayout;
-import io.perigee.transport.thread.PlacementSettings;
 
 import java.util.List;
 import java.util.stream.Collectors;

@@ -13,12 +13,12 @@ import io.perigee.perf.process.Topology;
 import io.perigee.perf.scenario.Disturbance;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronCounters;
 import io.perigee.transport.aeron.ChannelPreference;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 

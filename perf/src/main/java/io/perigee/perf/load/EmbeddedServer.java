@@ -3,9 +3,9 @@ package io.perigee.perf.load;
 import io.perigee.journal.JournalContext;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.process.RunException;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
-import io.perigee.testkit.process.RunException;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 
 import java.time.Duration;

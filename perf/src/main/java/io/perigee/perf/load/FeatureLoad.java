@@ -7,8 +7,8 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.Deadline;
+import io.perigee.process.RunException;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 

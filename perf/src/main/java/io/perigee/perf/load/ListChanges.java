@@ -13,9 +13,9 @@ import io.perigee.perf.scenario.LatencySummary;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.Deadline;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.UnsafeBuffer;
 

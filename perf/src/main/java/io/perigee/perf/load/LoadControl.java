@@ -3,7 +3,7 @@ package io.perigee.perf.load;
 import io.perigee.client.PerigeeException;
 import io.perigee.perf.load.Progress.Count;
 import io.perigee.perf.turn.Turn;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.agrona.collections.ArrayUtil;
 
 import java.util.concurrent.atomic.AtomicReference;

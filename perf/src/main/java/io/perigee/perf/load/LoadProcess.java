@@ -10,8 +10,8 @@ import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.UseCase;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.Deadline;
+import io.perigee.process.RunException;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.json.JsonMapper;
 

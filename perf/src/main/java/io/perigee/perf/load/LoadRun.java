@@ -16,10 +16,10 @@ import io.perigee.perf.turn.Turn;
 import io.perigee.perf.turn.TurnLink;
 import io.perigee.perf.turn.TurnState;
 import io.perigee.perf.turn.WarmUp;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.RunException;
-import io.perigee.transport.thread.CoreLayout;
-import io.perigee.transport.thread.ThreadPlacement;
+import io.perigee.platform.thread.CoreLayout;
+import io.perigee.platform.thread.ThreadPlacement;
+import io.perigee.process.Deadline;
+import io.perigee.process.RunException;
 import org.HdrHistogram.Histogram;
 
 import java.time.Duration;

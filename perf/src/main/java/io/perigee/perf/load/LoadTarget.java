@@ -4,9 +4,9 @@ import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.ProcessCluster;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.Deadline;
+import io.perigee.process.ProcessCluster;
+import io.perigee.process.RunException;
 
 import java.io.IOException;
 import java.net.Socket;

@@ -14,7 +14,7 @@ import io.nats.client.api.StreamConfiguration;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.UseCase;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.perigee.perf.load;
 
 import io.perigee.client.MessageClaim;
 import io.perigee.client.Publisher;
+import io.perigee.process.RunException;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.testkit.process.RunException;
 import org.agrona.DirectBuffer;
 
 /**

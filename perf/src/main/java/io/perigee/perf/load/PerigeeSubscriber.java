@@ -3,8 +3,8 @@ package io.perigee.perf.load;
 import io.perigee.client.DirectReadState;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscriber;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.Deadline;
+import io.perigee.process.RunException;
 import org.agrona.CloseHelper;
 import org.agrona.collections.ArrayUtil;
 

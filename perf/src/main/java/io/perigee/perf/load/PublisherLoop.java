@@ -10,7 +10,7 @@ import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Sizes;
 import io.perigee.perf.scenario.Workload;
 import io.perigee.perf.turn.Turn;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -8,7 +8,7 @@ import io.aeron.logbuffer.BufferClaim;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 

@@ -4,7 +4,7 @@ import io.perigee.perf.load.LoadControl.Phase;
 import io.perigee.perf.load.Progress.Count;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 
 import java.io.File;
 import java.util.List;

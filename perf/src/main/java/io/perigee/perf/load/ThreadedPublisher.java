@@ -1,6 +1,6 @@
 package io.perigee.perf.load;
 
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.agrona.DirectBuffer;
 
 import java.util.concurrent.atomic.AtomicInteger;

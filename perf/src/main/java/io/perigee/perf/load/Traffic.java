@@ -3,7 +3,7 @@ package io.perigee.perf.load;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Sizes;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -15,7 +15,7 @@ import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.UseCase;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.CloseHelper;

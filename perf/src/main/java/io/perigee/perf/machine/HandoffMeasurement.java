@@ -9,7 +9,7 @@ import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.IdleStrategy;
 

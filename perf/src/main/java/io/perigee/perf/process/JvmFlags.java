@@ -1,7 +1,7 @@
 package io.perigee.perf.process;
 
+import io.perigee.process.JavaCommand;
 import io.perigee.server.input.TextFile;
-import io.perigee.testkit.process.JavaCommand;
 
 import java.io.File;
 import java.nio.file.Files;

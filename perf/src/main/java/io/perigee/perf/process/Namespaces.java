@@ -1,9 +1,9 @@
 package io.perigee.perf.process;
 
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.JavaCommand;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
+import io.perigee.process.RunException;
 import io.perigee.protocol.ClusterName;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Principal.Kind;
@@ -11,7 +12,6 @@ import io.perigee.protocol.access.Quotas;
 import io.perigee.protocol.access.UserRules;
 import io.perigee.server.access.Authority;
 import io.perigee.server.access.SecretFile;
-import io.perigee.testkit.process.RunException;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.ChannelPreference;
 

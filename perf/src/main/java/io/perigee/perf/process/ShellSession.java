@@ -1,11 +1,11 @@
 package io.perigee.perf.process;
 
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
-import io.perigee.testkit.process.Shutdown;
-import io.perigee.testkit.process.TemporaryDirectory;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.Deadline;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
+import io.perigee.process.Shutdown;
+import io.perigee.process.TemporaryDirectory;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

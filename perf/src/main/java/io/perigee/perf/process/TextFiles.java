@@ -1,6 +1,6 @@
 package io.perigee.perf.process;
 
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 
 import java.io.IOException;
 import java.io.InputStream;

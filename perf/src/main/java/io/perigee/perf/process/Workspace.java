@@ -1,6 +1,6 @@
 package io.perigee.perf.process;
 
-import io.perigee.testkit.process.TemporaryDirectory;
+import io.perigee.process.TemporaryDirectory;
 import org.agrona.IoUtil;
 
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.perigee.perf.scenario;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.pipeline.IdleStrategyKind;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;

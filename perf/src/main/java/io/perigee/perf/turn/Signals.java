@@ -1,7 +1,7 @@
 package io.perigee.perf.turn;
 
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.Deadline;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.Deadline;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package io.perigee.perf.turn;
 
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;

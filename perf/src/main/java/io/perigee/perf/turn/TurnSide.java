@@ -4,7 +4,7 @@ import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
-import io.perigee.testkit.process.ChildProcess;
+import io.perigee.process.ChildProcess;
 import org.agrona.CloseHelper;
 import org.agrona.LangUtil;
 

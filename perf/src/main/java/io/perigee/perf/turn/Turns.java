@@ -3,11 +3,11 @@ package io.perigee.perf.turn;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shutdown;
-import io.perigee.testkit.process.TemporaryDirectory;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.Deadline;
+import io.perigee.process.RunException;
+import io.perigee.process.Shutdown;
+import io.perigee.process.TemporaryDirectory;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 

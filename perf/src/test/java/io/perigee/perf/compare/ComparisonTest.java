@@ -7,7 +7,7 @@ import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.WarmUpTime;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;

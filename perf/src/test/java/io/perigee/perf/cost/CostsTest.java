@@ -3,7 +3,7 @@ package io.perigee.perf.cost;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.testkit.process.ChildProcess;
+import io.perigee.process.ChildProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;

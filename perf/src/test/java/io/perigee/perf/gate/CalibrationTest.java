@@ -1,7 +1,7 @@
 package io.perigee.perf.gate;
 
 import io.perigee.perf.gate.Recording.Kind;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.node.JsonNodeFactory;

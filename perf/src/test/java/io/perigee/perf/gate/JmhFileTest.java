@@ -1,6 +1,6 @@
 package io.perigee.perf.gate;
 
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

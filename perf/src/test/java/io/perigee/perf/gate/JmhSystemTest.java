@@ -1,9 +1,9 @@
 package io.perigee.perf.gate;
 
 import io.perigee.perf.process.TextFiles;
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.JavaCommand;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

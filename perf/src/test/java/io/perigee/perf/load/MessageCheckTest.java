@@ -5,7 +5,7 @@ import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Sizes;
 import io.perigee.perf.scenario.UseCase;
 import io.perigee.perf.scenario.Workload;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 

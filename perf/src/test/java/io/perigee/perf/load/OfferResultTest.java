@@ -1,8 +1,8 @@
 package io.perigee.perf.load;
 
 import io.perigee.client.Publisher;
+import io.perigee.process.RunException;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.testkit.process.RunException;
 import org.junit.jupiter.api.Test;
 
 import java.lang.reflect.Proxy;

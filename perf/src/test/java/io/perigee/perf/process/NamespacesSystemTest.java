@@ -1,7 +1,7 @@
 package io.perigee.perf.process;
 
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.Deadline;
+import io.perigee.process.RunException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -1,11 +1,11 @@
 package io.perigee.server.command;
 
 import io.perigee.journal.storage.DirectoryLayout;
+import io.perigee.platform.host.Linux;
+import io.perigee.platform.host.PrivateDirectory;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.DataDirectory;
 import io.perigee.server.terminal.CommandException;
-import io.perigee.transport.PrivateDirectory;
-import io.perigee.transport.host.Linux;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,6 +8,10 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.storage.JournalException;
+import io.perigee.platform.host.PrivateDirectory;
+import io.perigee.platform.thread.CoreLayout;
+import io.perigee.platform.thread.PlacementException;
+import io.perigee.platform.thread.ThreadPlacement;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.BrokerPlacement;
 import io.perigee.server.PerigeeServer;
@@ -18,10 +22,6 @@ import io.perigee.server.terminal.InputFile;
 import io.perigee.server.terminal.LineReader;
 import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
-import io.perigee.transport.PrivateDirectory;
-import io.perigee.transport.TransportException;
-import io.perigee.transport.thread.CoreLayout;
-import io.perigee.transport.thread.ThreadPlacement;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -153,7 +153,7 @@ final class DemoCommand implements Callable<Integer>
                 ThreadPlacement.layout(CoreLayout.AUTO);
                 context.set(CORES, CoreLayout.AUTO);
             }
-            catch (final TransportException ex)
+            catch (final PlacementException ex)
             {
                 notPlaced = ex.getMessage();
             }

@@ -1,9 +1,9 @@
 package io.perigee.server.command;
 
 import io.perigee.client.ClientContext;
-import io.perigee.transport.idle.Doorbell;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
+import io.perigee.platform.idle.Doorbell;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
 
 import java.util.concurrent.TimeUnit;
 

@@ -1,9 +1,9 @@
 package io.perigee.server.metrics;
 
+import io.perigee.platform.address.HostPort;
+import io.perigee.platform.host.CpuBudget;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
-import io.perigee.transport.HostPort;
-import io.perigee.transport.host.CpuBudget;
 import io.perigee.transport.tcp.TcpConnection;
 import io.perigee.transport.tcp.TcpListener;
 import io.perigee.transport.tls.LinkSecurity;

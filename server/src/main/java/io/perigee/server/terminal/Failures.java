@@ -4,6 +4,7 @@ import io.perigee.broker.config.FailureCode;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.journal.storage.JournalException;
+import io.perigee.platform.thread.PlacementException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
 
@@ -33,6 +34,11 @@ public final class Failures
         if (failure instanceof PerigeeException)
         {
             return of(((PerigeeException)failure).code(), failure);
+        }
+
+        if (failure instanceof PlacementException)
+        {
+            return of(ErrorCode.CONFIGURATION_INVALID, failure);
         }
 
         if (failure instanceof TransportException)

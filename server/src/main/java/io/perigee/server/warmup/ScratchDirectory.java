@@ -4,7 +4,7 @@ import io.perigee.journal.storage.FileStorageIo;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.StorageIo;
 import io.perigee.journal.storage.StorageLock;
-import io.perigee.transport.PrivateDirectory;
+import io.perigee.platform.host.PrivateDirectory;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -1,7 +1,7 @@
 package io.perigee.server.command;
 
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.JavaCommand;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.JavaCommand;
 
 import java.nio.file.Path;
 import java.time.Duration;

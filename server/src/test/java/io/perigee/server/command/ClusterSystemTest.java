@@ -1,7 +1,7 @@
 package io.perigee.server.command;
 
+import io.perigee.process.Await;
 import io.perigee.server.terminal.ExitCode;
-import io.perigee.testkit.process.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

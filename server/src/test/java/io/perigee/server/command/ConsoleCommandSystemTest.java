@@ -1,9 +1,9 @@
 package io.perigee.server.command;
 
+import io.perigee.process.Await;
 import io.perigee.protocol.access.Principal;
 import io.perigee.server.metrics.HttpAnswer;
 import io.perigee.server.terminal.ExitCode;
-import io.perigee.testkit.process.Await;
 import io.perigee.transport.tcp.BadCredentials;
 import io.perigee.transport.tls.TestAuthority;
 import org.junit.jupiter.api.Tag;

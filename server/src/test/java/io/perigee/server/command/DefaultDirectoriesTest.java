@@ -1,9 +1,9 @@
 package io.perigee.server.command;
 
+import io.perigee.platform.host.Linux;
+import io.perigee.platform.host.PrivateDirectory;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
-import io.perigee.transport.PrivateDirectory;
-import io.perigee.transport.host.Linux;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

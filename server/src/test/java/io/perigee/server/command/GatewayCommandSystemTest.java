@@ -1,10 +1,10 @@
 package io.perigee.server.command;
 
+import io.perigee.process.Await;
 import io.perigee.protocol.access.SystemTopics;
 import io.perigee.server.FreePorts;
 import io.perigee.server.metrics.HttpAnswer;
 import io.perigee.server.terminal.ExitCode;
-import io.perigee.testkit.process.Await;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package io.perigee.server.command;
 
+import io.perigee.process.Await;
 import io.perigee.server.FreePorts;
 import io.perigee.server.NameServerProcess;
 import io.perigee.server.Servers;
-import io.perigee.testkit.process.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

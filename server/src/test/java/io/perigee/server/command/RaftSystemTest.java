@@ -2,6 +2,7 @@ package io.perigee.server.command;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
+import io.perigee.process.Await;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.FreePorts;
 import io.perigee.server.NameServerProcess;
@@ -9,7 +10,6 @@ import io.perigee.server.Servers;
 import io.perigee.server.command.machine.Finding;
 import io.perigee.server.command.machine.NetworkChecks;
 import io.perigee.server.terminal.ExitCode;
-import io.perigee.testkit.process.Await;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.junit.jupiter.api.AfterEach;

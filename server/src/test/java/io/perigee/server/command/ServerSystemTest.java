@@ -1,9 +1,9 @@
 package io.perigee.server.command;
 
+import io.perigee.platform.host.PrivateDirectory;
 import io.perigee.server.FreePorts;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.ShutdownSignal;
-import io.perigee.transport.PrivateDirectory;
 import io.perigee.transport.aeron.AeronServerContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

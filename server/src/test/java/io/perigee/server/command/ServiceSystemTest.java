@@ -1,7 +1,7 @@
 package io.perigee.server.command;
 
+import io.perigee.process.ChildProcess;
 import io.perigee.server.FreePorts;
-import io.perigee.testkit.process.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

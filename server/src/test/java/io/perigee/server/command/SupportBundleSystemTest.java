@@ -1,8 +1,8 @@
 package io.perigee.server.command;
 
+import io.perigee.process.Shell;
 import io.perigee.server.FreePorts;
 import io.perigee.server.terminal.ExitCode;
-import io.perigee.testkit.process.Shell;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

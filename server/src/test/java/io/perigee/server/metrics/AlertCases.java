@@ -1,6 +1,6 @@
 package io.perigee.server.metrics;
 
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.Shell;
 import org.yaml.snakeyaml.Yaml;
 
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.perigee.server.metrics;
 
+import io.perigee.process.Await;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Principal;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.SecuredFixture;
 import io.perigee.server.SecuredServers;
 import io.perigee.server.Servers;
-import io.perigee.testkit.process.Await;
 import io.perigee.transport.tcp.BadCredentials;
 import io.perigee.transport.tcp.TcpListener;
 import io.perigee.transport.tls.Credentials;

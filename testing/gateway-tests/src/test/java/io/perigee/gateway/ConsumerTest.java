@@ -5,7 +5,7 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
-import io.perigee.testkit.process.Await;
+import io.perigee.process.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;

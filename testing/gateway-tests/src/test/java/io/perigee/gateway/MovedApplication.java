@@ -1,6 +1,6 @@
 package io.perigee.gateway;
 
-import io.perigee.testkit.process.Await;
+import io.perigee.process.Await;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.ClientConfig;

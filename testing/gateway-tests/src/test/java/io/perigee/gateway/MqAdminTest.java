@@ -7,7 +7,7 @@ import io.perigee.client.Publisher;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.standby.GatewayMode;
-import io.perigee.testkit.process.Await;
+import io.perigee.process.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;

@@ -4,7 +4,7 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Json;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
-import io.perigee.testkit.process.Await;
+import io.perigee.process.Await;
 import org.apache.rocketmq.client.utils.MessageUtil;
 import org.apache.rocketmq.common.compression.ZlibCompressor;
 import org.apache.rocketmq.common.message.Message;

@@ -6,7 +6,7 @@ import io.perigee.client.Subscription;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
-import io.perigee.testkit.process.Await;
+import io.perigee.process.Await;
 import org.apache.rocketmq.common.compression.CompressionType;
 import org.apache.rocketmq.common.compression.CompressorFactory;
 import org.apache.rocketmq.common.message.Message;

@@ -1,8 +1,8 @@
 package io.perigee.gateway;
 
+import io.perigee.process.JavaCommand;
+import io.perigee.process.RocketMqServers;
 import io.perigee.server.FreePorts;
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.RocketMqServers;
 
 import java.io.File;
 import java.nio.file.Files;

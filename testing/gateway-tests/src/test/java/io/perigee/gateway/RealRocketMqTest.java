@@ -1,7 +1,7 @@
 package io.perigee.gateway;
 
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.RocketMqServers;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.RocketMqServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;

@@ -2,7 +2,7 @@ package io.perigee.gateway;
 
 import io.perigee.client.Responder;
 import io.perigee.client.Subscription;
-import io.perigee.testkit.process.Await;
+import io.perigee.process.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.apache.rocketmq.client.producer.RequestCallback;
 import org.apache.rocketmq.client.utils.MessageUtil;

@@ -4,7 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
-import io.perigee.testkit.process.Await;
+import io.perigee.process.Await;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.Tag;

@@ -3,7 +3,7 @@ package io.perigee.gateway;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
-import io.perigee.testkit.process.Await;
+import io.perigee.process.Await;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

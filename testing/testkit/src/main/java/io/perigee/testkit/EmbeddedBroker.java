@@ -7,6 +7,7 @@ import io.perigee.journal.inspect.JournalBackup;
 import io.perigee.journal.log.LogIdentity;
 import io.perigee.journal.storage.FileStorageIo;
 import io.perigee.pipeline.IdleStrategyKind;
+import io.perigee.platform.thread.PlacementException;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.transport.TransportException;
@@ -175,6 +176,10 @@ public final class EmbeddedBroker implements AutoCloseable
             catch (final IllegalArgumentException ex)
             {
                 throw Setup.refused(ex);
+            }
+            catch (final PlacementException ex)
+            {
+                throw failed(ex);
             }
             catch (final TransportException ex)
             {

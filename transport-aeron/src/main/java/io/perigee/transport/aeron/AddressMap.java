@@ -1,8 +1,8 @@
 package io.perigee.transport.aeron;
 
+import io.perigee.platform.address.HostNames;
+import io.perigee.platform.address.HostPort;
 import io.perigee.transport.BrokerAddress;
-import io.perigee.transport.HostNames;
-import io.perigee.transport.HostPort;
 
 import java.net.InetSocketAddress;
 import java.util.HashMap;

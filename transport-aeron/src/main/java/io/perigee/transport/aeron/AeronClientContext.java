@@ -1,8 +1,8 @@
 package io.perigee.transport.aeron;
 
+import io.perigee.platform.address.HostNames;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
-import io.perigee.transport.HostNames;
 import io.perigee.transport.aeron.driver.DriverAccess;
 import io.perigee.transport.aeron.driver.IsolatedDriver;
 import io.perigee.transport.aeron.driver.Limits;

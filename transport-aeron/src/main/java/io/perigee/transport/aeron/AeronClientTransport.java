@@ -1,17 +1,18 @@
 package io.perigee.transport.aeron;
 
+import io.perigee.platform.address.HostPort;
+import io.perigee.platform.idle.Doorbell;
+import io.perigee.platform.thread.Uninterruptible;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.Bursts;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientProcess;
 import io.perigee.transport.ClientTransport;
-import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
 import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.PortProbe;
 import io.perigee.transport.TransportException;
-import io.perigee.transport.Uninterruptible;
 import io.perigee.transport.aeron.driver.AeronFailures;
 import io.perigee.transport.aeron.driver.AeronVersions;
 import io.perigee.transport.aeron.driver.DriverDirectories;
@@ -19,7 +20,6 @@ import io.perigee.transport.aeron.driver.DriverInvoker;
 import io.perigee.transport.aeron.driver.DriverSockets;
 import io.perigee.transport.aeron.driver.DriverThreads;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
-import io.perigee.transport.idle.Doorbell;
 import io.perigee.transport.tls.TlsConnector;
 import org.agrona.CloseHelper;
 

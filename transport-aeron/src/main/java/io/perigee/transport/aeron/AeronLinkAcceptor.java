@@ -2,11 +2,11 @@ package io.perigee.transport.aeron;
 
 import io.aeron.Image;
 import io.aeron.Subscription;
+import io.perigee.platform.idle.Doorbell;
 import io.perigee.transport.AcceptorHandler;
 import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
 import io.perigee.transport.aeron.doorbell.WireListener;
-import io.perigee.transport.idle.Doorbell;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;

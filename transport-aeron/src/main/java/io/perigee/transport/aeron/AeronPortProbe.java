@@ -2,8 +2,8 @@ package io.perigee.transport.aeron;
 
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
+import io.perigee.platform.address.HostNames;
 import io.perigee.transport.BrokerAddress;
-import io.perigee.transport.HostNames;
 import io.perigee.transport.PortProbe;
 import org.agrona.CloseHelper;
 

@@ -1,6 +1,6 @@
 package io.perigee.transport.aeron;
 
-import io.perigee.transport.host.Linux;
+import io.perigee.platform.host.Linux;
 
 import java.util.HexFormat;
 import java.util.UUID;

@@ -1,6 +1,6 @@
 package io.perigee.transport.aeron;
 
-import io.perigee.transport.Uninterruptible;
+import io.perigee.platform.thread.Uninterruptible;
 import io.perigee.transport.aeron.doorbell.SelectorDoorbell;
 import io.perigee.transport.aeron.doorbell.Wire;
 import org.agrona.concurrent.NanoClock;

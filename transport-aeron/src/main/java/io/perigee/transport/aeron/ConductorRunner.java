@@ -1,10 +1,10 @@
 package io.perigee.transport.aeron;
 
-import io.perigee.transport.SharedThread;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
+import io.perigee.platform.thread.SharedThread;
 import io.perigee.transport.aeron.driver.DriverInvoker;
 import io.perigee.transport.aeron.driver.DriverThreads;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;

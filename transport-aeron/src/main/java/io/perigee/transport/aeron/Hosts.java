@@ -1,7 +1,7 @@
 package io.perigee.transport.aeron;
 
 import io.aeron.logbuffer.FrameDescriptor;
-import io.perigee.transport.HostNames;
+import io.perigee.platform.address.HostNames;
 import io.perigee.transport.aeron.path.PathMtu;
 
 import java.io.IOException;

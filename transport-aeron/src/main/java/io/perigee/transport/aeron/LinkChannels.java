@@ -2,9 +2,9 @@ package io.perigee.transport.aeron;
 
 import io.aeron.ChannelUriStringBuilder;
 import io.aeron.logbuffer.LogBufferDescriptor;
+import io.perigee.platform.address.HostNames;
+import io.perigee.platform.address.HostPort;
 import io.perigee.transport.BrokerAddress;
-import io.perigee.transport.HostNames;
-import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
 import io.perigee.transport.aeron.doorbell.Wire;
 

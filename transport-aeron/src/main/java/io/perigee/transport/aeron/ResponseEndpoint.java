@@ -4,8 +4,8 @@ import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.perigee.platform.idle.Doorbell;
 import io.perigee.transport.aeron.driver.CheckedReceiveEndpoint;
-import io.perigee.transport.idle.Doorbell;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 

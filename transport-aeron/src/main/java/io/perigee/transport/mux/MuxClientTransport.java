@@ -1,10 +1,10 @@
 package io.perigee.transport.mux;
 
+import io.perigee.platform.address.HostPort;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.ForwardingTransport;
-import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
 import org.agrona.concurrent.NanoClock;
 

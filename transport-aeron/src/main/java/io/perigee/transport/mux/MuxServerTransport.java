@@ -1,12 +1,12 @@
 package io.perigee.transport.mux;
 
+import io.perigee.platform.idle.Doorbell;
+import io.perigee.platform.idle.Lull;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
 import io.perigee.transport.ServerTransport;
 import io.perigee.transport.Sockets;
-import io.perigee.transport.idle.Doorbell;
-import io.perigee.transport.idle.Lull;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 

@@ -1,5 +1,7 @@
 package io.perigee.transport.session;
 
+import io.perigee.platform.address.HostPort;
+import io.perigee.platform.invariant.Transitions;
 import io.perigee.protocol.CloseSessionDecoder;
 import io.perigee.protocol.CloseSessionEncoder;
 import io.perigee.protocol.ConnectReplyDecoder;
@@ -18,10 +20,8 @@ import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.FrameHandler;
-import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
-import io.perigee.transport.Transitions;
 import io.perigee.transport.TransportResult;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

@@ -1,5 +1,7 @@
 package io.perigee.transport.session;
 
+import io.perigee.platform.address.HostNames;
+import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.MessageHeaderDecoder;
@@ -12,8 +14,6 @@ import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.DatagramHandler;
 import io.perigee.transport.DatagramPort;
 import io.perigee.transport.DatagramTransport;
-import io.perigee.transport.HostNames;
-import io.perigee.transport.HostPort;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -1,9 +1,9 @@
 package io.perigee.transport.tcp;
 
+import io.perigee.platform.address.HostNames;
+import io.perigee.platform.address.HostPort;
 import io.perigee.transport.DatagramPort;
 import io.perigee.transport.DatagramTransport;
-import io.perigee.transport.HostNames;
-import io.perigee.transport.HostPort;
 import io.perigee.transport.tls.LinkSecurity;
 
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.perigee.transport.tcp;
 
+import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.access.Identity;
-import io.perigee.transport.HostPort;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.tls.Credentials;
 import io.perigee.transport.tls.CredentialsFile;

@@ -1,10 +1,10 @@
 package io.perigee.transport.tls;
 
+import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.Bursts;
 import io.perigee.transport.ClientLink;
-import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
 
 import java.util.ArrayList;

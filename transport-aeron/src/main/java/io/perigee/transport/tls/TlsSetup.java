@@ -1,6 +1,6 @@
 package io.perigee.transport.tls;
 
-import io.perigee.transport.SharedThread;
+import io.perigee.platform.thread.SharedThread;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;

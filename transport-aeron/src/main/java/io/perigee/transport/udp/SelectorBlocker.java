@@ -1,6 +1,6 @@
 package io.perigee.transport.udp;
 
-import io.perigee.transport.idle.Blocker;
+import io.perigee.platform.idle.Blocker;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;
@@ -11,7 +11,7 @@ import java.nio.channels.Selector;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.MIN_TICK_NS;
 
 /**
  * Blocks until a socket is readable. One thread at a time may select. A closed socket keeps its address until the next

@@ -1,10 +1,10 @@
 package io.perigee.transport.aeron;
 
+import io.perigee.platform.idle.Doorbell;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
-import io.perigee.transport.idle.Doorbell;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,7 @@
 package io.perigee.transport.aeron;
 
+import io.perigee.process.Shell;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.testkit.process.Shell;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.Lane;
 import io.perigee.transport.aeron.driver.AeronFailures;

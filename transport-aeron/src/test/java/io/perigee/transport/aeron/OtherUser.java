@@ -1,6 +1,6 @@
 package io.perigee.transport.aeron;
 
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.Shell;
 
 import java.util.ArrayList;
 import java.util.List;

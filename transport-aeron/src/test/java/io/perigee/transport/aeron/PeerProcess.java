@@ -1,8 +1,8 @@
 package io.perigee.transport.aeron;
 
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.TemporaryDirectory;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.JavaCommand;
+import io.perigee.process.TemporaryDirectory;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.Lane;

@@ -1,6 +1,6 @@
 package io.perigee.transport.aeron;
 
-import io.perigee.testkit.process.Deadline;
+import io.perigee.process.Deadline;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;

@@ -1,11 +1,11 @@
 package io.perigee.transport.aeron;
 
+import io.perigee.platform.host.PrivateDirectory;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
-import io.perigee.transport.PrivateDirectory;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.TransportResult;
 import io.perigee.transport.aeron.driver.DriverDirectories;

@@ -1,9 +1,9 @@
 package io.perigee.transport.tcp;
 
+import io.perigee.process.Await;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Principal;
-import io.perigee.testkit.process.Await;
 import io.perigee.transport.DatagramHandler;
 import io.perigee.transport.DatagramPeer;
 import io.perigee.transport.DatagramPort;

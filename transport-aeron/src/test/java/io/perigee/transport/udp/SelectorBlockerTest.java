@@ -1,8 +1,8 @@
 package io.perigee.transport.udp;
 
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
 import io.perigee.transport.DatagramPort;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -12,7 +12,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import static io.perigee.transport.idle.WaitPlan.FOREVER;
+import static io.perigee.platform.idle.WaitPlan.FOREVER;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

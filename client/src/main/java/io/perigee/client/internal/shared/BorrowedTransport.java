@@ -1,11 +1,11 @@
 package io.perigee.client.internal.shared;
 
+import io.perigee.platform.idle.Doorbell;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.ForwardingTransport;
 import io.perigee.transport.Lane;
-import io.perigee.transport.idle.Doorbell;
 
 /**
  * The transport of another client or of the process. It takes no links for bulk, which only one client of a process

@@ -3,11 +3,11 @@ package io.perigee.broker.delivery.queue;
 import io.perigee.broker.delivery.pull.DeliverySession;
 import io.perigee.broker.delivery.pull.PullSession;
 import io.perigee.broker.latency.LatencyTracer;
+import io.perigee.platform.idle.WaitPlan;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PassMarkEncoder;
 import io.perigee.transport.Link;
-import io.perigee.transport.idle.WaitPlan;
 
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;

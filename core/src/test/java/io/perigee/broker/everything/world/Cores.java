@@ -1,6 +1,6 @@
 package io.perigee.broker.everything.world;
 
-import io.perigee.transport.host.CpuBudget;
+import io.perigee.platform.host.CpuBudget;
 
 /** The processors of each broker. With two, background work rests and a Raft leader ships in batches to a follower. */
 public enum Cores

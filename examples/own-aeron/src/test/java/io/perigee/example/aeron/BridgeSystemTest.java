@@ -1,9 +1,9 @@
 package io.perigee.example.aeron;
 
 import io.perigee.client.ClientContext;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.JavaCommand;
 import io.perigee.testkit.EmbeddedBroker;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.JavaCommand;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.ChannelPreference;
 import io.perigee.transport.aeron.UdpThreading;

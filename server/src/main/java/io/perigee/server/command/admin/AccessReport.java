@@ -5,11 +5,11 @@ import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
+import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.access.PolicyFile;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.Table;
-import io.perigee.transport.HostPort;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,8 @@ package io.perigee.server.command.console;
 
 import com.sun.net.httpserver.Headers;
 import io.perigee.client.ClientContext;
+import io.perigee.platform.address.HostNames;
+import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.metrics.HttpConnection;
 import io.perigee.server.metrics.HttpListener;
@@ -9,8 +11,6 @@ import io.perigee.server.metrics.HttpRequest;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.Failures;
 import io.perigee.server.terminal.JsonText;
-import io.perigee.transport.HostNames;
-import io.perigee.transport.HostPort;
 import io.perigee.transport.tcp.TcpConnection;
 import io.perigee.transport.tcp.TcpListener;
 import org.agrona.CloseHelper;

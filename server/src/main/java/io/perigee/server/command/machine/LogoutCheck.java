@@ -1,6 +1,6 @@
 package io.perigee.server.command.machine;
 
-import io.perigee.transport.host.Linux;
+import io.perigee.platform.host.Linux;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -4,18 +4,18 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
+import io.perigee.platform.host.CpuTimes;
+import io.perigee.platform.thread.CoreLayout;
+import io.perigee.platform.thread.PlacementException;
+import io.perigee.platform.thread.ThreadPlacement;
 import io.perigee.server.BrokerPlacement;
 import io.perigee.server.FileBudget;
 import io.perigee.server.FlusherPlacement;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.Sizes;
-import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.segmentation.UdpOptions;
-import io.perigee.transport.host.CpuTimes;
-import io.perigee.transport.thread.CoreLayout;
-import io.perigee.transport.thread.ThreadPlacement;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -114,7 +114,7 @@ public final class MachineChecks
             return flusher.flaw().isEmpty() ? Finding.ok("placement", text) :
                 Finding.warning("placement", text + "; " + flusher.flaw(), flusher.fix());
         }
-        catch (final TransportException ex)
+        catch (final PlacementException ex)
         {
             if (CoreLayout.isAuto(context.get(CORES)))
             {

@@ -2,13 +2,13 @@ package io.perigee.server.command.print;
 
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
+import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Obstacle;
 import io.perigee.raft.Member;
 import io.perigee.server.command.cluster.RaftGroup;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Table;
-import io.perigee.transport.HostPort;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.perigee.server.command.machine;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
+import io.perigee.platform.host.CpuTimes;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.command.machine.Finding.Result;
-import io.perigee.transport.host.CpuTimes;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;

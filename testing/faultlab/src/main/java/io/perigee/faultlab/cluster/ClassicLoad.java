@@ -16,9 +16,9 @@ import io.perigee.faultlab.process.BrokerCluster;
 import io.perigee.faultlab.process.BrokerProcess;
 import io.perigee.journal.record.RecordView;
 import io.perigee.perf.scenario.LatencyRecorder;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shutdown;
+import io.perigee.process.Deadline;
+import io.perigee.process.RunException;
+import io.perigee.process.Shutdown;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -1,9 +1,9 @@
 package io.perigee.faultlab.cluster;
 
 import io.perigee.faultlab.cluster.Disturbance.Kind;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.JavaCommand;
+import io.perigee.process.Shell;
 
 import java.io.File;
 import java.nio.file.Path;

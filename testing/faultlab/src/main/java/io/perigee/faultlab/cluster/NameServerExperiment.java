@@ -6,10 +6,10 @@ import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.faultlab.process.BrokerCluster;
 import io.perigee.faultlab.process.BrokerSettings;
+import io.perigee.process.Deadline;
+import io.perigee.process.RunException;
+import io.perigee.process.TemporaryDirectory;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.TemporaryDirectory;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -5,8 +5,8 @@ import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.faultlab.process.BrokerCluster;
 import io.perigee.perf.scenario.LatencyRecorder;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.TemporaryDirectory;
+import io.perigee.process.RunException;
+import io.perigee.process.TemporaryDirectory;
 import org.HdrHistogram.Histogram;
 
 import java.io.PrintWriter;

@@ -7,9 +7,9 @@ import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.faultlab.process.BrokerCluster;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.TemporaryDirectory;
+import io.perigee.process.Deadline;
+import io.perigee.process.RunException;
+import io.perigee.process.TemporaryDirectory;
 
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -12,11 +12,11 @@ import io.perigee.faultlab.load.LoadSetup;
 import io.perigee.faultlab.process.BrokerCluster;
 import io.perigee.faultlab.process.BrokerSettings;
 import io.perigee.journal.storage.FileStorageIo;
+import io.perigee.process.Deadline;
+import io.perigee.process.RunException;
+import io.perigee.process.Shutdown;
+import io.perigee.process.TemporaryDirectory;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shutdown;
-import io.perigee.testkit.process.TemporaryDirectory;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.perigee.faultlab.experiment;
 
+import io.perigee.process.Shutdown;
 import io.perigee.server.terminal.ExitCode;
-import io.perigee.testkit.process.Shutdown;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;

@@ -6,8 +6,8 @@ import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.faultlab.load.DelayedLoad;
 import io.perigee.faultlab.load.LoadSetup;
 import io.perigee.perf.Converters;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shutdown;
+import io.perigee.process.RunException;
+import io.perigee.process.Shutdown;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

@@ -8,7 +8,7 @@ import io.perigee.client.Subscription;
 import io.perigee.faultlab.load.DelayedLoad;
 import io.perigee.faultlab.load.LoadSetup;
 import io.perigee.journal.record.RecordView;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.HdrHistogram.Histogram;
 
 import java.io.PrintWriter;

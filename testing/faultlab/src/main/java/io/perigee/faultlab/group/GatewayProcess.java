@@ -1,11 +1,11 @@
 package io.perigee.faultlab.group;
 
 import io.perigee.perf.process.Topology;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.JavaCommand;
+import io.perigee.process.ProcessCluster;
+import io.perigee.process.Shell;
 import io.perigee.server.FreePorts;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.ProcessCluster;
-import io.perigee.testkit.process.Shell;
 import org.agrona.CloseHelper;
 
 import java.util.List;

@@ -3,8 +3,8 @@ package io.perigee.faultlab.group;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.faultlab.experiment.SkippedException;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shutdown;
+import io.perigee.process.RunException;
+import io.perigee.process.Shutdown;
 import org.agrona.CloseHelper;
 
 import java.io.PrintWriter;

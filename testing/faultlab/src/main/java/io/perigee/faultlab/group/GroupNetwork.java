@@ -5,8 +5,8 @@ import io.perigee.faultlab.experiment.SkippedException;
 import io.perigee.perf.process.Impairment;
 import io.perigee.perf.process.Namespaces;
 import io.perigee.perf.process.PacketCounts;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shutdown;
+import io.perigee.process.RunException;
+import io.perigee.process.Shutdown;
 import org.agrona.CloseHelper;
 
 import java.nio.file.Path;

@@ -2,12 +2,12 @@ package io.perigee.faultlab.group;
 
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.JavaCommand;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
+import io.perigee.process.Shutdown;
 import io.perigee.protocol.access.Principal.Kind;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
-import io.perigee.testkit.process.Shutdown;
 import io.perigee.transport.aeron.AeronClientContext;
 import org.agrona.CloseHelper;
 

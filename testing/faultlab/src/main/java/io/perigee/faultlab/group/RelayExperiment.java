@@ -4,7 +4,7 @@ import io.perigee.client.Admin;
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.perf.process.Topology;
-import io.perigee.testkit.process.ChildProcess;
+import io.perigee.process.ChildProcess;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 

@@ -1,6 +1,6 @@
 package io.perigee.faultlab.group;
 
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyContext;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;

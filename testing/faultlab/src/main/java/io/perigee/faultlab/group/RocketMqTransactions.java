@@ -1,7 +1,7 @@
 package io.perigee.faultlab.group;
 
 import io.perigee.faultlab.experiment.Counts;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.impl.MQClientManager;
 import org.apache.rocketmq.client.impl.factory.MQClientInstance;

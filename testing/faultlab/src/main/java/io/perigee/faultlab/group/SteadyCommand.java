@@ -2,7 +2,7 @@ package io.perigee.faultlab.group;
 
 import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.perf.load.HostPause;
-import io.perigee.testkit.process.Shutdown;
+import io.perigee.process.Shutdown;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

@@ -3,7 +3,7 @@ package io.perigee.faultlab.group;
 import io.perigee.client.ServiceInstance;
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.ExperimentRun;
-import io.perigee.testkit.process.ChildProcess;
+import io.perigee.process.ChildProcess;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,7 +2,7 @@ package io.perigee.faultlab.group;
 
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.ExperimentRun;
-import io.perigee.testkit.process.ChildProcess;
+import io.perigee.process.ChildProcess;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;

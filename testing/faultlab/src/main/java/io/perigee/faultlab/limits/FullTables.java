@@ -12,12 +12,12 @@ import io.perigee.client.TransactionPublisher;
 import io.perigee.faultlab.load.DelayedLoad;
 import io.perigee.faultlab.process.BrokerSettings;
 import io.perigee.journal.record.RecordView;
+import io.perigee.process.RunException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Quotas;
 import io.perigee.protocol.access.UserRules;
 import io.perigee.settings.Setting;
-import io.perigee.testkit.process.RunException;
 import io.perigee.transport.Lane;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -4,7 +4,7 @@ import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentCommand;
 import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.faultlab.experiment.SkippedException;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

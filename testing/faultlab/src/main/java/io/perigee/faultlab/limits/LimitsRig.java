@@ -8,12 +8,12 @@ import io.perigee.faultlab.process.BrokerCluster;
 import io.perigee.faultlab.process.BrokerProcess;
 import io.perigee.faultlab.process.BrokerSettings;
 import io.perigee.perf.process.Topology;
+import io.perigee.process.JavaCommand;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
+import io.perigee.process.TemporaryDirectory;
 import io.perigee.server.HeapBudget;
 import io.perigee.server.PerigeeServerContext;
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
-import io.perigee.testkit.process.TemporaryDirectory;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.CloseHelper;
 

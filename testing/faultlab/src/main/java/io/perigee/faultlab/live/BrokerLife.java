@@ -8,8 +8,8 @@ import io.perigee.faultlab.process.BrokerProcess;
 import io.perigee.faultlab.process.BrokerSettings;
 import io.perigee.faultlab.process.CrashPoint;
 import io.perigee.faultlab.process.CrashTrap;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.Shutdown;
+import io.perigee.process.Deadline;
+import io.perigee.process.Shutdown;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.CloseHelper;
 

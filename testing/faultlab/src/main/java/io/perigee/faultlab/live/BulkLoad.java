@@ -10,10 +10,10 @@ import io.perigee.faultlab.load.LoadClient;
 import io.perigee.faultlab.load.LoadSetup;
 import io.perigee.faultlab.process.BrokerProcess;
 import io.perigee.faultlab.process.BrokerSettings;
+import io.perigee.process.Deadline;
+import io.perigee.process.RunException;
+import io.perigee.process.Shutdown;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shutdown;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -4,7 +4,7 @@ import io.perigee.faultlab.load.LoadSetup;
 import io.perigee.faultlab.process.DiskFiller;
 import io.perigee.faultlab.process.LoopImage;
 import io.perigee.faultlab.process.MountNamespace;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.perigee.faultlab.live;
 import io.perigee.faultlab.process.BrokerSettings;
 import io.perigee.faultlab.process.DiskFiller;
 import io.perigee.faultlab.process.MountNamespace;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;

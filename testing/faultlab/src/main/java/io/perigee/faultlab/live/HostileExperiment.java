@@ -6,7 +6,7 @@ import io.perigee.client.QueueOffsets;
 import io.perigee.faultlab.load.LoadClient;
 import io.perigee.faultlab.load.LoadSetup;
 import io.perigee.faultlab.process.BrokerFootprint;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import io.perigee.transport.aeron.ChannelPreference;
 
 import java.io.IOException;

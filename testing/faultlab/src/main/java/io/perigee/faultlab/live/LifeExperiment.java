@@ -5,9 +5,9 @@ import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.faultlab.experiment.SkippedException;
 import io.perigee.faultlab.load.LoadSetup;
 import io.perigee.faultlab.process.BrokerSettings;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shutdown;
-import io.perigee.testkit.process.TemporaryDirectory;
+import io.perigee.process.RunException;
+import io.perigee.process.Shutdown;
+import io.perigee.process.TemporaryDirectory;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.CloseHelper;
 

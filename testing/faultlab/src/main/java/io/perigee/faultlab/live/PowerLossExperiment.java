@@ -3,7 +3,7 @@ package io.perigee.faultlab.live;
 import io.perigee.faultlab.load.LoadSetup;
 import io.perigee.faultlab.process.LoopImage;
 import io.perigee.faultlab.process.MountNamespace;
-import io.perigee.testkit.process.TemporaryDirectory;
+import io.perigee.process.TemporaryDirectory;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.perigee.faultlab.live;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentCommand;
 import io.perigee.faultlab.experiment.SkippedException;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

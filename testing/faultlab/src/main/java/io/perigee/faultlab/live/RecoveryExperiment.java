@@ -4,9 +4,9 @@ import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.faultlab.process.BrokerProcess;
 import io.perigee.faultlab.process.BrokerSettings;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
-import io.perigee.testkit.process.TemporaryDirectory;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
+import io.perigee.process.TemporaryDirectory;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.perigee.faultlab.load;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
+import io.perigee.process.RunException;
+import io.perigee.process.Shutdown;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shutdown;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.time.Duration;

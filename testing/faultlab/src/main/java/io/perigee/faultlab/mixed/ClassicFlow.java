@@ -14,7 +14,7 @@ import io.perigee.client.producer.SendStatus;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;

@@ -2,7 +2,7 @@ package io.perigee.faultlab.mixed;
 
 import io.perigee.faultlab.process.BrokerFootprint;
 import io.perigee.faultlab.process.BrokerProcess;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 
 import java.io.File;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.perigee.faultlab.mutants;
 
+import io.perigee.process.Shell;
 import io.perigee.server.terminal.ExitCode;
-import io.perigee.testkit.process.Shell;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.perigee.faultlab.mutants;
 
 import io.perigee.faultlab.experiment.SkippedException;
-import io.perigee.testkit.process.Shell;
-import io.perigee.testkit.process.TemporaryDirectory;
+import io.perigee.process.Shell;
+import io.perigee.process.TemporaryDirectory;
 import org.agrona.IoUtil;
 
 import java.io.ByteArrayOutputStream;

@@ -3,9 +3,9 @@ package io.perigee.faultlab.mutants;
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
+import io.perigee.process.JavaCommand;
+import io.perigee.process.Shell;
 import io.perigee.server.terminal.ExitCode;
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.Shell;
 
 import java.io.File;
 import java.io.IOException;

@@ -4,12 +4,12 @@ import io.perigee.client.Admin;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.perf.process.Topology;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.ProcessCluster;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.Deadline;
+import io.perigee.process.JavaCommand;
+import io.perigee.process.ProcessCluster;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.IoUtil;
 

@@ -1,8 +1,8 @@
 package io.perigee.faultlab.process;
 
 import io.perigee.broker.state.BrokerCounters;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
 import io.perigee.transport.aeron.AeronCounters;
 
 import java.io.File;

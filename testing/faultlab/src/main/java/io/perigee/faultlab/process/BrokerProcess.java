@@ -1,8 +1,8 @@
 package io.perigee.faultlab.process;
 
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
 import io.perigee.transport.aeron.AeronCounters;
 import org.agrona.IoUtil;
 

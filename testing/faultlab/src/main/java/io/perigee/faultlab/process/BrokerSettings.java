@@ -3,7 +3,7 @@ package io.perigee.faultlab.process;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.perf.process.Topology;
-import io.perigee.testkit.process.JavaCommand;
+import io.perigee.process.JavaCommand;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.ChannelPreference;
 

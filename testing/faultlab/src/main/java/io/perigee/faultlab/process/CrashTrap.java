@@ -18,7 +18,7 @@ import com.sun.jdi.event.VMDisconnectEvent;
 import com.sun.jdi.request.BreakpointRequest;
 import com.sun.jdi.request.ClassPrepareRequest;
 import com.sun.jdi.request.EventRequest;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.perigee.faultlab.process;
 
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

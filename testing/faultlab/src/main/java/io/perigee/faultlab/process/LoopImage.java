@@ -1,7 +1,7 @@
 package io.perigee.faultlab.process;
 
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -1,9 +1,9 @@
 package io.perigee.faultlab.process;
 
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.Deadline;
+import io.perigee.process.RunException;
+import io.perigee.process.Shell;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,8 +8,8 @@ import io.perigee.client.exception.MQClientException;
 import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.Deadline;
+import io.perigee.process.RunException;
 
 import java.io.BufferedReader;
 import java.io.InputStreamReader;

@@ -6,12 +6,12 @@ import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.faultlab.process.BrokerProcess;
 import io.perigee.faultlab.process.BrokerSettings;
 import io.perigee.faultlab.process.MountNamespace;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shutdown;
-import io.perigee.testkit.process.TemporaryDirectory;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.Deadline;
+import io.perigee.process.JavaCommand;
+import io.perigee.process.RunException;
+import io.perigee.process.Shutdown;
+import io.perigee.process.TemporaryDirectory;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.ChannelPreference;
 

@@ -4,7 +4,7 @@ import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentCommand;
 import io.perigee.faultlab.experiment.SkippedException;
 import io.perigee.faultlab.process.LoopImage;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.Shell;
 import io.perigee.transport.aeron.ChannelPreference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -4,7 +4,7 @@ import io.perigee.client.exception.MQClientException;
 import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.faultlab.process.BrokerProcess;
 import io.perigee.faultlab.process.BrokerSettings;
-import io.perigee.testkit.process.TemporaryDirectory;
+import io.perigee.process.TemporaryDirectory;
 
 import java.time.Duration;
 import java.util.List;

@@ -8,9 +8,9 @@ import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.faultlab.process.BrokerProcess;
 import io.perigee.faultlab.process.BrokerSettings;
-import io.perigee.testkit.process.RunException;
-import io.perigee.testkit.process.Shutdown;
-import io.perigee.testkit.process.TemporaryDirectory;
+import io.perigee.process.RunException;
+import io.perigee.process.Shutdown;
+import io.perigee.process.TemporaryDirectory;
 import io.perigee.transport.aeron.ChannelPreference;
 
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.perigee.faultlab.live;
 
 import io.perigee.faultlab.experiment.ExperimentRun;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;

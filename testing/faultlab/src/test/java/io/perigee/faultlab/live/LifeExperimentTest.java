@@ -3,7 +3,7 @@ package io.perigee.faultlab.live;
 import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.faultlab.process.CrashTrap;
 import io.perigee.faultlab.process.LoopImage;
-import io.perigee.testkit.process.RunException;
+import io.perigee.process.RunException;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

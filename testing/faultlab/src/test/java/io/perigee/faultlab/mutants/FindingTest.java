@@ -2,8 +2,8 @@ package io.perigee.faultlab.mutants;
 
 import io.perigee.faultlab.FaultlabCommand;
 import io.perigee.faultlab.experiment.Counts;
+import io.perigee.process.Shell;
 import io.perigee.server.terminal.ExitCode;
-import io.perigee.testkit.process.Shell;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -1,7 +1,7 @@
 package io.perigee.faultlab.mutants;
 
 import io.perigee.faultlab.experiment.ExperimentRun;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.Shell;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

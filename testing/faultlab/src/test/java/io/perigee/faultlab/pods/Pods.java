@@ -1,8 +1,8 @@
 package io.perigee.faultlab.pods;
 
 import io.perigee.perf.process.Namespaces;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.Shell;
 import org.yaml.snakeyaml.Yaml;
 
 import java.io.IOException;

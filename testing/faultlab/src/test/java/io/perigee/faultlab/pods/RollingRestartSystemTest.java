@@ -1,8 +1,8 @@
 package io.perigee.faultlab.pods;
 
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.JavaCommand;
+import io.perigee.process.Shell;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;

@@ -1,7 +1,7 @@
 package io.perigee.faultlab.stress;
 
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.JavaCommand;
+import io.perigee.process.Shell;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;

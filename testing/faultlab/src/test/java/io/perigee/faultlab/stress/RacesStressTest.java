@@ -1,7 +1,7 @@
 package io.perigee.faultlab.stress;
 
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.JavaCommand;
+import io.perigee.process.Shell;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

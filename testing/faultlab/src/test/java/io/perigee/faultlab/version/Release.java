@@ -1,6 +1,6 @@
 package io.perigee.faultlab.version;
 
-import io.perigee.testkit.process.Shell;
+import io.perigee.process.Shell;
 import org.agrona.IoUtil;
 
 import java.io.IOException;

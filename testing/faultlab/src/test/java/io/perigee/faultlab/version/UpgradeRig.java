@@ -6,10 +6,10 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.perf.process.Topology;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.Deadline;
-import io.perigee.testkit.process.JavaCommand;
-import io.perigee.testkit.process.ProcessCluster;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.Deadline;
+import io.perigee.process.JavaCommand;
+import io.perigee.process.ProcessCluster;
 
 import java.io.File;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.perigee.faultlab.version;
 
 import io.perigee.faultlab.version.UpgradeRig.Kind;
-import io.perigee.testkit.process.ChildProcess;
-import io.perigee.testkit.process.ProcessCluster;
+import io.perigee.process.ChildProcess;
+import io.perigee.process.ProcessCluster;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

@@ -3,7 +3,7 @@ package io.perigee.gateway.consume;
 import io.perigee.gateway.GatewayFixture;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.gateway.session.QueueName;
-import io.perigee.testkit.process.Await;
+import io.perigee.process.Await;
 import org.apache.rocketmq.common.message.Message;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

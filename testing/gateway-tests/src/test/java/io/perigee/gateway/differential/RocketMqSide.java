@@ -1,7 +1,7 @@
 package io.perigee.gateway.differential;
 
 import io.perigee.gateway.RealRocketMq;
-import io.perigee.testkit.process.RocketMqServers;
+import io.perigee.process.RocketMqServers;
 import org.agrona.CloseHelper;
 
 import java.nio.file.Path;

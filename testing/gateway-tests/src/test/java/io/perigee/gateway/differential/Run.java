@@ -1,6 +1,6 @@
 package io.perigee.gateway.differential;
 
-import io.perigee.testkit.process.Deadline;
+import io.perigee.process.Deadline;
 import org.apache.rocketmq.common.TopicConfig;
 
 import java.time.Duration;

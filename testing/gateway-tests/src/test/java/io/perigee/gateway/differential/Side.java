@@ -1,6 +1,6 @@
 package io.perigee.gateway.differential;
 
-import io.perigee.testkit.process.Await;
+import io.perigee.process.Await;
 import org.agrona.CloseHelper;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.exception.MQClientException;

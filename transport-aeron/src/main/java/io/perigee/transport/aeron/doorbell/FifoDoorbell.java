@@ -1,7 +1,7 @@
 package io.perigee.transport.aeron.doorbell;
 
-import io.perigee.transport.SharedThread;
-import io.perigee.transport.idle.WaitPlan;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.thread.SharedThread;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;

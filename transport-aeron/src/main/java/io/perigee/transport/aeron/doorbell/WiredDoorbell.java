@@ -1,7 +1,7 @@
 package io.perigee.transport.aeron.doorbell;
 
-import io.perigee.transport.idle.Doorbell;
-import io.perigee.transport.idle.Waiter;
+import io.perigee.platform.idle.Doorbell;
+import io.perigee.platform.idle.Waiter;
 import org.agrona.CloseHelper;
 
 import java.lang.invoke.VarHandle;

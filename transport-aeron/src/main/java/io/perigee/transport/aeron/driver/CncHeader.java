@@ -2,7 +2,7 @@ package io.perigee.transport.aeron.driver;
 
 import io.aeron.CncFileDescriptor;
 import io.aeron.CommonContext;
-import io.perigee.transport.Uninterruptible;
+import io.perigee.platform.thread.Uninterruptible;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;

@@ -1,15 +1,15 @@
 package io.perigee.transport.aeron.driver;
 
-import io.perigee.transport.idle.Waiter;
+import io.perigee.platform.idle.Waiter;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
-import static io.perigee.transport.idle.WaitPlan.BURST_NS;
-import static io.perigee.transport.idle.WaitPlan.NAP_NS;
-import static io.perigee.transport.idle.WaitPlan.TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.BURST_NS;
+import static io.perigee.platform.idle.WaitPlan.NAP_NS;
+import static io.perigee.platform.idle.WaitPlan.TICK_NS;
 
 /**
  * The sleep of the driver's thread, which other threads end when they need it. The conductor runs on that thread,

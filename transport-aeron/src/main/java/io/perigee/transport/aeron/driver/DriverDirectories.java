@@ -2,10 +2,10 @@ package io.perigee.transport.aeron.driver;
 
 import io.aeron.CncFileDescriptor;
 import io.aeron.CommonContext;
+import io.perigee.platform.host.Linux;
+import io.perigee.platform.host.PrivateDirectory;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.PrivateDirectory;
 import io.perigee.transport.TransportException;
-import io.perigee.transport.host.Linux;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 

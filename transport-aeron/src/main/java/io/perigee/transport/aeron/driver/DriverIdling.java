@@ -1,15 +1,15 @@
 package io.perigee.transport.aeron.driver;
 
-import io.perigee.transport.idle.Flow;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
+import io.perigee.platform.idle.Flow;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
 
 import java.util.function.LongSupplier;
 
-import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
-import static io.perigee.transport.idle.WaitPlan.NAP_NS;
-import static io.perigee.transport.idle.WaitPlan.REST_NS;
-import static io.perigee.transport.idle.WaitPlan.TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.MIN_TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.NAP_NS;
+import static io.perigee.platform.idle.WaitPlan.REST_NS;
+import static io.perigee.platform.idle.WaitPlan.TICK_NS;
 
 /**
  * The plans of driver threads that poll their sockets, for each value of {@link MediaDriverContext#IDLE_STRATEGY}.

@@ -1,9 +1,9 @@
 package io.perigee.transport.aeron.driver;
 
-import io.perigee.transport.idle.Flow;
-import io.perigee.transport.idle.Lull;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
+import io.perigee.platform.idle.Flow;
+import io.perigee.platform.idle.Lull;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
@@ -12,13 +12,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-import static io.perigee.transport.idle.WaitPlan.BURST_NS;
-import static io.perigee.transport.idle.WaitPlan.MAX_TICK_NS;
-import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
-import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
-import static io.perigee.transport.idle.WaitPlan.NAP_NS;
-import static io.perigee.transport.idle.WaitPlan.QUIET_NS;
-import static io.perigee.transport.idle.WaitPlan.REST_NS;
+import static io.perigee.platform.idle.WaitPlan.BURST_NS;
+import static io.perigee.platform.idle.WaitPlan.MAX_TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.MAX_WAIT_NS;
+import static io.perigee.platform.idle.WaitPlan.MIN_TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.NAP_NS;
+import static io.perigee.platform.idle.WaitPlan.QUIET_NS;
+import static io.perigee.platform.idle.WaitPlan.REST_NS;
 
 /**
  * The work and the sleep of the one thread of a shared media driver. It always runs Aeron's conductor, which maps

@@ -1,8 +1,8 @@
 package io.perigee.transport.aeron.driver;
 
 import io.aeron.driver.MediaDriver;
-import io.perigee.transport.SharedThread;
-import io.perigee.transport.idle.Lull;
+import io.perigee.platform.idle.Lull;
+import io.perigee.platform.thread.SharedThread;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,10 +1,10 @@
 package io.perigee.transport.aeron.driver;
 
-import io.perigee.transport.host.CpuBudget;
-import io.perigee.transport.idle.Blocker;
-import io.perigee.transport.idle.Lull;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
+import io.perigee.platform.host.CpuBudget;
+import io.perigee.platform.idle.Blocker;
+import io.perigee.platform.idle.Lull;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.CachedNanoClock;
 import org.junit.jupiter.api.Test;
@@ -13,13 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-import static io.perigee.transport.idle.WaitPlan.MAX_TICK_NS;
-import static io.perigee.transport.idle.WaitPlan.MAX_WAIT_NS;
-import static io.perigee.transport.idle.WaitPlan.MIN_TICK_NS;
-import static io.perigee.transport.idle.WaitPlan.NAP_NS;
-import static io.perigee.transport.idle.WaitPlan.QUIET_NS;
-import static io.perigee.transport.idle.WaitPlan.REST_NS;
-import static io.perigee.transport.idle.WaitPlan.TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.MAX_TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.MAX_WAIT_NS;
+import static io.perigee.platform.idle.WaitPlan.MIN_TICK_NS;
+import static io.perigee.platform.idle.WaitPlan.NAP_NS;
+import static io.perigee.platform.idle.WaitPlan.QUIET_NS;
+import static io.perigee.platform.idle.WaitPlan.REST_NS;
+import static io.perigee.platform.idle.WaitPlan.TICK_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -10,7 +10,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
-import io.perigee.testkit.process.Deadline;
+import io.perigee.process.Deadline;
 import io.perigee.transport.aeron.path.PathTable;
 import io.perigee.transport.aeron.segmentation.SegmentSocket;
 import io.perigee.transport.aeron.segmentation.UdpOptions;

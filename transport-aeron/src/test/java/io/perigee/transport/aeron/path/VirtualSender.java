@@ -4,7 +4,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
-import io.perigee.transport.HostNames;
+import io.perigee.platform.address.HostNames;
 import io.perigee.transport.aeron.segmentation.SegmentSink;
 import io.perigee.transport.aeron.segmentation.Segmenter;
 

@@ -10,8 +10,8 @@ import io.perigee.client.internal.classic.consumer.dispatch.QueueWindow;
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.client.internal.shared.StepSubscriber;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.platform.invariant.Transitions;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.Transitions;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.HashMap;

@@ -7,7 +7,7 @@ import io.perigee.common.message.MessageClientExt;
 import io.perigee.common.message.MessageClientIDSetter;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.RecordView;
-import io.perigee.transport.HostNames;
+import io.perigee.platform.address.HostNames;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -13,7 +13,7 @@ import io.perigee.common.message.MessageClientIDSetter;
 import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageExt;
 import io.perigee.journal.record.RecordView;
-import io.perigee.transport.HostPort;
+import io.perigee.platform.address.HostPort;
 
 import java.util.function.Supplier;
 

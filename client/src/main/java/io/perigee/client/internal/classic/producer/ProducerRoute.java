@@ -6,8 +6,8 @@ import io.perigee.client.internal.shared.KeyRoute;
 import io.perigee.client.internal.shared.Namespace;
 import io.perigee.client.internal.shared.thread.ClientRuntime;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.HostPort;
 
 import java.util.ArrayList;
 import java.util.HashMap;

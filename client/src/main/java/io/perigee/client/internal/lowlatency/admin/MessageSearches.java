@@ -13,12 +13,12 @@ import io.perigee.client.internal.lowlatency.session.Call;
 import io.perigee.client.internal.lowlatency.session.Result;
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.client.internal.shared.Namespace;
+import io.perigee.platform.address.HostNames;
+import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.OffsetMessageId;
 import io.perigee.protocol.access.Right;
 import io.perigee.transport.BrokerAddress;
-import io.perigee.transport.HostNames;
-import io.perigee.transport.HostPort;
 
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -4,11 +4,11 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.client.internal.shared.Namespace;
+import io.perigee.platform.invariant.Transitions;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Staleness;
 import io.perigee.protocol.access.Right;
 import io.perigee.transport.Lane;
-import io.perigee.transport.Transitions;
 import io.perigee.transport.session.BrokerSession;
 
 import static io.perigee.client.ClientContext.RECONNECT_MAX;

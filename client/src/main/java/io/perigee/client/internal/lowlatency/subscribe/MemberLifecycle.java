@@ -1,6 +1,6 @@
 package io.perigee.client.internal.lowlatency.subscribe;
 
-import io.perigee.transport.Transitions;
+import io.perigee.platform.invariant.Transitions;
 
 /**
  * The state machine of {@link MemberLeases}: how far a member of a group is with its leases at one broker.

@@ -1,7 +1,7 @@
 package io.perigee.client.internal.lowlatency.subscribe;
 
+import io.perigee.platform.invariant.Transitions;
 import io.perigee.protocol.GroupMembersDecoder;
-import io.perigee.transport.Transitions;
 
 import java.util.HashMap;
 import java.util.Map;

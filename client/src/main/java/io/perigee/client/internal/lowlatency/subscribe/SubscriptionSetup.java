@@ -13,11 +13,11 @@ import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
 import io.perigee.client.internal.shared.TopicFilter;
+import io.perigee.platform.invariant.Transitions;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.protocol.access.Right;
-import io.perigee.transport.Transitions;
 
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;

@@ -2,7 +2,7 @@ package io.perigee.client.internal.shared.thread;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.internal.shared.ClientMonitor;
-import io.perigee.transport.idle.Waiter;
+import io.perigee.platform.idle.Waiter;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.ExecutionException;

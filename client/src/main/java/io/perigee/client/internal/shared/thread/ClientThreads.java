@@ -1,6 +1,6 @@
 package io.perigee.client.internal.shared.thread;
 
-import io.perigee.transport.SharedThread;
+import io.perigee.platform.thread.SharedThread;
 
 import java.util.concurrent.ThreadFactory;
 

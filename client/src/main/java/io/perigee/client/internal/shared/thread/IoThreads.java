@@ -1,9 +1,9 @@
 package io.perigee.client.internal.shared.thread;
 
-import io.perigee.transport.idle.Doorbell;
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
-import io.perigee.transport.thread.ThreadPlacement;
+import io.perigee.platform.idle.Doorbell;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
+import io.perigee.platform.thread.ThreadPlacement;
 
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.perigee.client.internal.shared.thread;
 
+import io.perigee.platform.idle.WaitPlan;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.idle.WaitPlan;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;

@@ -2,6 +2,7 @@ package io.perigee.client.internal.shared.thread;
 
 import io.perigee.client.LinkSharing;
 import io.perigee.client.internal.shared.BorrowedTransport;
+import io.perigee.platform.idle.Doorbell;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientProcess;
@@ -12,7 +13,6 @@ import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronClientTransport;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
-import io.perigee.transport.idle.Doorbell;
 import io.perigee.transport.mux.MuxClientTransport;
 import io.perigee.transport.tls.CredentialsFile;
 import org.agrona.concurrent.SystemEpochClock;

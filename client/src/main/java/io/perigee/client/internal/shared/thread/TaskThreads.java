@@ -1,8 +1,8 @@
 package io.perigee.client.internal.shared.thread;
 
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
-import io.perigee.transport.thread.ThreadPlacement;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
+import io.perigee.platform.thread.ThreadPlacement;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.Executor;

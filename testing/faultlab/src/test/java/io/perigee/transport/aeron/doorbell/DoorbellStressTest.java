@@ -2,7 +2,7 @@ package io.perigee.transport.aeron.doorbell;
 
 import io.perigee.faultlab.stress.OptimizedJvm;
 import io.perigee.faultlab.stress.Rounds;
-import io.perigee.testkit.process.TemporaryDirectory;
+import io.perigee.process.TemporaryDirectory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

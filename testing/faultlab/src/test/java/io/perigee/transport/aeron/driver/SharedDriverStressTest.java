@@ -6,7 +6,7 @@ import io.aeron.Subscription;
 import io.aeron.logbuffer.FragmentHandler;
 import io.perigee.faultlab.stress.OptimizedJvm;
 import io.perigee.faultlab.stress.Rounds;
-import io.perigee.transport.idle.WaitPlan;
+import io.perigee.platform.idle.WaitPlan;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,7 @@
 package io.perigee.transport.aeron.driver;
 
-import io.perigee.transport.idle.WaitPlan;
-import io.perigee.transport.idle.Waiter;
+import io.perigee.platform.idle.WaitPlan;
+import io.perigee.platform.idle.Waiter;
 import org.agrona.concurrent.Agent;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;

@@ -6,10 +6,10 @@ import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.RequestProxy;
 import io.perigee.client.internal.shared.start.StartPoint;
 import io.perigee.client.internal.shared.start.TopicStart;
+import io.perigee.platform.invariant.Transitions;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupStartAction;
 import io.perigee.protocol.GroupStartReplyDecoder;
-import io.perigee.transport.Transitions;
 
 import java.util.Arrays;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.perigee.client.internal.lowlatency.subscribe.queue;
 
-import io.perigee.transport.Transitions;
+import io.perigee.platform.invariant.Transitions;
 
 /**
  * The part of a {@link Pull} during which its messages come in a pass through the log.

@@ -1,6 +1,6 @@
 package io.perigee.client.internal.lowlatency.subscribe.queue;
 
-import io.perigee.transport.Transitions;
+import io.perigee.platform.invariant.Transitions;
 
 /**
  * The right of a member to read a queue for its group.

@@ -2,9 +2,9 @@ package io.perigee.client.internal.lowlatency.subscribe.queue;
 
 import io.perigee.client.Subscriber;
 import io.perigee.client.SubscriptionListener;
+import io.perigee.platform.invariant.Transitions;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.WatchMarkDecoder;
-import io.perigee.transport.Transitions;
 import org.agrona.concurrent.NanoClock;
 
 import static io.perigee.client.internal.lowlatency.subscribe.queue.QueuePosition.UNKNOWN;

@@ -3,10 +3,10 @@ package io.perigee.client.internal.lowlatency.subscribe.queue;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.client.internal.shared.TopicFilter;
+import io.perigee.platform.invariant.Transitions;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.TopicReplyDecoder;
-import io.perigee.transport.Transitions;
 
 import java.util.Arrays;
 

@@ -2,7 +2,7 @@ package io.perigee.client.internal.shared.thread;
 
 import io.perigee.faultlab.stress.OptimizedJvm;
 import io.perigee.faultlab.stress.Rounds;
-import io.perigee.transport.idle.WaitPlan;
+import io.perigee.platform.idle.WaitPlan;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

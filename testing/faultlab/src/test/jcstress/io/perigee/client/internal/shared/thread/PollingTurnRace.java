@@ -1,7 +1,7 @@
 package io.perigee.client.internal.shared.thread;
 
 import io.perigee.client.ClientContext;
-import io.perigee.transport.idle.WaitPlan;
+import io.perigee.platform.idle.WaitPlan;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
 import org.openjdk.jcstress.annotations.Expect;

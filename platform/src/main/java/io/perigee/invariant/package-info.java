@@ -1,4 +1,0 @@
-/**
- * The check of invariants that Raft and the stages of the broker share.
- */
-package io.perigee.invariant;

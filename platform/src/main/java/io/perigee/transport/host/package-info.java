@@ -1,5 +1,0 @@
-/**
- * Reads what Linux reports about the host and this process: processors, quotas, users and locks. On other systems
- * each value has a substitute.
- */
-package io.perigee.transport.host;

@@ -1,4 +1,0 @@
-/**
- * Lets polling threads sleep during a silence, and wakes them.
- */
-package io.perigee.transport.idle;

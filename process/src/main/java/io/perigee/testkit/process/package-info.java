@@ -1,4 +1,0 @@
-/**
- * Child processes and waits, for Perigee's own tests, measurements and fault experiments. Not part of the API.
- */
-package io.perigee.testkit.process;
