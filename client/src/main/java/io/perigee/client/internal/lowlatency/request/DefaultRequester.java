@@ -1,6 +1,5 @@
 package io.perigee.client.internal.lowlatency.request;
 
-import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.OutgoingMessage;
@@ -9,7 +8,7 @@ import io.perigee.client.Publisher;
 import io.perigee.client.ReplyHandler;
 import io.perigee.client.Requester;
 import io.perigee.client.internal.lowlatency.session.Deadline;
-import io.perigee.client.internal.shared.CallGuard;
+import io.perigee.client.internal.lowlatency.session.PairedPublisher;
 import io.perigee.client.internal.shared.CompressedRecords;
 import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.client.internal.shared.reply.Replies;
@@ -29,20 +28,16 @@ import java.util.function.BiFunction;
  * A requester at the broker of its publisher. Its requests have consecutive ids and one timeout, so they are
  * acknowledged and expire in the order of their ids.
  */
-public final class DefaultRequester implements Requester
+public final class DefaultRequester extends PairedPublisher implements Requester
 {
     private static final long MISSING = Long.MIN_VALUE;
     private static final float LOAD_FACTOR = 0.55f;
 
     /** Times count from the start. Of refused requests the value is the negative status. */
     private final Long2LongHashMap deadlinesNs = new Long2LongHashMap(4 * MAX_PENDING, LOAD_FACTOR, MISSING);
-    private final OutgoingMessage bodyOnly = new OutgoingMessage();
     private final StringBuilder idText = new StringBuilder();
     private final MessageHandler onReply = this::onReply;
-    private final ClientContext context;
-    private final CallGuard guard;
     private final NanoClock clock;
-    private final Publisher publisher;
     private final BiFunction<String, String, ReplyInbox> inboxes;
     private final String tag;
     private final String ttl;
@@ -70,16 +65,15 @@ public final class DefaultRequester implements Requester
         final Duration timeout,
         final FaultReporter reporter)
     {
-        this.context = context;
+        super(context, publisher);
         this.clock = context.nanoClock();
-        this.publisher = publisher.ackHandler(
+        publisher.ackHandler(
             (sequence, count, status, queueId, queueOffset, position, recordLengthBytes) -> onAck(count, status));
         this.inboxes = inboxes;
         this.tag = Replies.tag(context.random().nextLong());
         this.timeoutNs = Deadline.nanos(timeout);
         this.ttl = Long.toString(Duration.ofNanos(timeoutNs).toMillis());
         this.startNs = clock.nanoTime();
-        this.guard = new CallGuard(context.monitor());
         guard.topics((topicId) -> Replies.TOPIC);
         guard.reporter(reporter.sample(this::fault, this::faultDetail));
     }
@@ -87,32 +81,17 @@ public final class DefaultRequester implements Requester
     @Override
     public long request(final int queueId, final DirectBuffer buffer, final int offset, final int length)
     {
-        final long outer = guard.enter();
-        try
-        {
-            return send(bodyOnly.queueId(queueId).body(buffer, offset, length));
-        }
-        finally
-        {
-            guard.leave(outer);
-        }
+        return offer(queueId, buffer, offset, length);
     }
 
     @Override
     public long request(final OutgoingMessage message)
     {
-        final long outer = guard.enter();
-        try
-        {
-            return send(message);
-        }
-        finally
-        {
-            guard.leave(outer);
-        }
+        return offer(message);
     }
 
-    private long send(final OutgoingMessage message)
+    @Override
+    protected long send(final OutgoingMessage message)
     {
         if (publisher.isClosed())
         {
@@ -164,18 +143,6 @@ public final class DefaultRequester implements Requester
     }
 
     @Override
-    public BrokerInfo broker()
-    {
-        return publisher.broker();
-    }
-
-    @Override
-    public int queueCount()
-    {
-        return publisher.topic().queueCount();
-    }
-
-    @Override
     public int pending()
     {
         return deadlinesNs.size();
@@ -188,21 +155,21 @@ public final class DefaultRequester implements Requester
     }
 
     @Override
-    public boolean isConnected()
+    protected boolean isCompanionConnected()
     {
-        return publisher.isConnected() && null != inbox && inbox.isConnected();
+        return null != inbox && inbox.isConnected();
     }
 
     @Override
-    public boolean isClosed()
+    protected ErrorCode companionFault()
     {
-        return publisher.isClosed();
+        return null == inbox ? ErrorCode.OK : inbox.fault();
     }
 
     @Override
-    public ErrorCode fault()
+    protected String companionFaultDetail()
     {
-        return ErrorCode.OK != publisher.fault() || null == inbox ? publisher.fault() : inbox.fault();
+        return inbox.failure().getMessage();
     }
 
     @Override
@@ -227,11 +194,6 @@ public final class DefaultRequester implements Requester
     {
         CloseHelper.closeAll(inbox, publisher);
         guard.close();
-    }
-
-    private String faultDetail()
-    {
-        return ErrorCode.OK != publisher.fault() ? publisher.topic().explanation() : inbox.failure().getMessage();
     }
 
     private int pollSessions(final int limit)

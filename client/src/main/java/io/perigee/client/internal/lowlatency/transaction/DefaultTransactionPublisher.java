@@ -1,6 +1,5 @@
 package io.perigee.client.internal.lowlatency.transaction;
 
-import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeException;
@@ -10,7 +9,7 @@ import io.perigee.client.TransactionHandler;
 import io.perigee.client.TransactionInfo;
 import io.perigee.client.TransactionPublisher;
 import io.perigee.client.internal.lowlatency.session.Deadline;
-import io.perigee.client.internal.shared.CallGuard;
+import io.perigee.client.internal.lowlatency.session.PairedPublisher;
 import io.perigee.client.internal.shared.CompressedRecords;
 import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.client.internal.shared.Namespace;
@@ -25,12 +24,9 @@ import org.agrona.LangUtil;
 import java.time.Duration;
 
 /** An idempotent publisher for the half messages, and a {@link TransactionSession} at its broker. */
-public final class DefaultTransactionPublisher implements TransactionPublisher, TransactionSession.Listener
+public final class DefaultTransactionPublisher
+    extends PairedPublisher implements TransactionPublisher, TransactionSession.Listener
 {
-    private final OutgoingMessage bodyOnly = new OutgoingMessage();
-    private final ClientContext context;
-    private final CallGuard guard;
-    private final Publisher publisher;
     private final String group;
     private final TransactionHandler handler;
     /** Null until the publisher has connected. */
@@ -45,49 +41,33 @@ public final class DefaultTransactionPublisher implements TransactionPublisher, 
         final TransactionHandler handler,
         final FaultReporter reporter)
     {
-        this.context = context;
+        super(context, publisher);
         this.group = Namespace.of(context).qualify(group);
         this.handler = handler;
-        this.publisher = publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, length) ->
+        publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, length) ->
         {
             for (int i = 0; i < count; i++)
             {
                 onAck(sequence + i, ErrorCode.of(status), queueOffset + i);
             }
         });
-        this.guard = new CallGuard(context.monitor());
         guard.reporter(reporter.sample(this::fault, this::faultDetail));
     }
 
     @Override
     public long prepare(final int queueId, final DirectBuffer buffer, final int offset, final int length)
     {
-        final long outer = guard.enter();
-        try
-        {
-            return send(bodyOnly.queueId(queueId).body(buffer, offset, length));
-        }
-        finally
-        {
-            guard.leave(outer);
-        }
+        return offer(queueId, buffer, offset, length);
     }
 
     @Override
     public long prepare(final OutgoingMessage message)
     {
-        final long outer = guard.enter();
-        try
-        {
-            return send(message);
-        }
-        finally
-        {
-            guard.leave(outer);
-        }
+        return offer(message);
     }
 
-    private long send(final OutgoingMessage message)
+    @Override
+    protected long send(final OutgoingMessage message)
     {
         if (Delay.NONE != message.delayKind())
         {
@@ -157,33 +137,21 @@ public final class DefaultTransactionPublisher implements TransactionPublisher, 
     }
 
     @Override
-    public BrokerInfo broker()
+    protected boolean isCompanionConnected()
     {
-        return publisher.broker();
+        return null != session && session.isConnected() && ErrorCode.OK == session.fault();
     }
 
     @Override
-    public int queueCount()
+    protected ErrorCode companionFault()
     {
-        return publisher.topic().queueCount();
+        return null == session ? ErrorCode.OK : session.fault();
     }
 
     @Override
-    public boolean isConnected()
+    protected String companionFaultDetail()
     {
-        return publisher.isConnected() && null != session && session.isConnected() && ErrorCode.OK == session.fault();
-    }
-
-    @Override
-    public boolean isClosed()
-    {
-        return publisher.isClosed();
-    }
-
-    @Override
-    public ErrorCode fault()
-    {
-        return ErrorCode.OK != publisher.fault() || null == session ? publisher.fault() : session.fault();
+        return session.explanation();
     }
 
     @Override
@@ -307,11 +275,6 @@ public final class DefaultTransactionPublisher implements TransactionPublisher, 
         {
             onHandlerFailure(failure);
         }
-    }
-
-    private String faultDetail()
-    {
-        return ErrorCode.OK != publisher.fault() ? publisher.topic().explanation() : session.explanation();
     }
 
     /** Returns false if the transaction stays open. */
