@@ -2,6 +2,8 @@ package io.perigee.server.input;
 
 import com.typesafe.config.ConfigUtil;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -9,13 +11,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Prepares HOCON for its parser. Valid HOCON keeps its values, and each line its number.
+ * Adds to HOCON what the manual promises and the parser lacks. Valid HOCON keeps its values, and each line its number.
  * <ul>
- * <li>What the parser rejects in a value without quotes, such as the colon of an address or the commas of a list, gets
- * quotes.</li>
+ * <li>Addresses and lists need no quotes: their colons, commas and other signs get them here.</li>
  * <li>HOCON cannot hold both {@code a.b} and {@code a.b.c}, so the first becomes {@code a.b._}.</li>
- * <li>What HOCON drops without a word gives a warning.</li>
+ * <li>What HOCON drops without a word, such as the first value of a repeated key, gives a warning.</li>
  * </ul>
+ * All other text is copied, and the parser judges it.
  */
 final class HoconText
 {
@@ -23,34 +25,43 @@ final class HoconText
     static final String LEAF = "_";
 
     private static final String STRING = "\"(?:\\\\.|[^\"\\\\\n])*+\"";
+    static final String QUOTED = "\"\"\"(?s:.*?)\"\"\"+|" + STRING;
     static final String COMMENT = "(?:#|//)[^\n]*+";
-    private static final Pattern SPACE = Pattern.compile("(?:[\\s\\h]|" + COMMENT + ")*+");
-    private static final Pattern GAP = Pattern.compile("(?:[\\s\\h,]|" + COMMENT + ")*+");
-    private static final Pattern BLANKS = Pattern.compile("\\h*+");
-    private static final Pattern REST_OF_LINE = Pattern.compile("[^\n]*+");
-    private static final Pattern INCLUDE = Pattern.compile("include\\s+[a-z(\\h]*+" + STRING + "[\\h)]*+");
-    private static final Pattern KEY = Pattern.compile(
-        "((?:" + STRING + "|[^\\s\\h\"{}\\[\\]:=,+#$])++)([\\s\\h]*+(?:[=:]|\\+=|(?=\\{)))");
+    private static final String VARIABLE = "\\$\\{(?<name>[^}\n]*+)}";
+    private static final String IPV6 = "\\[(?=(?:[\\p{XDigit}.]*+:){2})[\\p{XDigit}:.]++]";
+    private static final String NAME = "(?:" + STRING + "|(?!//)[^\\s\\h\"{}\\[\\]:=,+#$])++";
+    private static final String GAP = "(?:[\\s\\h]|" + COMMENT + ")*+";
+    /** A key and the gap up to its value, which can be on a later line unless it looks like another key. */
+    private static final Pattern KEY = Pattern.compile("(?<key>" + NAME + ")(?<sign>[\\s\\h]*+(?:[=:]|\\+=|(?=\\{)))" +
+        "\\h*+(?:" + GAP + "(?!" + NAME + GAP + "[=:{]))?");
     /** A key that cannot be the host of an address. */
     private static final Pattern CLEAR_KEY = Pattern.compile("[A-Za-z][\\w.-]*+\\h*+(?:[={]|:\\h)");
-    private static final Pattern KEY_IN_VALUE = Pattern.compile("\\h(?:[A-Za-z][\\w.-]*+\\h*+=\\h|perigee\\.)");
-    private static final Pattern END_OF_VALUE = Pattern.compile("\\z|[\n}#]|//");
-    static final Pattern QUOTED = Pattern.compile("\"\"\"(?s:.*?)\"\"\"+|" + STRING);
-    private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{([^}\n]*+)}");
-    private static final Pattern IPV6 = Pattern.compile("\\[(?=(?:[\\p{XDigit}.]*+:){2})[\\p{XDigit}:.]++]");
+    /** An element of a list, or a value up to a comma or the next key. */
+    private static final Pattern PART = Pattern.compile("(?:" + QUOTED + "|" + VARIABLE + "|" + IPV6 +
+        "|\\h++(?!" + CLEAR_KEY + "|#|//)|(?!//)[^\\s\\h\"{}\\[\\],#])++");
+    private static final Pattern COMMA = Pattern.compile(",\\h*+(?!include\\s)");
+    private static final Pattern SIGN =
+        Pattern.compile(QUOTED + "|" + VARIABLE + "|(?<sign>" + IPV6 + "|[$:=+`^?!@*&\\\\])|(?<comma>,)");
     private static final Pattern COMMENT_START = Pattern.compile("#|//");
-    private static final String RESERVED = "$:=+`^?!@*&\\";
+    private static final Pattern OTHER = Pattern.compile(QUOTED + "|" + COMMENT + "|" + NAME + "|(?s:.)");
 
     private final StringBuilder out = new StringBuilder();
     /** The line of each key that has a literal value. */
     private final TreeMap<String, Integer> lines = new TreeMap<>();
+    /** The open brackets, the innermost first. */
+    private final Deque<Bracket> brackets = new ArrayDeque<>();
     private final TextFile file;
     private final String text;
     private final Set<String> prefixEnds;
     private final Consumer<String> warnings;
+    /** The whole last key, with a point after it. */
+    private String lastPrefix = "";
     private int at;
     private int line = 1;
-    private int countedTo;
+
+    private record Bracket(String prefix, boolean isList)
+    {
+    }
 
     private HoconText(final TextFile file, final Set<String> prefixEnds, final Consumer<String> warnings)
     {
@@ -58,6 +69,7 @@ final class HoconText
         this.text = file.text();
         this.prefixEnds = prefixEnds;
         this.warnings = warnings;
+        brackets.push(new Bracket("", false));
     }
 
     /**
@@ -68,7 +80,7 @@ final class HoconText
         final HoconText hocon = new HoconText(file, prefixEnds, warnings);
         while (hocon.at < hocon.text.length())
         {
-            hocon.fields("");
+            hocon.next();
         }
         hocon.lines.forEach(hocon::checkPrefix);
         return hocon.out.toString();
@@ -81,86 +93,99 @@ final class HoconText
         return prefixEnds.stream().anyMatch(end::equalsIgnoreCase) ? key.stripTrailing() + "." + LEAF : key;
     }
 
-    /** Copies fields, and the brace after them. */
-    private void fields(final String prefix)
+    private void next()
     {
-        for (copy(GAP); at < text.length() && !copy('}'); copy(GAP))
+        final boolean isInList = brackets.peek().isList;
+        final Matcher found = match(isInList ? PART : KEY, at);
+        if (null == found)
         {
-            final Matcher key = match(KEY, at);
-            if (copy('{'))
-            {
-                fields(prefix);
-            }
-            else if (isAt(';'))
-            {
-                out.append('#');
-                copy(REST_OF_LINE);
-            }
-            else if (null != key)
-            {
-                field(prefix + key.group(1).replace("\"", ""), key);
-            }
-            else if (!copy(INCLUDE))
-            {
-                // The parser reports it.
-                copy(REST_OF_LINE);
-            }
+            copyOther(match(OTHER, at).group());
+        }
+        else if (isInList)
+        {
+            copyValue(found.group());
+        }
+        else
+        {
+            copyField(found);
         }
     }
 
-    private void field(final String path, final Matcher key)
+    private void copyOther(final String token)
     {
-        final int keyLine = line();
-        final int valueStart = match(SPACE, key.end()).end();
-        final boolean isObject = text.startsWith("{", valueStart);
-        out.append(isObject ? key.group(1) : extend(key.group(1), prefixEnds)).append(key.group(2));
-        at = key.end();
-        if (valueStart == text.length() || text.startsWith("}", valueStart) ||
-            text.substring(at, valueStart).contains("\n") && null != match(CLEAR_KEY, valueStart))
+        if ("{".equals(token) || "[".equals(token))
         {
-            out.append("\"\"");
-            return;
+            brackets.push(new Bracket(lastPrefix, "[".equals(token)));
         }
-
-        copy(SPACE);
-        value(path, false);
-        if (!isObject && !key.group(2).endsWith("+=") && !text.substring(valueStart, at).contains("${"))
+        else if (("}".equals(token) || "]".equals(token)) && brackets.size() > 1)
         {
-            final Integer earlier = lines.put(path, keyLine);
+            lastPrefix = brackets.pop().prefix;
+        }
+        take(token, token);
+    }
+
+    private void copyField(final Matcher field)
+    {
+        final String key = field.group("key");
+        final String path = brackets.peek().prefix + key.replace("\"", "");
+        final boolean isObject = text.startsWith("{", field.end());
+        final String value = valueAt(field.end());
+        if (!isObject && !field.group("sign").endsWith("+=") && !value.contains("${"))
+        {
+            final Integer earlier = lines.put(path, line);
             if (null != earlier)
             {
-                warn(keyLine, "sets " + path + " again, so the value in line " + earlier + " is ignored");
+                warn(line, "sets " + path + " again, so the value in line " + earlier + " is ignored");
             }
         }
+        lastPrefix = path + ".";
+        take(field.group(), (isObject ? key : extend(key, prefixEnds)) + field.group().substring(key.length()));
+        copyValue(value);
     }
 
-    private void value(final String path, final boolean isElement)
+    /** Empty for an object or a list in brackets. A comma ends the value only if a key follows. */
+    private String valueAt(final int start)
     {
-        do
+        int end = start;
+        boolean isAddress = false;
+        Matcher part = match(PART, start);
+        while (null != part)
         {
-            if (copy('{'))
-            {
-                fields(path + ".");
-            }
-            else if (null == match(IPV6, at) && copy('['))
-            {
-                elements(path);
-            }
-            else
-            {
-                new Scalar().copy(isElement);
-            }
-            copy(BLANKS);
+            end = part.end();
+            isAddress |= hasSign(part.group());
+            final Matcher comma = match(COMMA, end);
+            part = null == comma || null != match(isAddress ? CLEAR_KEY : KEY, comma.end()) ?
+                null : match(PART, comma.end());
         }
-        while (isAt('{') || isAt('['));
+        return text.substring(start, end);
     }
 
-    private void elements(final String path)
+    private void copyValue(final String value)
     {
-        for (copy(GAP); at < text.length() && !copy(']') && !copy('}'); copy(GAP))
+        final Matcher comment = match(COMMENT_START, at + value.length());
+        final boolean isCut = null != comment && value.matches("(?s).*[^\\h\"}]");
+        if (isCut)
         {
-            value(path, true);
+            warn(line, "has " + comment.group() + " within a value, where it starts a comment: put the value in " +
+                "double quotes, or a blank before the comment");
         }
+
+        // The parser must refuse the signs of a value that it would change: it removes comments and quotes.
+        final boolean isRefused = isCut || value.contains("\"") && hasSign(value);
+        final Matcher token = SIGN.matcher(value);
+        take(value, token.replaceAll((found) -> Matcher.quoteReplacement(rewrite(token, isRefused))));
+    }
+
+    private String rewrite(final Matcher token, final boolean isRefused)
+    {
+        // A name without a point is one of the environment.
+        final String name = token.group("name");
+        if (null != name && name.contains("."))
+        {
+            return "${" + extend(name, prefixEnds) + "}";
+        }
+        final boolean isSign = null != token.group("sign") || null != token.group("comma");
+        return isSign && !isRefused ? ConfigUtil.quoteString(token.group()) : token.group();
     }
 
     private void checkPrefix(final String path, final int keyLine)
@@ -179,39 +204,11 @@ final class HoconText
         return matcher.lookingAt() ? matcher : null;
     }
 
-    private boolean copy(final Pattern pattern)
+    private void take(final String written, final String replacement)
     {
-        final Matcher matcher = match(pattern, at);
-        if (null != matcher)
-        {
-            out.append(matcher.group());
-            at = matcher.end();
-        }
-        return null != matcher;
-    }
-
-    private boolean copy(final char c)
-    {
-        final boolean isThere = isAt(c);
-        if (isThere)
-        {
-            out.append(text.charAt(at++));
-        }
-        return isThere;
-    }
-
-    private boolean isAt(final char c)
-    {
-        return at < text.length() && c == text.charAt(at);
-    }
-
-    private int line()
-    {
-        for (; countedTo < at; countedTo++)
-        {
-            line += '\n' == text.charAt(countedTo) ? 1 : 0;
-        }
-        return line;
+        out.append(replacement);
+        at += written.length();
+        line += (int)written.chars().filter((c) -> '\n' == c).count();
     }
 
     private void warn(final int number, final String predicate)
@@ -219,87 +216,16 @@ final class HoconText
         warnings.accept("line " + number + " of " + file.path() + " " + predicate);
     }
 
-    /** A value that is neither an object nor a list. */
-    private final class Scalar
+    private static boolean hasSign(final String value)
     {
-        private final StringBuilder repaired = new StringBuilder();
-        private final int start = at;
-        private boolean hasQuotes;
-        private boolean hasReserved;
-
-        void copy(final boolean isElement)
+        final Matcher token = SIGN.matcher(value);
+        while (token.find())
         {
-            boolean hasMore = true;
-            while (hasMore && at < text.length())
+            if (null != token.group("sign"))
             {
-                hasMore = takeToken() || takeCharacter(isElement);
+                return true;
             }
-            // HOCON would remove the quotes of a shell command, and a second key is no part of a value.
-            final String written = text.substring(start, at);
-            out.append(hasReserved && (hasQuotes || KEY_IN_VALUE.matcher(written).find()) ? written : repaired);
         }
-
-        private boolean takeToken()
-        {
-            final Matcher quoted = match(QUOTED, at);
-            if (null != quoted)
-            {
-                hasQuotes = true;
-                return take(quoted.end(), quoted.group());
-            }
-            final Matcher variable = match(SUBSTITUTION, at);
-            if (null != variable)
-            {
-                // A name without a point is one of the environment.
-                final String name = variable.group(1);
-                return take(variable.end(), "${" + (name.contains(".") ? extend(name, prefixEnds) : name) + "}");
-            }
-            final Matcher address = match(IPV6, at);
-            return null != address && takeReserved(address.group());
-        }
-
-        private boolean takeCharacter(final boolean isElement)
-        {
-            final char c = text.charAt(at);
-            final Matcher comment = match(COMMENT_START, at);
-            if (null != comment)
-            {
-                final char before = text.charAt(at - 1);
-                final boolean isInWord = at > start && !Character.isWhitespace(before) && "\"}".indexOf(before) < 0;
-                if (isInWord && !hasReserved)
-                {
-                    warn(line(), "has " + comment.group() + " within a value, where it starts a comment: put the " +
-                        "value in double quotes, or a blank before the comment");
-                }
-                return isInWord && hasReserved && takeReserved(comment.group());
-            }
-            if (',' == c)
-            {
-                return !isElement && hasNextPart() && take(at + 1, "\",\"");
-            }
-            return RESERVED.indexOf(c) >= 0 ? takeReserved(String.valueOf(c)) :
-                "\n{}[]".indexOf(c) < 0 && take(at + 1, String.valueOf(c));
-        }
-
-        /** Whether the comma separates the parts of a list, and not two fields. */
-        private boolean hasNextPart()
-        {
-            final int next = match(BLANKS, at + 1).end();
-            return null == match(END_OF_VALUE, next) && null == match(INCLUDE, next) &&
-                null == match(hasReserved ? CLEAR_KEY : KEY, next);
-        }
-
-        private boolean takeReserved(final String reserved)
-        {
-            hasReserved = true;
-            return take(at + reserved.length(), ConfigUtil.quoteString(reserved));
-        }
-
-        private boolean take(final int end, final String replacement)
-        {
-            repaired.append(replacement);
-            at = end;
-            return true;
-        }
+        return false;
     }
 }
