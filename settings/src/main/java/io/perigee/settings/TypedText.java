@@ -15,8 +15,6 @@ public final class TypedText
     /** Opening quotes; the closing one has the same index in {@link #CLOSING}. */
     private static final String OPENING = "'\"\u2018\u201c\u201e";
     private static final String CLOSING = "'\"\u2019\u201d\u201c";
-    /** No-break spaces, the zero-width space and the byte order mark, which Java does not count as white space. */
-    private static final String INVISIBLE = "\u00a0\u2007\u202f\u200b\ufeff";
     /** Stands for bytes that could not be decoded. */
     private static final char REPLACEMENT = '\ufffd';
     private static final String NOT_UTF_8 = "has bytes that are not UTF-8: save the file as UTF-8";
@@ -133,8 +131,9 @@ public final class TypedText
         return kind >= 0 && text.length() > 1 && text.indexOf(CLOSING.charAt(kind), 1) == text.length() - 1;
     }
 
+    /** Java counts neither no-break spaces nor characters without width as white space. */
     private static boolean isBlank(final char c)
     {
-        return Character.isWhitespace(c) || INVISIBLE.indexOf(c) >= 0;
+        return Character.isWhitespace(c) || Character.isSpaceChar(c) || Character.FORMAT == Character.getType(c);
     }
 }

@@ -3,6 +3,7 @@ package io.perigee.gateway.access;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Principal;
+import io.perigee.settings.TypedText;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -79,7 +80,7 @@ public final class SecretsFile
         if (!text.equals(contents))
         {
             require(text.indexOf(0) < 0, "is UTF-16 or no text; save it as UTF-8");
-            secrets = parse(text.replace("\uFEFF", "").replaceAll("\\h", " ").lines().map(String::strip).toList());
+            secrets = parse(text.replaceAll("\\h", " ").lines().map(TypedText::strip).toList());
             contents = text;
         }
     }

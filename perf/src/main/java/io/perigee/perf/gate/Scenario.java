@@ -149,7 +149,6 @@ public record Scenario(
     {
         require(!(value instanceof ConfigList) || LIST_KEYS.contains(key), key + " must be one text, not a list");
         final String text = HoconFile.text(value);
-        require(text.indexOf('\ufffd') < 0, key + " has bytes that are not UTF-8: save the file as UTF-8");
         require(!text.isBlank() || !"command".equals(key), "command is empty");
         return SHELL_KEYS.contains(key) ? text : TypedText.unquote(text);
     }

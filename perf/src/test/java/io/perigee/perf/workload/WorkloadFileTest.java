@@ -72,10 +72,7 @@ class WorkloadFileTest
     {
         final JsonNode expected = read(CLEAN, StandardCharsets.UTF_8).toJson();
 
-        for (final Charset charset : List.of(StandardCharsets.UTF_16, StandardCharsets.ISO_8859_1))
-        {
-            assertEquals(expected, read(CLEAN, charset).toJson(), charset.name());
-        }
+        assertEquals(expected, read(CLEAN, StandardCharsets.UTF_16).toJson());
         for (final String text : List.of("\ufeff" + CLEAN, CLEAN.replace("\n", "\r\n"), CLEAN.replace("\n", "\r"),
             CLEAN.replace(": ", ":\t"), CLEAN.replace(": ", ":\u00a0"), CLEAN.replace("\n", " \t\n"), CLEAN.strip(),
             CLEAN.replaceAll("(?m)^", "\t"), CLEAN.replace("50000", "50k"), CLEAN.replace("50000", "50,000/s"),

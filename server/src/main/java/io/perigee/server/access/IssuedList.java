@@ -3,10 +3,10 @@ package io.perigee.server.access;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Principal;
 import io.perigee.server.input.TextFile;
+import io.perigee.server.terminal.UnicodeInput;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -44,15 +44,13 @@ public final class IssuedList
         final String line = "%-16s  %s  issued %s  expires %s\n".formatted(identity.serial(),
             identity.principal().uri(), Instant.now().truncatedTo(ChronoUnit.SECONDS),
             Instant.ofEpochMilli(identity.expiryMs()));
-        try
+        // An editor may have saved the list in UTF-16, or without its last line end.
+        try (UnicodeInput in =
+            new UnicodeInput(Files.exists(file) ? Files.newInputStream(file) : InputStream.nullInputStream()))
         {
-            // An editor may have saved the list in UTF-16, or without its last line end.
-            final byte[] former = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
-            final Charset charset = Stream.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)
-                .filter((other) -> new String(former, other).startsWith("\ufeff"))
-                .findFirst().orElse(StandardCharsets.UTF_8);
-            final boolean isAtLineStart = 0 == former.length || new String(former, charset).endsWith("\n");
-            Files.writeString(file, isAtLineStart ? line : "\n" + line, charset,
+            final byte[] former = in.readAllBytes();
+            final boolean isAtLineStart = 0 == former.length || '\n' == former[former.length - 1];
+            Files.writeString(file, isAtLineStart ? line : "\n" + line, in.charset(),
                 StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
         }
         catch (final IOException ex)

@@ -13,8 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * The text of a small file, whichever Unicode encoding and line ends it was saved with. Bytes of another encoding are
- * U+FFFD: they do no harm in comments, and settings report them in values.
+ * The text of a small file, whichever Unicode encoding and line ends it was saved with.
  *
  * @param path of the file.
  * @param text without byte order marks, and with a line feed at the end of each line.
@@ -42,13 +41,11 @@ public record TextFile(Path path, String text)
         {
             final byte[] bytes = InputFile.within(path, PIPE_TIMEOUT, () -> in.readNBytes(maxBytes + 1),
                 "its writer has not finished within " + PIPE_TIMEOUT.toSeconds() + " s");
-            final String text = new String(bytes, StandardCharsets.UTF_8);
-            if (bytes.length > maxBytes || text.indexOf(0) >= 0)
+            if (bytes.length > maxBytes)
             {
-                throw new IOException(bytes.length > maxBytes ?
-                    "it is longer than " + Sizes.text(maxBytes) : "it has NUL bytes, so it is no text");
+                throw new IOException("it is longer than " + Sizes.text(maxBytes));
             }
-            return new TextFile(path, text.replaceAll("\r\n?", "\n").replaceAll("(?m)^\ufeff", ""));
+            return new TextFile(path, new String(bytes, StandardCharsets.UTF_8).replaceAll("\r\n?", "\n"));
         }
         catch (final IOException ex)
         {

@@ -17,7 +17,6 @@ public final class LineReader implements AutoCloseable
     private static final int MAX_SKIPPED_MIB = 64;
     /** No byte has this value. */
     private static final int NO_DELIMITER = 256;
-    private static final byte[] BYTE_ORDER_MARK = {(byte)0xEF, (byte)0xBB, (byte)0xBF};
 
     /** Longer lines are cut after one more byte, so that they are rejected. */
     private final int maxLengthBytes;
@@ -90,7 +89,7 @@ public final class LineReader implements AutoCloseable
             final int start = isAfterReturn && '\n' == chunk[position] ? ++position : position;
             isAfterReturn = false;
             moveToLineEnd();
-            final int room = maxLengthBytes + 1 + (isText ? BYTE_ORDER_MARK.length + 1 : 0) - line.size();
+            final int room = maxLengthBytes + 1 + (isText ? 1 : 0) - line.size();
             line.write(chunk, start, Math.min(position - start, room));
             if (position < limit)
             {
@@ -157,11 +156,8 @@ public final class LineReader implements AutoCloseable
 
     private byte[] trim(final byte[] bytes)
     {
-        final int markLength = Math.min(bytes.length, BYTE_ORDER_MARK.length);
-        final boolean hasMark = Arrays.equals(bytes, 0, markLength, BYTE_ORDER_MARK, 0, BYTE_ORDER_MARK.length);
-        final int start = hasMark ? markLength : 0;
         final int end = bytes.length > 0 && '\r' == bytes[bytes.length - 1] ? bytes.length - 1 : bytes.length;
-        final int length = Math.min(end - start, maxLengthBytes + 1);
-        return length == bytes.length ? bytes : Arrays.copyOfRange(bytes, start, start + length);
+        final int length = Math.min(end, maxLengthBytes + 1);
+        return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
     }
 }

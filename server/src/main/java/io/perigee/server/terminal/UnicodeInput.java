@@ -1,6 +1,10 @@
 package io.perigee.server.terminal;
 
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
+
 import java.io.ByteArrayInputStream;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -8,31 +12,39 @@ import java.io.Reader;
 import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
+import java.util.stream.IntStream;
 
 /**
- * Converts a stream in UTF-16 or UTF-32 to UTF-8, its byte order mark included, and passes on any other as it is. A
- * read returns what has arrived, so that a pipe is not held up.
+ * A stream of text as UTF-8, without byte order marks. The source is UTF-8, or has the encoding that its mark names. A
+ * read returns what has arrived, so that a pipe is not held up. The text before the first invalid byte or NUL can be
+ * read; the next read throws a {@link CharConversionException} that names the line.
  */
 public final class UnicodeInput extends InputStream
 {
     private static final int CHUNK_LENGTH = 64 * 1024;
-    private static final int MARK_LENGTH = 4;
-    /** In hexadecimal: a printable character of ASCII, a tab, or the end of a line. */
-    private static final String ASCII = "([2-7].|0[9ad])";
+    /** No text has a NUL, so the decoder also uses it for invalid bytes. */
+    private static final char INVALID = 0;
 
     private final InputStream in;
-    private ByteBuffer pending;
+    private final char[] chars = new char[CHUNK_LENGTH];
+    private ByteBuffer pending = ByteBuffer.allocate(0);
     private Charset charset;
     private Reader reader;
-    private CharBuffer chars;
+    private char last = '\n';
+    private long line = 1;
 
     public UnicodeInput(final InputStream in)
     {
         this.in = in;
+    }
+
+    /** The encoding of the source, after the first read. */
+    public Charset charset()
+    {
+        return charset;
     }
 
     @Override
@@ -45,13 +57,16 @@ public final class UnicodeInput extends InputStream
     @Override
     public int read(final byte[] bytes, final int offset, final int length) throws IOException
     {
-        if (null == pending)
+        if (null == reader)
         {
-            start();
+            open();
         }
-        if (!pending.hasRemaining() && (null == reader || !convert()))
+        while (!pending.hasRemaining())
         {
-            return null == reader ? in.read(bytes, offset, length) : -1;
+            if (!convert())
+            {
+                return -1;
+            }
         }
         final int count = Math.min(length, pending.remaining());
         pending.get(bytes, offset, count);
@@ -64,50 +79,50 @@ public final class UnicodeInput extends InputStream
         in.close();
     }
 
-    private void start() throws IOException
+    /** The library waits for more than four bytes, which would hold up a short line. So it gets only the first ones. */
+    private void open() throws IOException
     {
         final byte[] head = new byte[CHUNK_LENGTH];
         int length = 0;
-        int count;
-        do
+        int count = 0;
+        while (count >= 0 && length < ByteOrderMark.UTF_32LE.length() &&
+            IntStream.range(0, length).noneMatch((i) -> '\n' == head[i]))
         {
             count = in.read(head, length, head.length - length);
             length += Math.max(0, count);
         }
-        while (count > 0 && length < MARK_LENGTH && head[0] <= 0 && head[0] >= (byte)0xFE);
 
-        charset = charset(HexFormat.of().formatHex(head, 0, Math.min(length, MARK_LENGTH)));
-        pending = ByteBuffer.wrap(head, 0, null == charset ? length : 0);
-        if (null != charset)
-        {
-            chars = CharBuffer.allocate(CHUNK_LENGTH);
-            reader = new InputStreamReader(
-                new SequenceInputStream(new ByteArrayInputStream(head, 0, length), in), charset.newDecoder());
-        }
+        final BOMInputStream start = BOMInputStream.builder().setInputStream(new ByteArrayInputStream(head, 0, length))
+            .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE,
+            ByteOrderMark.UTF_32LE, ByteOrderMark.UTF_32BE).get();
+        charset = start.hasBOM() ? Charset.forName(start.getBOMCharsetName()) : StandardCharsets.UTF_8;
+        reader = new InputStreamReader(count < 0 ? start : new SequenceInputStream(start, in),
+            charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith(String.valueOf(INVALID)));
     }
 
-    /** Null for UTF-8, and for what is no text. */
-    private static Charset charset(final String head)
-    {
-        if ("fffe0000".equals(head) || "0000feff".equals(head))
-        {
-            return Charset.forName(head.startsWith("ff") ? "UTF-32LE" : "UTF-32BE");
-        }
-        return head.matches("fffe.*|(" + ASCII + "00){2}") ? StandardCharsets.UTF_16LE :
-            head.matches("feff.*|(00" + ASCII + "){2}") ? StandardCharsets.UTF_16BE : null;
-    }
-
+    /** Returns false at the end. */
     private boolean convert() throws IOException
     {
-        try
+        if (INVALID == last)
         {
-            final boolean hasMore = reader.read(chars.clear()) > 0;
-            pending = StandardCharsets.UTF_8.encode(chars.flip());
-            return hasMore;
+            throw new CharConversionException(
+                "line " + line + " is not " + charset + ": it has another encoding or binary data; save it as UTF-8");
         }
-        catch (final CharacterCodingException ex)
+
+        final int count = reader.read(chars);
+        int length = 0;
+        for (int i = 0; i < count && INVALID != last; i++)
         {
-            throw new IOException("it starts as " + charset + ", but has bytes that are not; save it as UTF-8", ex);
+            // Files that were joined have further marks, each at the start of a line.
+            final boolean isMark = ByteOrderMark.UTF_BOM == chars[i] && ('\n' == last || '\r' == last);
+            last = chars[i];
+            line += '\n' == last ? 1 : 0;
+            if (!isMark && INVALID != last)
+            {
+                chars[length++] = last;
+            }
         }
+        pending = StandardCharsets.UTF_8.encode(CharBuffer.wrap(chars, 0, length));
+        return count >= 0;
     }
 }

@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class IssuedListTest
 {
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16", "x-UTF-16LE-BOM"})
+    @ValueSource(strings = {"UTF-8", "UTF-16", "x-UTF-16LE-BOM", "X-UTF-32LE-BOM"})
     void shouldAddToAListThatAnEditorHasSaved(final String charset, @TempDir final Path directory) throws IOException
     {
         final Identity first = new Identity(Principal.parse("perigee://prod/broker/b0"), "a", 1000);

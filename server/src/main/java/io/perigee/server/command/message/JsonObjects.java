@@ -8,70 +8,68 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
 
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The JSON objects of a stream in UTF-8, each as soon as it has arrived. Each gets a parser of its own, so that arrays,
- * lines and joined files are read alike.
- */
+/** The JSON objects of a stream in UTF-8, each as soon as it has arrived. They follow each other, or are in arrays. */
 final class JsonObjects
 {
-    /** What may stand between objects; the last three are the bytes of a byte order mark. */
-    private static final String GAP = " \t\r\n,[]\u00ef\u00bb\u00bf";
-    private static final int CHUNK_LENGTH = 64 * 1024;
+    /** Room for the fields beside the body. */
+    private static final int FIELDS_LENGTH = 64 * 1024;
     /** An escape has up to six characters for a byte. */
     private static final int ESCAPE_LENGTH = 6;
     /** More than the properties of a message can have. */
     private static final int MAX_FIELDS = 64 * 1024;
+    private static final String NO_OBJECT = "is not a JSON object such as {\"key\":\"K\",\"body\":\"text\"}";
     private static final JsonFactory JSON = JsonFactory.builder()
         .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
         .disable(TokenStreamFactory.Feature.CHARSET_DETECTION)
         .build();
 
-    private final byte[] chunk = new byte[CHUNK_LENGTH];
-    private final InputStream in;
+    private final JsonParser parser;
     private final long maxLength;
-    private int position;
-    private int limit;
-    private long line = 1;
+    /** Bytes that the parser has taken since the last object. */
+    private long length;
     private long objectLine;
-    private long openArrays;
+    private boolean isInObject;
     private int fieldCount;
 
     JsonObjects(final InputStream in, final int maxBodyLength)
     {
-        this.in = in;
-        this.maxLength = ESCAPE_LENGTH * ((long)maxBodyLength + CHUNK_LENGTH);
+        maxLength = ESCAPE_LENGTH * ((long)maxBodyLength + FIELDS_LENGTH);
+        parser = JSON.createParser(ObjectReadContext.empty(), new BoundedBytes(in));
     }
 
     /** The next object, or null at the end. Its values are maps, empty lists for arrays, null, or texts as written. */
     Map<?, ?> next() throws IOException
     {
+        length = 0;
         fieldCount = 0;
-        long gapLength = 0;
-        while (fill() && GAP.indexOf(Byte.toUnsignedInt(chunk[position])) >= 0)
+        isInObject = false;
+        try
         {
-            if (gapLength++ > maxLength)
+            JsonToken token = parser.nextToken();
+            while (JsonToken.START_ARRAY == token || JsonToken.END_ARRAY == token)
             {
-                throw new IOException("it has no JSON object within " + maxLength + " bytes");
+                token = parser.nextToken();
             }
-            final byte c = take();
-            openArrays += '[' == c ? 1 : ']' == c ? -1 : 0;
+            objectLine = parser.currentTokenLocation().getLineNr();
+            isInObject = JsonToken.START_OBJECT == token;
+            if (!isInObject && null != token)
+            {
+                throw invalid(NO_OBJECT);
+            }
+            return isInObject ? (Map<?, ?>)value(token) : null;
         }
-        objectLine = line;
-        if (position == limit && openArrays > 0)
+        catch (final JacksonException ex)
         {
-            throw invalid("ends in a JSON array that is cut off");
+            objectLine = isInObject ? objectLine : parser.currentLocation().getLineNr();
+            throw ex.getCause() instanceof IOException cause ? cause : invalid(describe(ex.getOriginalMessage()));
         }
-        if (position < limit && '{' != chunk[position])
-        {
-            throw invalid("is not a JSON object such as {\"key\":\"K\",\"body\":\"text\"}");
-        }
-        return position == limit ? null : parse();
     }
 
     /** Where the last object starts. */
@@ -85,24 +83,20 @@ final class JsonObjects
         return new IOException("line " + objectLine + " " + predicate);
     }
 
-    private Map<?, ?> parse() throws IOException
+    private String describe(final String reason)
     {
-        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), new ObjectBytes()))
+        if (reason.matches("(?s).*(end-of-input|code 1[03]\\)\\): has to be escaped).*"))
         {
-            return (Map<?, ?>)value(parser, parser.nextToken());
+            return isInObject ? "starts a JSON object that is cut off" : "ends in a JSON array that is cut off";
         }
-        catch (final JacksonException ex)
+        if (!isInObject && reason.startsWith("Unrecognized token"))
         {
-            final String reason = ex.getOriginalMessage();
-            throw ex.getCause() instanceof IOException cause ? cause : invalid(
-                reason.contains("Invalid UTF-8") ? "is not UTF-8; save the file as UTF-8" :
-                reason.matches("(?s).*(end-of-input|code 1[03]\\)\\): has to be escaped).*") ?
-                "starts a JSON object that is cut off" : "is not valid JSON: " +
-                reason.replaceFirst("(?s)(: was expecting| \\(for |: expected|: enable).*", ""));
+            return NO_OBJECT;
         }
+        return "is not valid JSON: " + reason.replaceFirst("(?s)(: was expecting| \\(for |: expected|: enable).*", "");
     }
 
-    private Object value(final JsonParser parser, final JsonToken token) throws IOException
+    private Object value(final JsonToken token) throws IOException
     {
         if (JsonToken.START_ARRAY == token)
         {
@@ -125,56 +119,30 @@ final class JsonObjects
             {
                 throw invalid("is not valid JSON: it has the field '" + name + "' twice");
             }
-            fields.put(name, value(parser, parser.nextToken()));
+            fields.put(name, value(parser.nextToken()));
         }
         return fields;
     }
 
-    /** Returns false at the end. */
-    private boolean fill() throws IOException
+    /** Bounds the memory for one object, and the blanks before it. */
+    private final class BoundedBytes extends FilterInputStream
     {
-        if (position == limit)
+        BoundedBytes(final InputStream in)
         {
-            position = 0;
-            limit = Math.max(0, in.read(chunk));
-        }
-        return position < limit;
-    }
-
-    private byte take()
-    {
-        line += '\n' == chunk[position] ? 1 : 0;
-        return chunk[position++];
-    }
-
-    /** Ends each read at a closing brace, so that the parser takes nothing beyond its object. */
-    private final class ObjectBytes extends InputStream
-    {
-        private long length;
-
-        @Override
-        public int read() throws IOException
-        {
-            if (length++ > maxLength)
-            {
-                throw invalid("starts a JSON object that is longer than any message: " + maxLength + " bytes");
-            }
-            return fill() ? Byte.toUnsignedInt(take()) : -1;
+            super(in);
         }
 
         @Override
         public int read(final byte[] buffer, final int offset, final int maxCount) throws IOException
         {
-            int count = 0;
-            for (int c = 0; count < maxCount && '}' != c && (0 == count || position < limit); count++)
+            if (length > maxLength)
             {
-                c = read();
-                if (c < 0)
-                {
-                    return -1;
-                }
-                buffer[offset + count] = (byte)c;
+                throw isInObject ?
+                    invalid("starts a JSON object that is longer than any message: " + maxLength + " bytes") :
+                    new IOException("it has no JSON object within " + maxLength + " bytes");
             }
+            final int count = in.read(buffer, offset, maxCount);
+            length += count;
             return count;
         }
     }

@@ -3,12 +3,8 @@ package io.perigee.server.command.message;
 import io.perigee.server.terminal.LineReader;
 import io.perigee.settings.TypedText;
 
+import java.io.CharConversionException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -26,8 +22,6 @@ public final class LineInput implements MessageInput
     private static final String USUAL_SEPARATORS = ",;\t|";
     private static final int SAMPLE_LENGTH = 1024;
 
-    private final CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
-    private final CharBuffer decoded = CharBuffer.allocate(SAMPLE_LENGTH);
     private final Set<String> given = new HashSet<>();
     private final LineReader reader;
     private final String separatorText;
@@ -84,10 +78,9 @@ public final class LineInput implements MessageInput
         {
             return reader.next();
         }
-        catch (final IOException ex)
+        catch (final CharConversionException ex)
         {
-            throw ex.getCause() instanceof CharacterCodingException ?
-                new IOException(ex.getMessage() + ", or publish its lines byte for byte with --raw", ex) : ex;
+            throw new IOException(ex.getMessage() + ", or publish its lines byte for byte with --raw", ex);
         }
     }
 
@@ -115,27 +108,11 @@ public final class LineInput implements MessageInput
         {
             warnOnce("is a spreadsheet's note of its separator, and becomes a message; remove it");
         }
-        if (!isUtf8(line))
-        {
-            warnOnce("is not UTF-8, and is published as it is; save the file as UTF-8, or confirm it with --raw");
-        }
         final String keyText = null == key ? "" : new String(key, StandardCharsets.UTF_8);
         if (!keyText.equals(TypedText.unquote(keyText)) || keyText.indexOf(';') >= 0 || keyText.indexOf('\t') >= 0)
         {
             warnOnce("has a key with quotes, outer blanks or another separator, which count as a part of it");
         }
-    }
-
-    private boolean isUtf8(final byte[] line)
-    {
-        final ByteBuffer bytes = ByteBuffer.wrap(line);
-        decoder.reset();
-        CoderResult result = CoderResult.OVERFLOW;
-        while (result.isOverflow())
-        {
-            result = decoder.decode(bytes, decoded.clear(), true);
-        }
-        return !result.isError();
     }
 
     private void warnOnce(final String predicate)

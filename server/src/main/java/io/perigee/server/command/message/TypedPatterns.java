@@ -1,14 +1,13 @@
 package io.perigee.server.command.message;
 
+import io.perigee.settings.TypedText;
+
 import java.io.PrintStream;
 import java.util.regex.Pattern;
 
 /** Finds the slips in a typed or pasted pattern that leave it valid, so that it would select nothing in silence. */
 public final class TypedPatterns
 {
-    /** Blanks of any kind, and zero-width spaces. */
-    private static final String INVISIBLE = "[\\h\\v\\u200B\\uFEFF]+";
-    private static final Pattern MARGINS = Pattern.compile("\\A" + INVISIBLE + "|" + INVISIBLE + "\\z");
     private static final Pattern QUOTED = Pattern.compile("['\"\\p{Pi}].*['\"\\p{Pf}]");
 
     private TypedPatterns()
@@ -25,14 +24,9 @@ public final class TypedPatterns
         }
     }
 
-    static String strip(final String text)
-    {
-        return MARGINS.matcher(text).replaceAll("");
-    }
-
     private static String slip(final String pattern)
     {
-        if (!pattern.equals(strip(pattern)))
+        if (!pattern.equals(TypedText.strip(pattern)))
         {
             return "the blank at its start or end";
         }

@@ -3,6 +3,7 @@ package io.perigee.server.command.message;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.watch.KeyPattern;
 import io.perigee.server.terminal.LineReader;
+import io.perigee.settings.TypedText;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,7 +41,7 @@ public final class WatchInput implements AutoCloseable
             lineCount++;
             try
             {
-                apply(TypedPatterns.strip(lines.remove()), reader);
+                apply(TypedText.strip(lines.remove()), reader);
             }
             catch (final PerigeeException ex)
             {
@@ -73,7 +74,7 @@ public final class WatchInput implements AutoCloseable
 
     private String patternOf(final String line)
     {
-        final String pattern = TypedPatterns.strip(line.substring(1));
+        final String pattern = TypedText.strip(line.substring(1));
         TypedPatterns.warn(pattern, err);
         return pattern;
     }

@@ -73,7 +73,6 @@ class MessageInputTest
         a;1/b;2/      | no line has the key separator ',', so no message has a key; try --key-separator ';'
         Title/a,1/b/  | 2 of 3 lines lack the key separator ',' and have no key; the first is line 1
         "a",1/"b",2/  | line 1 has a key with quotes
-        a,1/b,\u00e9/ | line 2 is not UTF-8
         sep=,/a,1/    | line 1 is a spreadsheet's note
         {"topic":"t","storeTimestampMs":1}/ | line 1 is a message in JSON
         """)
@@ -105,13 +104,37 @@ class MessageInputTest
         assertEquals(expected, read(json("\ufeff[\r\n" + String.join(",\r\n", objects) + "]")), "seed " + seed);
     }
 
-    @Test
-    void shouldNameTheOptionForBinaryLinesThatStartLikeUtf16()
+    @ParameterizedTest
+    @CsvSource({"ISO-8859-1, 3", "UTF-16LE, 1", "UTF-16BE, 1", "UTF-32LE, 1"})
+    void shouldStopAtTheFirstLineThatIsNotUtf8(final Charset charset, final int line) throws IOException
     {
-        final InputStream in = new ByteArrayInputStream(new byte[] {'A', 0, 'B', 0, '\n'});
-        final String message = assertThrows(IOException.class, () -> read(lines(in, null))).getMessage();
+        final MessageInput input = lines(stream("a\nb\ncaf\u00e9\nd\n", charset), null);
+        for (int i = 1; i < line; i++)
+        {
+            assertEquals(1, input.next().bytes().length);
+        }
+        final String message = assertThrows(IOException.class, input::next).getMessage();
+        assertTrue(message.startsWith("line " + line + " is not UTF-8") && message.endsWith("with --raw"), message);
+    }
 
-        assertTrue(message.endsWith("with --raw"), message);
+    @Test
+    void shouldNotWaitForMoreThanAMessage() throws IOException
+    {
+        assertEquals(1, lines(thenSilent("a\n"), null).next().bytes().length);
+        assertEquals(3, lines(thenSilent("abc\n"), null).next().bytes().length);
+        assertEquals(1, new JsonInput(thenSilent("[{\"body\":1}"), 1000, warnings::add).next().bytes().length);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        ''        | ' ' | it has no JSON object within
+        {"body":" | a   | line 1 starts a JSON object that is longer than any message
+        """)
+    void shouldBoundTheSearchForTheEndOfJson(final String start, final String filler, final String cause)
+    {
+        final String message =
+            assertThrows(IOException.class, () -> read(json(start + filler.repeat(1_000_000)))).getMessage();
+        assertTrue(message.startsWith(cause), message);
     }
 
     @Test
@@ -127,11 +150,14 @@ class MessageInputTest
         {"body":"a/{"body":"b"}      | line 2 starts a JSON object that is cut off
         {"body":"a"                  | line 2 starts a JSON object that is cut off
         {"body":"a","body":"b"}      | line 2 is not valid JSON: it has the field 'body' twice
+        text                         | line 2 is not a JSON object
+        [1]                          | line 2 is not a JSON object
+        ]                            | line 2 is not valid JSON
         """)
     void shouldNameTheCauseOfInvalidJson(final String line, final String cause) throws IOException
     {
         final MessageInput input =
-            new JsonInput(stream("{\"body\":1.50},\n" + line.replace('/', '\n'), ISO_8859_1), 1000, warnings::add);
+            new JsonInput(stream("{\"body\":1.50}\n" + line.replace('/', '\n'), ISO_8859_1), 1000, warnings::add);
 
         assertEquals("1.50", new String(input.next().bytes(), UTF_8));
         final String message = assertThrows(IOException.class, input::next).getMessage();
@@ -191,6 +217,20 @@ class MessageInputTest
     private static InputStream stream(final String text, final Charset charset)
     {
         return new ByteArrayInputStream(text.getBytes(charset));
+    }
+
+    /** A pipe whose writer pauses: a further read would block. */
+    private static InputStream thenSilent(final String text)
+    {
+        return new ByteArrayInputStream(text.getBytes(UTF_8))
+        {
+            @Override
+            public int read(final byte[] into, final int offset, final int length)
+            {
+                assertTrue(available() > 0, "the read blocks");
+                return super.read(into, offset, length);
+            }
+        };
     }
 
     /** As a pipe delivers them. */

@@ -1,5 +1,6 @@
 package io.perigee.server.command.message;
 
+import io.perigee.settings.TypedText;
 import org.junit.jupiter.api.Test;
 
 import java.io.ByteArrayOutputStream;
@@ -16,7 +17,7 @@ class TypedPatternsTest
     {
         final List<String> margins = List.of("", " ", "\t ", "\r", "\u00a0", "\u3000", "\u200b", "\ufeff");
         margins.forEach((start) ->
-            margins.forEach((end) -> assertEquals("a b", TypedPatterns.strip(start + "a b" + end))));
+            margins.forEach((end) -> assertEquals("a b", TypedText.strip(start + "a b" + end))));
     }
 
     @Test

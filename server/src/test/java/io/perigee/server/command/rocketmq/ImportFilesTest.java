@@ -82,7 +82,7 @@ class ImportFilesTest
         final List<Function<String, byte[]>> editors = List.of(
             (text) -> ("\ufeff" + text.replace("\n", "\r\n")).getBytes(StandardCharsets.UTF_8),
             (text) -> ("\ufeff" + text).getBytes(StandardCharsets.UTF_16LE),
-            (text) -> text.replace("\n", " # gepr\u00fcft\n\n").getBytes(StandardCharsets.ISO_8859_1),
+            (text) -> text.replace("\n", " # gepr\u00fcft\n\n").getBytes(StandardCharsets.UTF_8),
             (text) -> text.replace("=", " = ").strip().getBytes(StandardCharsets.UTF_8));
         for (final Function<String, byte[]> editor : editors)
         {
