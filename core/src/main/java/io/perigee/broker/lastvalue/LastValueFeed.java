@@ -69,7 +69,6 @@ public final class LastValueFeed
             return true;
         }
 
-
         return reader.loadBody() && offer(reader.buffer(), reader.offset(), reader.position());
     }
 
