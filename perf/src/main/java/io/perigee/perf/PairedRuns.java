@@ -85,7 +85,7 @@ final class PairedRuns
             table, outDirectory, tableFile, new RigRuns(baselineFlags(baseline)), spec.commandLine().getErr());
         final String build = build(Stream.of(CLASS_PATH.split(File.pathSeparator)).map(File::new));
         final String baselineBuild =
-            null == baseline ? "" : build(Stream.of(libraries(baseline).toFile().listFiles()).sorted());
+            null == baseline ? "" : build(Stream.of(RigLoad.home(baseline).resolve("lib").toFile().listFiles()).sorted());
         comparison.measure(rows, new Method(warmUp, durationNs, method.isInTurns(), build, baselineBuild), pairs);
         return comparison;
     }
