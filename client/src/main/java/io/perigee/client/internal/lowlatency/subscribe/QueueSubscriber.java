@@ -50,7 +50,14 @@ public final class QueueSubscriber extends PolledSubscriber
         this(context, subscription, new SubscriberSessions(context, subscription, null));
     }
 
-    QueueSubscriber(final ClientContext context, final Subscription subscription, final SubscriberSessions sessions)
+    /** The subscriber of a processor, which restores bodies itself: one that cannot be restored is a failed input. */
+    public QueueSubscriber(final ClientContext context, final Subscription subscription, final StepCommitsFactory steps)
+    {
+        this(context, subscription.copy().decompress(false), new SubscriberSessions(context, subscription, steps));
+    }
+
+    private QueueSubscriber(
+        final ClientContext context, final Subscription subscription, final SubscriberSessions sessions)
     {
         super(context, subscription);
         this.context = context;
@@ -61,6 +68,11 @@ public final class QueueSubscriber extends PolledSubscriber
         this.connection = sessions.connection;
         this.commits = sessions.commits;
         this.delivery = sessions.delivery;
+    }
+
+    public OffsetCommits commits()
+    {
+        return commits;
     }
 
     @Override

@@ -13,14 +13,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Checks once that all topics of a subscription are at one broker and at no other. */
-final class SoleBroker implements TopicRoutes.Listener
+public final class SoleBroker implements TopicRoutes.Listener
 {
     private final TopicRoutes routes;
     private final Set<String> unknownTopics = new HashSet<>();
     private final Set<String> brokers = new TreeSet<>();
     private ErrorCode fault = ErrorCode.OK;
 
-    SoleBroker(final ClientContext context, final List<TopicFilter> topics)
+    public SoleBroker(final ClientContext context, final List<TopicFilter> topics)
     {
         routes = new RouteQueries(context, this);
         for (final TopicFilter topic : topics)
@@ -31,14 +31,14 @@ final class SoleBroker implements TopicRoutes.Listener
     }
 
     /** Returns whether the routes of all topics are known. */
-    boolean poll()
+    public boolean poll()
     {
         routes.poll();
         return unknownTopics.isEmpty();
     }
 
     /** Names of the brokers that are known to have one of the topics. */
-    Set<String> brokers()
+    public Set<String> brokers()
     {
         return brokers;
     }
@@ -49,7 +49,7 @@ final class SoleBroker implements TopicRoutes.Listener
         return fault;
     }
 
-    void close()
+    public void close()
     {
         routes.close();
     }

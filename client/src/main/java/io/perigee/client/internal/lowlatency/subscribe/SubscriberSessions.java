@@ -3,7 +3,6 @@ package io.perigee.client.internal.lowlatency.subscribe;
 import io.perigee.client.ClientContext;
 import io.perigee.client.GroupAssignment;
 import io.perigee.client.MessageHandler;
-import io.perigee.client.ProcessorListener;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.lowlatency.session.Answer;
 import io.perigee.client.internal.lowlatency.session.BoundCalls;
@@ -51,8 +50,8 @@ final class SubscriberSessions extends SessionPair
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final GroupMembersDecoder membersDecoder = new GroupMembersDecoder();
 
-    /** @param steps null unless the offsets are stored in steps, which only a master can do. */
-    SubscriberSessions(final ClientContext context, final Subscription subscription, final ProcessorListener steps)
+    /** @param steps null unless the offsets are stored in steps. */
+    SubscriberSessions(final ClientContext context, final Subscription subscription, final StepCommitsFactory steps)
     {
         super(context, subscription, null == steps ? ANY_REPLICA : Connection.MASTER);
         final SubscriberProxy requests = new SubscriberProxy(session, connection.namespace());
@@ -61,7 +60,7 @@ final class SubscriberSessions extends SessionPair
         final Calls calls = connection.calls();
         this.endQueries =
             calls.bind((queue, answer) -> queue.queriedEnd(ErrorCode.OK == answer.status() ? answer.queueOffset() : 0));
-        this.commits = null != steps ? new StepCommits(context, connection, membership, topics, this::pulls, steps) :
+        this.commits = null != steps ? steps.create(connection, membership, topics, this::pulls) :
             new PlainCommits(calls, membership, topics, context.get(COMMIT_INTERVAL), requestPollNs);
         this.refusals = new QueueRefusals(topics, subscription.listener(), connection.namespace());
         this.delivery = new QueueStream(context, subscription, topics, membership, commits, refusals);

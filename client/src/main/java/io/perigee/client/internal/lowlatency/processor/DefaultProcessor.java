@@ -1,4 +1,4 @@
-package io.perigee.client.internal.lowlatency.subscribe;
+package io.perigee.client.internal.lowlatency.processor;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
@@ -13,6 +13,8 @@ import io.perigee.client.StepHandler;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.lowlatency.session.Deadline;
+import io.perigee.client.internal.lowlatency.subscribe.QueueSubscriber;
+import io.perigee.client.internal.lowlatency.subscribe.SoleBroker;
 import io.perigee.client.internal.lowlatency.subscribe.queue.StepInput;
 import io.perigee.client.internal.shared.CompressedRecords;
 import io.perigee.client.internal.shared.FaultReporter;
@@ -66,12 +68,11 @@ public final class DefaultProcessor implements Processor, StepSubscriber
             throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID,
                 "a processor continues at the offsets of its group: remove fromOffset, fromLastValues and conflate");
         }
-        final SubscriberSessions sessions = new SubscriberSessions(context, subscription, listener);
         this.context = context;
-        // The processor restores bodies itself, so that one that cannot be restored becomes a failed input.
         this.decompresses = subscription.decompressesOr(true);
-        this.subscriber = new QueueSubscriber(context, subscription.copy().decompress(false), sessions);
-        this.commits = (StepCommits)sessions.commits;
+        this.subscriber = new QueueSubscriber(context, subscription, (connection, membership, topics, pulls) ->
+            new StepCommits(context, connection, membership, topics, pulls, listener));
+        this.commits = (StepCommits)subscriber.commits();
         this.listener = listener;
         this.commitIntervalNs = context.get(ClientContext.COMMIT_INTERVAL);
         this.nextCommitNs = context.nanoClock().nanoTime();
@@ -88,18 +89,18 @@ public final class DefaultProcessor implements Processor, StepSubscriber
     @Override
     public int poll(final StepHandler stepHandler, final int limit)
     {
-        final long outer = subscriber.guard.enter();
+        final long outer = subscriber.guard().enter();
         try
         {
             if (null != handler)
             {
-                throw subscriber.guard.misuse(outer, "a step handler must not poll its processor");
+                throw subscriber.guard().misuse(outer, "a step handler must not poll its processor");
             }
             return isClosed() ? subscriber.poll(onMessage, 0) : pollOpen(stepHandler, limit);
         }
         finally
         {
-            subscriber.guard.leave(outer);
+            subscriber.guard().leave(outer);
         }
     }
 
@@ -176,7 +177,7 @@ public final class DefaultProcessor implements Processor, StepSubscriber
     @Override
     public boolean skip(final FailedInput input)
     {
-        return subscriber.guard.run(() -> commits.failures().skip(input));
+        return subscriber.guard().run(() -> commits.failures().skip(input));
     }
 
     @Override
@@ -186,7 +187,7 @@ public final class DefaultProcessor implements Processor, StepSubscriber
         {
             throw new IllegalStateException("a step handler must not call deadLetter: call it between two polls");
         }
-        return subscriber.guard.run(() -> !isClosed() && commits.failures().deadLetter(input));
+        return subscriber.guard().run(() -> !isClosed() && commits.failures().deadLetter(input));
     }
 
     @Override
@@ -377,7 +378,7 @@ public final class DefaultProcessor implements Processor, StepSubscriber
     {
         if (soleBroker.brokers().size() > 1)
         {
-            subscriber.guard.reporter().warn("its inputs are at the brokers " + soleBroker.brokers() +
+            subscriber.guard().reporter().warn("its inputs are at the brokers " + soleBroker.brokers() +
                 ", and it reads only those at " + broker().name() + ". Add a processor for each broker, with " +
                 "Subscription.broker(name). (" + ErrorCode.BROKER_NOT_NAMED.label() + ")");
         }
@@ -396,15 +397,15 @@ public final class DefaultProcessor implements Processor, StepSubscriber
     /** An input topic can have had the same fault, which would hide this one. */
     private void reportOutput(final PublishedTopic refused)
     {
-        if (null != refused && subscriber.guard.reporter().isNew(refused.fault(), refused.name()))
+        if (null != refused && subscriber.guard().reporter().isNew(refused.fault(), refused.name()))
         {
-            subscriber.guard.reporter().log(refused.fault(), faultDetail(refused));
+            subscriber.guard().reporter().log(refused.fault(), faultDetail(refused));
         }
     }
 
     private void onWaiting(final FailedInput input)
     {
-        final FaultReporter reporter = subscriber.guard.reporter();
+        final FaultReporter reporter = subscriber.guard().reporter();
         final PerigeeException error = input.error();
         // The lasting fault with this code needs no further line, but each input does.
         reporter.isNew(error.code(), "");

@@ -1,4 +1,4 @@
-package io.perigee.client.internal.lowlatency.subscribe;
+package io.perigee.client.internal.lowlatency.processor;
 
 import io.perigee.client.ProcessorListener;
 import io.perigee.client.internal.lowlatency.subscribe.queue.StepInput;
