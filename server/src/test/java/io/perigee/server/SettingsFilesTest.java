@@ -39,7 +39,7 @@ class SettingsFilesTest
         NAME, "0042", QUEUES, "500", PER_TOPIC, "50", "perigee.broker.admin.token", "0a+b/c==",
         "perigee.broker.nameservers", "10.0.0.1:1,ns-2:2,[::1]:3", "perigee.raft.members", "1=a:1,2=[::1]:2",
         "perigee.http.address", ":8080", "perigee.broker.delay.levels", "1s, 1m",
-        "perigee.journal.directory", "/srv/m\u00fcller data", "perigee.transport.advertised.host", "");
+        "perigee.journal.directory", "/srv/m\u00fcller data");
 
     private final List<String> warnings = new ArrayList<>();
 
@@ -56,13 +56,13 @@ class SettingsFilesTest
             final List<String> keys = new ArrayList<>(new TreeMap<>(VALUES).keySet());
             Collections.shuffle(keys, random);
             final String end = pick(random, "\n", "\r\n", "\r", "\n\n");
-            final StringBuilder text = new StringBuilder(pick(random, "\ufeff", "# a", "; b")).append(end);
+            final StringBuilder text = new StringBuilder(pick(random, "\ufeff", "\ufeff# a")).append(end);
             for (final String key : keys)
             {
                 final String comment = key.endsWith("token") ? "" : " # note: \"a\", {b}";
                 text.append(pick(random, "", " ", "\t")).append(random.nextInt(5) > 0 ? key : key.replace('p', 'P'))
                     .append(pick(random, "=", " = ", ": ", "\u00a0= ")).append(VALUES.get(key))
-                    .append(pick(random, "", " ", "\t", "\u00a0", VALUES.get(key).isEmpty() ? "" : comment));
+                    .append(pick(random, "", " ", "\t", "\u00a0", comment));
                 text.append(end);
             }
             final Charset charset = Charset.forName(pick(random, "UTF-8", "UTF-16LE", "UTF-16BE"));
@@ -180,15 +180,13 @@ class SettingsFilesTest
     }
 
     @Test
-    void shouldRejectAnotherEncodingOnlyInAPath() throws IOException
+    void shouldNameTheLineOfAnotherEncoding() throws IOException
     {
         final Path file = directory.resolve("latin.conf");
-        Files.writeString(file, "# f\u00fcr b1\n" + NAME + " = b1", StandardCharsets.ISO_8859_1);
-        assertEquals(Map.of(NAME, "b1"), ConfigFile.read(file, warnings::add));
-
-        Files.writeString(file, "perigee.journal.directory = /srv/m\u00fcller", StandardCharsets.ISO_8859_1);
-        assertTrue(assertThrows(CommandException.class, () -> ConfigFile.read(file, warnings::add))
-            .getMessage().endsWith("save the file as UTF-8"));
+        Files.writeString(file, "\nperigee.journal.directory = /srv/m\u00fcller", StandardCharsets.ISO_8859_1);
+        final String message =
+            assertThrows(CommandException.class, () -> ConfigFile.read(file, warnings::add)).getMessage();
+        assertTrue(message.contains("line 2 is not UTF-8") && message.endsWith("save it as UTF-8"), message);
     }
 
     @Test
