@@ -79,7 +79,8 @@ class ConfigFileTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"perigee.broker.max.flows", "perigee.journal.force.mode", "perigee.client.ipc.mtu.length"})
+    @ValueSource(strings = {
+        "perigee.broker.max.record.version", "perigee.broker.max.delayed.messages", "perigee.client.ipc.mtu.length"})
     void shouldAdviseToRemoveASettingThatResemblesNoOther(final String name)
     {
         final CommandException failure = assertThrows(CommandException.class, () -> load("a.conf", name + " = 1"));

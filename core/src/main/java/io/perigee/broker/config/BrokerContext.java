@@ -122,10 +122,6 @@ public final class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Integer> MAX_LAST_VALUES_LENGTH = size(
         "perigee.broker.max.last.values.length", "48m", "0", "1g",
         "Bytes that all topics may reserve for last values. Full topics take four times that of the heap.");
-    public static final Setting<Integer> MAX_DELAYED_MESSAGES = count(
-        "perigee.broker.max.delayed.messages", 100_000, 1, 1 << 24,
-        "Retries that may wait while the log's record version is below 4; a group gets half of the places that " +
-        "others leave. Each takes 500 bytes of the heap.");
     public static final Setting<Long> MAX_WAITING_LENGTH = longSize(
         "perigee.broker.max.waiting.length", "0", "0", "1000000g",
         "Bytes of all delayed messages, retries and half messages; 0 for a quarter of the smallest replica's disk.");
@@ -171,8 +167,6 @@ public final class BrokerContext extends Settings<BrokerContext>
         "Consumers that are further behind the end of the log are sent to a slave; 0 keeps them at the master.");
     public static final Setting<Long> SLAVE_ABSENCE = duration("perigee.broker.slave.absence", "1h", "1s", "8760h",
         "How long a master waits for an absent slave or mirror that may have a good copy of a damaged record.");
-    public static final Setting<Integer> MAX_RECORD_VERSION = count("perigee.broker.max.record.version", 0, 0, 1000,
-        "Highest version of the records that the log may be raised to, 0 for any. A limit keeps a downgrade possible.");
 
     public static final Setting<String> MEMBERS = list("perigee.raft.members", "",
         "Members of the broker's Raft group as ID=HOST:PORT, separated by commas. Once there is a log, that decides.");
@@ -213,10 +207,6 @@ public final class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Long> TABLES_HEAP = internal(Long.MAX_VALUE);
     /** The share of its full size, up to 1, that the table of idempotent producers has. */
     public static final Setting<Double> PRODUCERS_SHARE = internal(1.0);
-    /** Deleted topics or groups at which the log is raised. Fewer are no reason to exclude older programs. */
-    public static final Setting<Integer> MAX_DELETED_ROWS = internal(1024);
-    /** Highest record version that a new log starts at. Tests lower it to get the log of an older release. */
-    public static final Setting<Integer> FOUNDING_VERSION = internal(Integer.MAX_VALUE);
     /** Searches for messages that may run at once. */
     public static final Setting<Integer> MAX_SEARCHES = internal(16);
     /** Most bytes before the end of the log that are served without verification, as this process has written them. */
