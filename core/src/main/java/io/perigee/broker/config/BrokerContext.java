@@ -7,7 +7,6 @@ import io.perigee.broker.state.AccessState;
 import io.perigee.broker.state.AuditQueue;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.broker.state.BrokerPositions;
-import io.perigee.broker.state.Patience;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.state.RoleFile;
 import io.perigee.broker.state.Signals;
@@ -227,7 +226,6 @@ public final class BrokerContext extends Settings<BrokerContext>
     public static final long FULL_DISK_PAUSE_NS = SECONDS.toNanos(1);
 
     private final AtomicLong sessionIds = new AtomicLong();
-    private final Patience patience = new Patience();
     private final Signals signals = new Signals();
     private CpuBudget cpuBudget;
     private final Map<String, Integer> initialTopics = new TreeMap<>();
@@ -527,11 +525,6 @@ public final class BrokerContext extends Settings<BrokerContext>
     {
         cpuBudget = budget;
         return this;
-    }
-
-    public Patience patience()
-    {
-        return patience;
     }
 
     public Signals signals()
