@@ -1,6 +1,8 @@
 package io.perigee.broker;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.ErrorCode;
@@ -9,6 +11,8 @@ import io.perigee.transport.Lane;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +30,7 @@ class IdempotenceTest
     private static final int FLUSHER_AGENT = 5;
     private static final long PRODUCER_ID = 77;
     private static final int MESSAGE_COUNT = 400;
+    private static final int LONG_BODY_LENGTH = 40;
 
     private BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC);
 
@@ -123,6 +128,28 @@ class IdempotenceTest
         assertEquals(4, send(4, "last"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRememberABatchAsOneSendAfterARestart(final boolean isKilled)
+    {
+        // Together they have more messages than a producer's sends are remembered.
+        for (int sequence = 0; sequence < 17_000; sequence += MESSAGE_COUNT)
+        {
+            final TestClient client = producer(sequence);
+            client.sendBatch(MESSAGE_COUNT, batch(MESSAGE_COUNT));
+            assertEquals(sequence, client.offsetOfStored());
+        }
+        if (!isKilled)
+        {
+            fixture.stop();
+        }
+        fixture.killAndStart();
+
+        final TestClient again = producer(~0);
+        again.sendBatch(MESSAGE_COUNT, batch(MESSAGE_COUNT));
+        assertEquals(0, again.offsetOfStored());
+    }
+
     @Test
     void shouldAnswerRepeatedSendWhenFirstIsDurable()
     {
@@ -215,18 +242,20 @@ class IdempotenceTest
     private void interruptSecondBatch()
     {
         fixture.close();
-        fixture = new BrokerFixture(FlushMode.ASYNC);
+        fixture = new BrokerFixture(FlushMode.ASYNC, (ctx) -> ctx.set(BrokerContext.MAX_MESSAGE_LENGTH, 32 * 1024)
+            .journal().set(JournalContext.SEGMENT_LENGTH, 256 * 1024));
         final TestClient client = TestClient.connected(fixture, Lane.REQUEST);
         for (int i = 0; i < 2; i++)
         {
-            client.sendBatch(MESSAGE_COUNT, batch(MESSAGE_COUNT));
+            // It is too long for a batch record.
+            client.sendBatch(MESSAGE_COUNT, batch(MESSAGE_COUNT, LONG_BODY_LENGTH));
             fixture.stepFor(INGRESS_AGENT, TimeUnit.MILLISECONDS.toNanos(100));
         }
         final long before = fixture.positions().append().get();
         fixture.step(SEQUENCER_AGENT);
         // A part of the second batch is appended too, but must not be forced or read.
         assertEquals(MESSAGE_COUNT,
-            (fixture.positions().append().get() - before) / RecordLayout.recordLength(1));
+            (fixture.positions().append().get() - before) / RecordLayout.recordLength(LONG_BODY_LENGTH));
     }
 
     private long send(final long sequence, final String body)
@@ -243,11 +272,16 @@ class IdempotenceTest
 
     private static byte[] batch(final int count)
     {
-        final int entryLength = BatchEntry.entryLength(1);
+        return batch(count, 1);
+    }
+
+    private static byte[] batch(final int count, final int bodyLength)
+    {
+        final int entryLength = BatchEntry.entryLength(bodyLength);
         final UnsafeBuffer payload = new UnsafeBuffer(new byte[count * entryLength]);
         for (int i = 0; i < count; i++)
         {
-            BatchEntry.putHeader(payload, i * entryLength, 0, 0, 1, 0, 0);
+            BatchEntry.putHeader(payload, i * entryLength, 0, 0, bodyLength, 0, 0);
         }
         return payload.byteArray();
     }

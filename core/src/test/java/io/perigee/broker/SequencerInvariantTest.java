@@ -23,6 +23,8 @@ class SequencerInvariantTest
     private static final int INGRESS = 0;
     private static final int SEQUENCER = 1;
     private static final int MESSAGE_COUNT = BrokerContext.RECORDS_PER_CYCLE + 1;
+    /** With it the batch is too long for a batch record. */
+    private static final int BODY_LENGTH = 32;
 
     private final BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC, (ctx) ->
         ctx.set(BrokerContext.MAX_MESSAGE_LENGTH, 64 * 1024).journal().set(JournalContext.SEGMENT_LENGTH, 128 * 1024));
@@ -31,11 +33,11 @@ class SequencerInvariantTest
     @BeforeEach
     void openChain()
     {
-        final int entryLength = BatchEntry.entryLength(1);
+        final int entryLength = BatchEntry.entryLength(BODY_LENGTH);
         final UnsafeBuffer payload = new UnsafeBuffer(new byte[MESSAGE_COUNT * entryLength]);
         for (int i = 0; i < MESSAGE_COUNT; i++)
         {
-            BatchEntry.putHeader(payload, i * entryLength, 0, 0, 1, 0, 0);
+            BatchEntry.putHeader(payload, i * entryLength, 0, 0, BODY_LENGTH, 0, 0);
         }
         TestClient.connected(fixture, Lane.REQUEST).sendBatch(MESSAGE_COUNT, payload.byteArray());
         startPosition = fixture.positions().append().get();

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
@@ -52,6 +53,20 @@ interface QueryBehaviour extends Behaviour
         find(sent);
         app.cluster.restartBroker();
         find(sent);
+    }
+
+    @Test
+    default void shouldViewABatchByEachOffsetIdOfItsResult() throws Exception
+    {
+        final Application app = app();
+        final List<Message> batch = List.of(app.newMessage(), app.newMessage(), app.newMessage());
+
+        final String[] ids = app.producer.send(batch).getOffsetMsgId().split(",");
+
+        for (int i = 0; i < ids.length; i++)
+        {
+            assertArrayEquals(batch.get(i).getBody(), app.producer.viewMessage(app.topic, ids[i]).getBody());
+        }
     }
 
     private void find(final Map<String, SendResult> sent) throws MQClientException

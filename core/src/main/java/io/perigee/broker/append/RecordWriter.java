@@ -38,6 +38,7 @@ public final class RecordWriter
     private final TableSpace tableSpace;
     private final BrokerPositions positions;
     private final ReplicaState replica;
+    private final int maxPayloadLength;
     private final long preparedLength;
     private final long windowLength;
     private final long waitingReserveLength;
@@ -59,6 +60,7 @@ public final class RecordWriter
         this.uncommitted = uncommitted;
         this.log = log;
         appender = log.appender();
+        maxPayloadLength = ctx.maxPayloadLength();
         preparedLength = log.preparer().preparedLengthBytes();
         durable = ctx.positions().durable();
         positions = ctx.positions();
@@ -71,6 +73,12 @@ public final class RecordWriter
         waiting = new WaitingSpace(ctx, log.retention(), this);
         tableSpace = new TableSpace(ctx.get(BrokerContext.TABLES_HEAP));
         lastStoreTimestampMs = log.lastStoreTimestampMs();
+    }
+
+    /** Longest keys, properties and body of a record. */
+    public int maxPayloadLength()
+    {
+        return maxPayloadLength;
     }
 
     public WaitingSpace waiting()

@@ -59,8 +59,8 @@ public final class ProducerTable implements ReplicatedTable
     private Producer newest;
     /** Whether the next message continues the send of the one before. */
     private boolean isInBatch;
-    /** Whether the next messages are those of a step without inputs, and so one send even in a batch record. */
-    private boolean isInStep;
+    /** Whether the next messages are one send even in a batch record: a batch, or a step without inputs. */
+    private boolean isOneSend;
     private boolean wasIncomplete;
 
     public ProducerTable()
@@ -148,7 +148,7 @@ public final class ProducerTable implements ReplicatedTable
                 applyTimer(record, position);
             }
             // A leader applies no messages, and of the offsets of its steps only those that have rows.
-            isInStep |= RecordType.OFFSETS == type && 0 == record.bodyLength() &&
+            isOneSend |= RecordType.OFFSETS == type && 0 == record.bodyLength() &&
                 RecordLayout.isBatchContinued(record.buffer(), record.offset());
             return;
         }
@@ -172,7 +172,7 @@ public final class ProducerTable implements ReplicatedTable
             }
         }
         isInBatch = RecordLayout.isBatchContinued(record.buffer(), record.offset());
-        isInStep = false;
+        isOneSend = false;
     }
 
     @Override
@@ -299,7 +299,7 @@ public final class ProducerTable implements ReplicatedTable
             final long queueOffset = BatchLayout.queueOffset(buffer, record.offset(), entry);
             add(producerId, epoch, sequence, position + distance, queueOffset, entryLength, position + length);
             sequence++;
-            distance = isInStep ? length : distance + entryLength;
+            distance = isOneSend ? length : distance + entryLength;
         }
     }
 

@@ -20,9 +20,9 @@ import static io.perigee.broker.sequencer.AppendResult.UNFINISHED;
 import static io.perigee.broker.sequencer.CycleBudget.COPY_SLICE_LENGTH;
 
 /**
- * Appends messages to the log as one record each: single messages, the batches of a client, and deferred sends (such as
- * delayed messages). {@link RunAppender} and {@link StepAppender} also use it for messages that they cannot combine
- * into one batch record. Part of the sequencer.
+ * Appends messages to the log as one record each: single messages, deferred sends (such as delayed messages), and the
+ * batches of a client that are too long for the {@link BatchAppender}. {@link RunAppender} and {@link StepAppender}
+ * also use it for messages that they cannot combine into one batch record. Part of the sequencer.
  * <ol>
  * <li>{@link SendAdmission} accepts the send, refuses it, or answers it as a duplicate.
  * <li>The claim of the first record opens the {@link OpenChain}.
@@ -45,6 +45,7 @@ final class MessageAppender
     private final OpenChain chain;
     private final CycleBudget budget;
     private final SendPayloads payloads;
+    private final BatchAppender batches;
     /** Header fields of the deferred send (such as a delayed message) that is being appended. */
     private final RecordFields fields = new RecordFields();
 
@@ -72,6 +73,7 @@ final class MessageAppender
         this.payloads = payloads;
         log = writer.appender();
         lastValues = admission.lastValues();
+        batches = new BatchAppender(writer, admission, chain, budget);
     }
 
     /**
@@ -149,6 +151,11 @@ final class MessageAppender
     {
         final UnsafeBuffer source = payloads.buffer(event);
         final int sourceOffset = payloads.offset(event);
+        if (batches.prepare(event, queue, source, sourceOffset))
+        {
+            return batches.append(event, queue, source, sourceOffset);
+        }
+
         int bytesLeft = COPY_SLICE_LENGTH;
         while (chain.doneCount() < event.messageCount)
         {

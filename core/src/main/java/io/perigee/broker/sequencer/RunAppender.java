@@ -164,14 +164,8 @@ final class RunAppender
     private void appendBatch(final BrokerEvent run, final TopicQueue first, final int record, final int length)
     {
         final boolean isPacked = length < run.payloadLength;
-        final long storeTimestampMs = writer.storeTimestampMs();
-        log.header().type(isPacked ? RecordType.PACKED_BATCH : RecordType.BATCH)
-            .termAndTopic(writer.term(), run.topicId)
-            .queueOffset(first.nextAppendOffset)
-            .storeTimestampAndQueue(storeTimestampMs, run.queueId)
-            .tagHashAndUserFlag(run.tagHash, run.userFlag)
-            .bornDelayAndLengths(storeTimestampMs - run.bornTimestampMs, 0, 0)
-            .extension(run.producerId, run.producerSequence, run.producerEpoch, 0, run.bornTimestampMs);
+        BatchAppender.putHeader(
+            writer, isPacked ? RecordType.PACKED_BATCH : RecordType.BATCH, run, first, run.tagHash, run.userFlag);
         run.position = log.position() + BatchLayout.FIRST_ENTRY_OFFSET;
         run.endPosition = run.position + length;
 

@@ -245,7 +245,8 @@ public final class SendAdmission
         return null != user && null != topic && !user.rights().mayWrite(topic.id(), topic.name());
     }
 
-    private AppendResult checkSpace(final BrokerEvent event, final long length, final int recordCount)
+    /** Returns DONE if the log has space for so many records, of this length together. */
+    AppendResult checkSpace(final BrokerEvent event, final long length, final int recordCount)
     {
         final int room = writer.room(length, recordCount);
         return 0 == room ? DONE : onNoRoom(event, room);

@@ -241,13 +241,8 @@ final class StepAppender
         final TopicQueue first = admission.queue(0);
         final int firstEntry = offset + StepLayout.ENTRY_OFFSET;
         final long position = log.position();
-        log.header().type(RecordType.BATCH)
-            .termAndTopic(writer.term(), first.topicId())
-            .queueOffset(first.nextAppendOffset)
-            .storeTimestampAndQueue(writer.storeTimestampMs(), first.queueId())
-            .tagHashAndUserFlag(BatchEntry.tagHash(payload, firstEntry), BatchEntry.userFlag(payload, firstEntry))
-            .bornDelayAndLengths(writer.storeTimestampMs() - step.bornTimestampMs, 0, 0)
-            .extension(step.producerId, step.producerSequence, step.producerEpoch, 0, step.bornTimestampMs);
+        BatchAppender.putHeader(writer, RecordType.BATCH, step, first,
+            BatchEntry.tagHash(payload, firstEntry), BatchEntry.userFlag(payload, firstEntry));
         step.position = position + BatchLayout.FIRST_ENTRY_OFFSET;
         step.queueOffset = first.nextAppendOffset;
         step.recordLength = StepLayout.messageLength(payload, offset);

@@ -1,6 +1,7 @@
 package io.perigee.broker.simulation;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.MessageBatch;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
 import io.perigee.client.StoredMessage;
@@ -76,6 +77,34 @@ class PackedBatchTest extends SubscriberCluster
         node.restart();
         assertRead(sent, read(queueZero()));
         assertFound();
+    }
+
+    /** Some of its messages have nothing but a body, with or without the tag of the first. */
+    @Test
+    void shouldStoreAnExplicitBatchAsOnePackedRecord()
+    {
+        start();
+        final List<OutgoingMessage> messages = IntStream.range(0, 20).mapToObj(
+            (i) -> i % 10 < 8 ? order(i) : message(0, "plain " + i).tagHash(i % 2 * "t0".hashCode())).toList();
+        final MessageBatch batch = new MessageBatch(2048);
+        messages.forEach((message) -> assertTrue(batch.add(message)));
+        final List<String> sent = messages.stream().map(PackedBatchTest::describe).toList();
+        final List<String> direct = read(directly());
+
+        try (Publisher publisher = node.client.addIdempotentPublisher(TOPIC, node.name, 0))
+        {
+            publisher.ackHandler((sequence, count, status, queue, offset, position, length) -> foundPosition = position)
+                .awaitConnected(TIMEOUT);
+            assertTrue(publisher.offerBatch(0, batch) > 0);
+            assertTrue(publisher.awaitAnswers(TIMEOUT));
+        }
+
+        assertRead(sent, direct);
+        final long length = node.context().positions().append().get() - foundPosition;
+        assertTrue(length < batch.lengthBytes() * 2 / 3, length + " bytes");
+        node.kill();
+        node.restart();
+        assertRead(sent, read(queueZero()));
     }
 
     @Test

@@ -13,11 +13,14 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.session.GroupSession;
+import io.perigee.journal.record.BatchBuilder;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.ErrorCode;
+import org.agrona.DirectBuffer;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
@@ -35,9 +38,11 @@ final class BatchSend extends Send
 
     private final Loop loop;
     private final Function<Broker, GroupSession> sessions;
+    private final BatchBuilder entries;
     private final MessageBatch batch;
     private final OutgoingMessage first;
-    private final int[] recordLengths;
+    /** Of each message in the log: as a record, until the answer shows that it is an entry. */
+    private final int[] storedLengths;
     private final long bornTimestampMs;
     private final String uniqueId;
     private int maxMessageLength;
@@ -48,11 +53,13 @@ final class BatchSend extends Send
         final Request request,
         final IncomingMessage incoming,
         final Loop loop,
-        final Function<Broker, GroupSession> sessions)
+        final Function<Broker, GroupSession> sessions,
+        final BatchBuilder entries)
     {
         super(request, incoming.topic(), incoming.queueId());
         this.loop = loop;
         this.sessions = sessions;
+        this.entries = entries;
         final List<OutgoingMessage> messages = new ArrayList<>();
         incoming.forEachOfBatch((message) ->
         {
@@ -66,7 +73,7 @@ final class BatchSend extends Send
         batch = new MessageBatch(BatchEntry.ALIGNMENT + IntStream.of(lengths).map(BatchEntry::entryLength).sum());
         messages.forEach(batch::add);
         first = messages.isEmpty() ? new OutgoingMessage() : messages.get(0);
-        recordLengths = IntStream.of(lengths).map(RecordLayout::maxRecordLength).toArray();
+        storedLengths = IntStream.of(lengths).map(RecordLayout::maxRecordLength).toArray();
         bornTimestampMs = incoming.bornTimestampMs();
         uniqueId = incoming.properties().get(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX);
     }
@@ -86,18 +93,27 @@ final class BatchSend extends Send
     }
 
     /**
-     * The broker reports only the first position, and pads the end of a segment. A segment's length is a power of two
-     * above that of any message or batch. So only the roundest position within the batch can start one, and rarely is
-     * round enough. If it does, a message starts there.
+     * The broker reports only the first position. A batch that is too long for one batch record has a record for each
+     * message, and the broker pads the end of a segment between them. A segment's length is a power of two above that
+     * of any message or batch. So only the roundest position within the batch can start one, and rarely is round
+     * enough. If it does, a message starts there.
      */
     @Override
-    void answer(final Command response, final long queueOffset, final long position)
+    void answer(final Command response, final long queueOffset, final long position, final int lengthBytes)
     {
-        final long last = position + IntStream.of(recordLengths).sum() - 1;
+        // An entry of a batch record is shorter than a record of the same message.
+        if (lengthBytes < storedLengths[0])
+        {
+            measureEntries();
+            super.answer(response, queueOffset, position, lengthBytes);
+            return;
+        }
+
+        final long last = position + IntStream.of(storedLengths).sum() - 1;
         final long alignment = Long.highestOneBit(position ^ last);
         if (alignment <= maxMessageLength)
         {
-            super.answer(response, queueOffset, position);
+            super.answer(response, queueOffset, position, lengthBytes);
             return;
         }
 
@@ -106,7 +122,7 @@ final class BatchSend extends Send
         lookup.whenComplete((found, failure) ->
         {
             segmentPosition = null == found ? 0 : found.position();
-            super.answer(response, queueOffset, position);
+            super.answer(response, queueOffset, position, lengthBytes);
         });
     }
 
@@ -115,12 +131,29 @@ final class BatchSend extends Send
     {
         final StringJoiner ids = new StringJoiner(",");
         long next = position;
-        for (final int length : recordLengths)
+        for (final int length : storedLengths)
         {
             next = next + length > segmentPosition ? Math.max(next, segmentPosition) : next;
             ids.add(broker.messageId(next));
             next += length;
         }
         response.with("msgId", ids).with("queueOffset", queueOffset).with("transactionId", uniqueId);
+    }
+
+    /** Build the batch record as the broker has. */
+    private void measureEntries()
+    {
+        final DirectBuffer source = batch.buffer();
+        entries.begin(0, 0, 0);
+        for (int entry = 0; entry < batch.lengthBytes();)
+        {
+            final int payloadLength = BatchEntry.payloadLength(source, entry);
+            entries.add((int)BatchEntry.tagHash(source, entry), BatchEntry.userFlag(source, entry),
+                BatchEntry.keysLength(source, entry), BatchEntry.propertiesLength(source, entry),
+                source, BatchEntry.payloadOffset(entry), payloadLength);
+            entry += BatchEntry.entryLength(payloadLength);
+        }
+        entries.pack();
+        Arrays.setAll(storedLengths, entries::entryLength);
     }
 }

@@ -112,7 +112,12 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
 
     @Override
     protected void onAnswer(
-        final Send send, final int status, final int queueId, final long queueOffset, final long position)
+        final Send send,
+        final int status,
+        final int queueId,
+        final long queueOffset,
+        final long position,
+        final int lengthBytes)
     {
         final ErrorCode code = ErrorCode.of(status);
         if (ErrorCode.OK == code || ErrorCode.SLAVE_NOT_AVAILABLE == code)
@@ -120,7 +125,7 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
             final Command response = ErrorCode.OK == code ?
                 Command.success() : Command.response(ResultCode.SLAVE_NOT_AVAILABLE, code.sentence());
             release(send);
-            send.answer(response.with("queueId", queueId), queueOffset, position);
+            send.answer(response.with("queueId", queueId), queueOffset, position, lengthBytes);
         }
         else
         {

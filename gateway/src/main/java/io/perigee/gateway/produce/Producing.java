@@ -14,6 +14,7 @@ import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.session.GroupSession;
+import io.perigee.journal.record.BatchBuilder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 import io.perigee.protocol.access.SystemTopics;
@@ -30,6 +31,7 @@ public final class Producing
 {
     private final Map<Broker, GatewaySends> sends = new HashMap<>();
     private final Map<Broker, Transactions> transactions = new HashMap<>();
+    private final BatchBuilder batchEntries = new BatchBuilder();
     private final RequestReply requestReply;
     private final GroupTopics groupTopics;
     private final Loop loop;
@@ -99,7 +101,7 @@ public final class Producing
         request.caller().charge(message.lengthBytes());
         if (message.isBatch())
         {
-            add(new BatchSend(request, message, loop, sessions));
+            add(new BatchSend(request, message, loop, sessions, batchEntries));
         }
         else if (SystemTopics.groupStart(message.topic()) > 0)
         {

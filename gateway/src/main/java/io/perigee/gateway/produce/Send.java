@@ -66,8 +66,10 @@ abstract class Send implements SendQueue.Entry
 
     /**
      * Answer a stored send, now or soon.
+     *
+     * @param lengthBytes of its first message in the log.
      */
-    void answer(final Command response, final long queueOffset, final long position)
+    void answer(final Command response, final long queueOffset, final long position, final int lengthBytes)
     {
         describe(response, queueOffset, position);
         if (!"JAVA".equals(request.command().language()))

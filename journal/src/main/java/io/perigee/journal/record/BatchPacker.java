@@ -77,6 +77,12 @@ public final class BatchPacker
         return packedLength;
     }
 
+    /** Length of an entry that was planned last. */
+    int entryLength(final int index)
+    {
+        return BatchLayout.entryLength(heads[index]);
+    }
+
     /** Write the entries that were planned last. */
     public void write(final MutableDirectBuffer target, final int offset)
     {

@@ -94,18 +94,22 @@ class ProducerTest
         }
     }
 
-    @Test
-    void shouldNameEachMessageOfBatch() throws Exception
+    /** They are stored as a record, as a batch record, as a packed one, and as a record each. */
+    @ParameterizedTest
+    @ValueSource(ints = { 1, 3, 40, 150 })
+    @SuppressWarnings("deprecation")
+    void shouldNameEachMessageOfBatch(final int count) throws Exception
     {
         final SendResult result = fixture.producer().send(
-            IntStream.range(0, 9).mapToObj((i) -> new Message(topic, "t" + i, new byte[1 + i])).toList());
+            IntStream.range(0, count).mapToObj((i) -> new Message(topic, "t" + i % 3, new byte[1 + i])).toList());
 
-        final List<MessageExt> stored = read(9);
-        for (int i = 0; i < stored.size(); i++)
+        final String[] ids = result.getOffsetMsgId().split(",");
+        final List<MessageExt> stored = read(count);
+        for (int i = 0; i < count; i++)
         {
-            assertEquals("t" + i, stored.get(i).getTags());
-            assertEquals(stored.get(i).getCommitLogOffset(),
-                MessageDecoder.decodeMessageId(result.getOffsetMsgId().split(",")[i]).getOffset());
+            assertEquals("t" + i % 3, stored.get(i).getTags());
+            assertEquals(stored.get(i).getCommitLogOffset(), MessageDecoder.decodeMessageId(ids[i]).getOffset());
+            assertEquals(1 + i, fixture.producer().viewMessage(topic, ids[i]).getBody().length);
         }
     }
 

@@ -98,7 +98,12 @@ final class BrokerSends extends SendQueue<SendOperation>
 
     @Override
     protected void onAnswer(
-        final SendOperation send, final int status, final int queueId, final long queueOffset, final long position)
+        final SendOperation send,
+        final int status,
+        final int queueId,
+        final long queueOffset,
+        final long position,
+        final int lengthBytes)
     {
         broker.onAnswer(status, send.offeredNs());
         final boolean lacksSlaves = ErrorCode.SLAVE_NOT_AVAILABLE.status() == status;

@@ -54,7 +54,8 @@ public abstract class SendQueue<S extends SendQueue.Entry> implements AckHandler
     /** The publisher has refused an offer. */
     protected abstract void onRefused(S send, ErrorCode code);
 
-    protected abstract void onAnswer(S send, int status, int queueId, long queueOffset, long position);
+    /** @param lengthBytes of the first message in the log. */
+    protected abstract void onAnswer(S send, int status, int queueId, long queueOffset, long position, int lengthBytes);
 
     /** End a send that is not stored, or pass it on. Returns false if it stays. */
     protected abstract boolean tryEndWaiting(S send, long nowNs);
@@ -133,7 +134,8 @@ public abstract class SendQueue<S extends SendQueue.Entry> implements AckHandler
             }
             else if (null != send)
             {
-                onAnswer(send, status, queueId, queueOffset + i, position + (long)i * recordLengthBytes);
+                onAnswer(
+                    send, status, queueId, queueOffset + i, position + (long)i * recordLengthBytes, recordLengthBytes);
             }
         }
         afterAnswers(!inFlight.isEmpty());
