@@ -12,7 +12,8 @@ public enum DirectReadState
     READY("the broker sends the next message, and those that follow it are read from its window"),
     BEHIND("the broker sends the messages of a queue until the subscriber has caught up"),
     OTHER_HOST("the broker runs on another host, or the link has TLS"),
-    OLD_BROKER("the broker is older than version 0.3: upgrade it"),
+    /** Does not occur, like the next state: a broker of another protocol refuses the session. */
+    OLD_BROKER("the broker is too old: upgrade it"),
     NEWER_RECORDS("the broker may write records that this client cannot read: upgrade the client"),
     NO_ACCESS("the file 'window' in the broker's data directory cannot be mapped: run the subscriber as the broker's " +
         "user, with that directory under the same path"),

@@ -44,7 +44,7 @@ final class CompareCommand implements Callable<Integer>
     private boolean isPeers;
 
     @Option(names = "--baseline", paramLabel = "DIR",
-        description = "distribution or built checkout of version 0.2 or later")
+        description = "distribution or built checkout of the last release")
     private Path baseline;
 
     @Option(names = "--against", paramLabel = "NAME", split = ",",

@@ -28,7 +28,7 @@ final class WatchCommand implements Callable<Integer>
     private List<String> names;
 
     @Option(names = "--baseline", paramLabel = "DIR",
-        description = "distribution or built checkout of version 0.3; for the row watch-tags")
+        description = "distribution or built checkout of the last release; for the row watch-tags")
     private Path baseline;
 
     @Option(names = "--nats-lib", paramLabel = "DIR",

@@ -5,7 +5,7 @@ package io.perigee.protocol;
  */
 public final class RecordParts
 {
-    /** A broker of 0.6 or later sends the longer records of a session one after the other, as far as it can. */
+    /** A broker sends the longer records of a session one after the other, as far as it can. */
     public static final int MAX_INTERLEAVED_LENGTH = 128 * 1024;
 
     private RecordParts()

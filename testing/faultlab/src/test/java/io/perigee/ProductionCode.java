@@ -37,7 +37,7 @@ final class ProductionCode
         resideInAnyPackage("io.perigee.client.internal.lowlatency..")
         .as("layers of the client");
 
-    /** Superclasses that hold methods of the API. A program built against 0.2 may name {@code MQAdminMethods}. */
+    /** Superclasses that hold methods of the API. */
     static final DescribedPredicate<JavaClass> CLIENT_SUPERCLASSES = topLevelNames("io.perigee.client.", Set.of(
         "common.MQAdminMethods", "consumer.ConsumerSettings", "consumer.LitePullConsumerSettings",
         "consumer.PushConsumerSettings", "producer.ProducerSettings"))

@@ -42,7 +42,7 @@ export async function clients({search = '', sort = '-backlog', skip, topic}) {
   ];
 }
 
-/** The writers and readers of a topic. A failure stays within the card: a broker of 0.4 lists no clients. */
+/** The writers and readers of a topic. A failure stays within the card. */
 export async function topicClients(topic) {
   const title = 'Clients that write or read it';
   try {

@@ -17,8 +17,8 @@ import java.time.Duration;
 /**
  * Finds the longest datagram that reaches a broker's request port and comes back, without a session. A request is
  * Aeron's header with its type for extensions, the flags 2 and its whole length, and any bytes. The broker returns it
- * with the flags 3, so an answer is never longer than its request, and is never answered. Brokers before version 0.6
- * drop it.
+ * with the flags 3, so an answer is never longer than its request, and is never answered. A plain Aeron driver drops
+ * it.
  */
 public final class PathEcho
 {

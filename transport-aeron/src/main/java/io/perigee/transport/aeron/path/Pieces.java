@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * Writes the pieces in which a frame crosses a narrow path; {@link PieceAssembler} joins them. Receivers before
- * version 0.6 drop them.
+ * Writes the pieces in which a frame crosses a narrow path; {@link PieceAssembler} joins them. A plain Aeron
+ * driver drops them.
  * <pre>
  *  0  Aeron's header, with its type for extensions and the flags 1
  *  8  int32   number of the frame at its socket

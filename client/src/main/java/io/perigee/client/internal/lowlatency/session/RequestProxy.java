@@ -24,7 +24,7 @@ public class RequestProxy
     public static final int OFFSET_MIN = 2;
     /** The next offset to be written. */
     public static final int OFFSET_MAX = 3;
-    /** The position at which the log starts. A broker before version 0.5 answers REQUEST_INVALID. */
+    /** The position at which the log starts. */
     public static final int LOG_START = 4;
 
     /** Messages with one of the producer's keys. */
