@@ -44,7 +44,7 @@ class BatchRecordRebuildTest
         }
         fixture.stop();
         assertEquals(expected.get(BLOCK - 1)[RECORD_POSITION], expected.get(BLOCK)[RECORD_POSITION]);
-        fixture.storageIo.flipBit(fixture.file(0, 0), BLOCK * ConsumeQueueEntry.LENGTH, 0);
+        fixture.storageIo.flipBit(fixture.checks(0, 0), ConsumeQueueFile.CHECK_LENGTH + Integer.BYTES, 0);
     }
 
     @Test
