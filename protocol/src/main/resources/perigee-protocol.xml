@@ -908,7 +908,6 @@
     <field name="term" id="31" type="int64" description="In which the receiver must lead, on the peer lane"/>
     <field name="damagedPosition" id="32" type="int64" description="Of a record that has arrived damaged; otherwise -1"/>
     <field name="checksum" id="33" type="int64" description="Of the fields between the sequence and this one"/>
-    <field name="formatVersion" id="34" type="int32" description="Highest version of the records that the sender supports; without it 1. A log of a higher one is refused with VERSION_UNSUPPORTED"/>
     <field name="replicaId" id="35" type="int32" description="Of a slave or mirror, by which the master keeps its version while it is absent; -1 for a member of the Raft group"/>
   </sbe:message>
 
@@ -949,7 +948,6 @@
   <sbe:message name="SnapshotFetch" id="84" description="A slave asks for the identity of the log and its newest snapshot; answered by SnapshotPart or LogRefusal">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
-    <field name="formatVersion" id="3" type="int32" description="As in LogFetch"/>
   </sbe:message>
 
   <sbe:message name="SnapshotPart" id="85" description="The next bytes of the identity and, after it, of the snapshot file">
@@ -1002,7 +1000,6 @@
     <field name="receiverId" id="3" type="int32" description="Member that it expects at this address"/>
     <field name="level" id="4" type="int32" description="As in SendAck"/>
     <field name="segmentLengthBytes" id="5" type="int32"/>
-    <field name="formatVersion" id="6" type="int32" description="Highest version of the records that it supports"/>
     <data name="sender" id="7" type="text" description="ID=HOST:PORT"/>
     <data name="members" id="8" type="text" description="As configured"/>
   </sbe:message>
@@ -1052,7 +1049,6 @@
     <field name="level" id="12" type="int32" description="As in SendAck"/>
     <field name="formatVersion" id="13" type="int32" description="That the group uses"/>
     <field name="obstacles" id="24" type="int32" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions; 64: readers wait for a repair"/>
-    <field name="supportedVersion" id="25" type="int32" description="Highest version of the records that it supports"/>
     <group name="elections" id="20" dimensionType="groupSizeEncoding">
       <field name="term" id="21" type="int64"/>
       <field name="timestampMs" id="22" type="int64"/>

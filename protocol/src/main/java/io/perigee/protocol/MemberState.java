@@ -18,7 +18,6 @@ import java.util.List;
  * @param members         as ID=HOST:PORT, with /learner for those that do not vote, separated by commas.
  * @param elections       the last ones, the oldest first.
  * @param obstacles       why it refuses sends, or would as the leader, as bits of {@link Obstacle}.
- * @param supportedVersion highest version of the records that it supports.
  */
 public record MemberState(
     int memberId,
@@ -32,12 +31,11 @@ public record MemberState(
     int formatVersion,
     String members,
     List<Election> elections,
-    int obstacles,
-    int supportedVersion)
+    int obstacles)
 {
     /** Of a broker without a group. */
     public static final MemberState NONE =
-        new MemberState(0, 0, 0, false, 0, 0, 0, AckLevel.DURABLE, 0, "", List.of());
+        new MemberState(0, 0, 0, false, 0, 0, 0, AckLevel.DURABLE, 0, "", List.of(), 0);
 
     /**
      * An election that is recorded in the log.
@@ -48,25 +46,6 @@ public record MemberState(
      */
     public record Election(long term, int leaderId, long timestampMs)
     {
-    }
-
-    /** Of a member without obstacles that supports no newer records. */
-    @SuppressWarnings("checkstyle:ParameterNumber")
-    public MemberState(
-        final int memberId,
-        final int leaderId,
-        final long term,
-        final boolean isRecovering,
-        final long appendPosition,
-        final long durablePosition,
-        final long commitPosition,
-        final AckLevel level,
-        final int formatVersion,
-        final String members,
-        final List<Election> elections)
-    {
-        this(memberId, leaderId, term, isRecovering, appendPosition, durablePosition, commitPosition, level,
-            formatVersion, members, elections, 0, formatVersion);
     }
 
     /** Read a reply up to its explanation. */
@@ -80,8 +59,7 @@ public record MemberState(
 
         return new MemberState(reply.memberId(), reply.leaderId(), reply.term(), 0 != reply.recovering(),
             reply.appendPosition(), reply.durablePosition(), reply.commitPosition(), AckLevel.of(reply.level()),
-            reply.formatVersion(), reply.members(), List.copyOf(elections), reply.obstacles(),
-            Math.max(reply.formatVersion(), reply.supportedVersion()));
+            reply.formatVersion(), reply.members(), List.copyOf(elections), reply.obstacles());
     }
 
     /** Write a reply up to its explanation. */
@@ -90,8 +68,7 @@ public record MemberState(
         final MemberReplyEncoder.ElectionsEncoder rows = reply.memberId(memberId).leaderId(leaderId).term(term)
             .recovering(isRecovering ? 1 : 0).appendPosition(appendPosition).durablePosition(durablePosition)
             .commitPosition(commitPosition).level(level.ordinal()).formatVersion(formatVersion)
-            .obstacles(obstacles).supportedVersion(supportedVersion)
-            .electionsCount(elections.size());
+            .obstacles(obstacles).electionsCount(elections.size());
         for (final Election election : elections)
         {
             rows.next().term(election.term).timestampMs(election.timestampMs).leaderId(election.leaderId);

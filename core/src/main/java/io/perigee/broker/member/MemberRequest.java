@@ -116,7 +116,7 @@ public final class MemberRequest extends Request
             log.lastTerms(SHOWN_ELECTIONS).stream().filter((start) -> 0 != start.leaderId())
                 .map((start) -> new MemberState.Election(start.term(), start.leaderId(), start.timestampMs()))
                 .toList(),
-            ctx.replica().reportedObstacles(), ctx.versions().format().version());
+            ctx.replica().reportedObstacles());
     }
 
     private boolean change(final long nowNs)

@@ -38,13 +38,12 @@ public final class ClusterTable
     private final Table brokers = new Table(
         "BROKER", "CLUSTER", "ROLE", "ADDRESS", "VERSION", "TOPICS", "MESSAGES", "PER SECOND=perSecond", "LAG", "STATE",
         "=id", "=term", "=append", "=durable", "=visible", "=behindBytes", "=behindMs", "=slaves", "=requiredSlaves",
-        "=recordVersion", "=supportedRecordVersion", "=level", "=commit");
+        "=recordVersion", "=level", "=commit");
     private final Table positions = new Table(
         "BROKER", "ROLE", "ID", "TERM", "APPEND", "DURABLE", "VISIBLE", "BEHIND BYTES", "BEHIND MS", "SLAVES",
-        "REQUIRED", "RECORDS", "SUPPORTS");
+        "REQUIRED", "RECORDS");
     private final Table members = new Table(
-        "BROKER", "ROLE", "ID", "ADDRESS", "TERM", "APPEND", "DURABLE", "COMMIT", "BEHIND BYTES", "LEVEL", "RECORDS",
-        "SUPPORTS");
+        "BROKER", "ROLE", "ID", "ADDRESS", "TERM", "APPEND", "DURABLE", "COMMIT", "BEHIND BYTES", "LEVEL", "RECORDS");
     private final Table elections = new Table("BROKER", "TERM", "LEADER", "ELECTED");
     private final long nowMs = System.currentTimeMillis();
     private boolean isReplicated;
@@ -104,14 +103,12 @@ public final class ClusterTable
 
             members.row(group.name(), role, member.id(), member.address(), cell.apply(MemberState::term),
                 cell.apply(MemberState::appendPosition), cell.apply(MemberState::durablePosition),
-                cell.apply(MemberState::commitPosition), behind, level, cell.apply(MemberState::formatVersion),
-                cell.apply(MemberState::supportedVersion));
+                cell.apply(MemberState::commitPosition), behind, level, cell.apply(MemberState::formatVersion));
             brokers.row(group.name(), cluster, role, member.address(), shown.version, shown.topics, shown.messages,
                 shown.perSecond, shown.lag, null != fault ? fault : isLeader ? shown.state : "following", member.id(),
                 cell.apply(MemberState::term), cell.apply(MemberState::appendPosition),
                 cell.apply(MemberState::durablePosition), null, behind, null, null, null,
-                cell.apply(MemberState::formatVersion), cell.apply(MemberState::supportedVersion), level,
-                cell.apply(MemberState::commitPosition));
+                cell.apply(MemberState::formatVersion), level, cell.apply(MemberState::commitPosition));
         }
     }
 
@@ -195,8 +192,7 @@ public final class ClusterTable
     {
         if (null == replica)
         {
-            return Arrays.asList(
-                broker.brokerId(), broker.term(), null, null, null, null, null, null, null, null, null);
+            return Arrays.asList(broker.brokerId(), broker.term(), null, null, null, null, null, null, null, null);
         }
 
         // The master was queried first, so records that it has appended since do not count.
@@ -206,6 +202,6 @@ public final class ClusterTable
             replica.appendPosition(), replica.durablePosition(), replica.dispatchPosition(), behind,
             null == behind ? null : 0 == behind ? 0 : Math.max(0, nowMs - replica.lastStoreTimestampMs()),
             broker.isMaster() ? replica.peerCount() : null, broker.isMaster() ? replica.requiredSlaves() : null,
-            replica.formatVersion(), replica.supportedVersion());
+            replica.formatVersion());
     }
 }

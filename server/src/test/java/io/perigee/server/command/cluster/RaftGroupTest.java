@@ -17,7 +17,7 @@ class RaftGroupTest
     private static final List<BrokerInfo> REGISTERED =
         List.of(new BrokerInfo("r0", "c", 0, 1, 4, 4, 6, new BrokerAddress(1, 2, "", "127.0.0.1", 10911, 10912), 1));
     private static final MemberState LEADER =
-        new MemberState(1, 1, 1, false, 0, 0, 0, AckLevel.DURABLE, 1, "1=127.0.0.1:10911", List.of());
+        new MemberState(1, 1, 1, false, 0, 0, 0, AckLevel.DURABLE, 1, "1=127.0.0.1:10911", List.of(), 0);
 
     private final AtomicInteger queries = new AtomicInteger();
 
