@@ -181,9 +181,9 @@ final class UpgradeRig implements AutoCloseable
                 .filter((order) -> !stored.contains(order)).toList(), "lost");
 
             assertEquals(orders, read(client, COPIES, end(admin, COPIES)));
-            assertEquals(
-                IntStream.rangeClosed(2, orders.size()).mapToObj((id) -> "orders 1 and " + id + " trade 1 at 1").toList(),
-                read(client, FILLS, end(admin, FILLS)));
+            final List<String> fills = IntStream.rangeClosed(2, orders.size())
+                .mapToObj((id) -> "orders 1 and " + id + " trade 1 at 1").toList();
+            assertEquals(fills, read(client, FILLS, end(admin, FILLS)));
         }
     }
 

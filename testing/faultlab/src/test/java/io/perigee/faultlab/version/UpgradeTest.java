@@ -7,6 +7,7 @@ import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,12 +21,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
+import static io.perigee.faultlab.version.NumberedSender.TOPIC;
 import static io.perigee.faultlab.version.UpgradeRig.COPIES;
 import static io.perigee.faultlab.version.UpgradeRig.FILLS;
 import static io.perigee.faultlab.version.UpgradeRig.LOAD;
+import static io.perigee.faultlab.version.UpgradeRig.TIMEOUT;
 import static io.perigee.faultlab.version.UpgradeRig.Version.NEW;
 import static io.perigee.faultlab.version.UpgradeRig.Version.OLD;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 /** Upgrades real processes of version 0.6 under load, as the changelog says. */
 @Tag("system")
@@ -73,8 +78,7 @@ class UpgradeTest
         }
 
         clients.forEach((client) -> stop(client, isKilled));
-        stop(nameServer, isKilled);
-        nameServer = rig.startNameServer(NEW);
+        replaceNameServer(isKilled);
         // A slave comes before its master. A group serves while its last member is still old or down.
         for (int id = kind.brokerCount; id > (Kind.GROUP == kind ? 1 : 0); id--)
         {
@@ -89,6 +93,78 @@ class UpgradeTest
         rig.run(NEW, "cluster", "health", "--wait", "1m");
 
         assertGoesOn(sender);
+    }
+
+    @Test
+    void shouldRefuseOldClients()
+    {
+        startRelease(Kind.ALONE, STEPS_VERSION);
+        replaceNameServer(false);
+        awaitRefusal(nameServer, "the program");
+        replaceBroker(1, false);
+
+        clients.forEach((client) -> awaitRefusal(client, "the program"));
+        final ChildProcess pub = rig.command(OLD, "pub", TOPIC, "buy 1 at 0");
+        assertNotEquals(0, pub.awaitExit(TIMEOUT));
+        awaitRefusal(pub, "the program");
+
+        clients.forEach(ChildProcess::terminate);
+        assertGoesOn(rig.startSender(NEW));
+    }
+
+    @Test
+    void shouldRefuseOldSlaveAtNewMaster()
+    {
+        startRelease(Kind.PAIR, STEPS_VERSION);
+        clients.forEach(ChildProcess::terminate);
+        replaceNameServer(false);
+        replaceBroker(1, false);
+        awaitRefusal(brokers.get(1), "the program");
+
+        replaceBroker(2, false);
+        assertGoesOn(rig.startSender(NEW));
+    }
+
+    @Test
+    void shouldNameOldServersInNewProcesses()
+    {
+        startRelease(Kind.PAIR, STEPS_VERSION);
+        final ChildProcess pub = rig.command(NEW, "pub", TOPIC, "buy 1 at 0");
+        assertNotEquals(0, pub.awaitExit(TIMEOUT));
+        awaitRefusal(pub, "NameServer");
+        final ChildProcess relay = rig.startRelay(NEW);
+        awaitRefusal(relay, "NameServer");
+        relay.terminate();
+        replaceBroker(2, false);
+        awaitRefusal(brokers.get(2), "NameServer");
+
+        clients.forEach(ChildProcess::terminate);
+        replaceNameServer(false);
+        replaceBroker(1, false);
+        assertGoesOn(rig.startSender(NEW));
+    }
+
+    @Test
+    void shouldNameOldMembersWhileTheirMajorityServes()
+    {
+        startRelease(Kind.GROUP, STEPS_VERSION);
+        replaceBroker(3, false);
+        awaitRefusal(brokers.get(3), "broker b0 at");
+        rig.awaitLoad(clients.get(0));
+
+        clients.forEach(ChildProcess::terminate);
+        replaceNameServer(false);
+        replaceBroker(2, false);
+        replaceBroker(1, false);
+        assertGoesOn(rig.startSender(NEW));
+    }
+
+    /** Wait for the sentence that names both versions and the fix. It calls the old side by the given words. */
+    private void awaitRefusal(final ChildProcess process, final String oldSide)
+    {
+        final Pattern sentence = Pattern.compile(oldSide + "[^,]* speaks protocol 1 " +
+            "\\(Perigee 0\\.6 or older\\) and .* speaks protocol \\d+ \\(Perigee [\\d.]+\\), so upgrade ");
+        rig.await("refusal", () -> process.lines().stream().anyMatch(sentence.asPredicate()));
     }
 
     private void startRelease(final Kind kind, final int recordVersion)
@@ -110,6 +186,12 @@ class UpgradeTest
             rig.run(OLD, "sub", FILLS, "--count", Integer.toString(LOAD));
         }
         rig.awaitLoad(clients.get(0));
+    }
+
+    private void replaceNameServer(final boolean isKilled)
+    {
+        stop(nameServer, isKilled);
+        nameServer = rig.startNameServer(NEW);
     }
 
     private void replaceBroker(final int id, final boolean isKilled)
