@@ -10,6 +10,7 @@ import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ReplicaRole;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ class OldLogTest
 
     /** The disks are copied after each write, from the first new record until all brokers have applied the raise. */
     @ParameterizedTest
-    @CsvSource({"format-3-killed, 1", "version-5-alone, 1", "version-3-raft, 3"})
+    @CsvSource({"format-3-killed, 1", "version-5-alone, 1", "version-3-alone, 2", "version-3-raft, 3"})
     void shouldLoseNothingInACrashAroundTheRaise(final String name, final int count)
     {
         final List<SimulatedStorageIo> disks = load(name, count);
@@ -74,8 +75,8 @@ class OldLogTest
             assertEquals(sample.listing(), cluster.listing());
             cluster.await(this::isRaised);
             cluster.stop();
-            assertEquals(List.of(),
-                new JournalInspector(image.get(0), Sample.DIRECTORY).verify(true, InspectionListener.NONE).defects());
+            image.forEach((disk) -> assertEquals(List.of(),
+                new JournalInspector(disk, Sample.DIRECTORY).verify(true, InspectionListener.NONE).defects()));
         }
     }
 
@@ -136,10 +137,12 @@ class OldLogTest
     private List<SimulatedStorageIo> load(final String name, final int count)
     {
         sample = new Sample(name);
-        return IntStream.rangeClosed(1, count).mapToObj(sample::storage).toList();
+        // The disk of a new slave is empty.
+        return 2 == count ? List.of(sample.storage(1), new SimulatedStorageIo()) :
+            IntStream.rangeClosed(1, count).mapToObj(sample::storage).toList();
     }
 
-    /** Several disks are those of a Raft group. */
+    /** Two disks are those of a master and its slave, and three those of a Raft group. */
     private SampleCluster start(
         final List<SimulatedStorageIo> disks, final long laterMs, final Consumer<BrokerContext> settings)
     {
@@ -149,8 +152,15 @@ class OldLogTest
         {
             final BrokerContext ctx = cluster.context(disk, contexts.size() + 1);
             contexts.add(ctx);
-            settings.accept(1 == disks.size() ? ctx :
-                ctx.set(BrokerContext.MEMBERS, cluster.members()).set(BrokerContext.MEMBER_ID, contexts.size()));
+            if (3 == disks.size())
+            {
+                ctx.set(BrokerContext.MEMBERS, cluster.members()).set(BrokerContext.MEMBER_ID, contexts.size());
+            }
+            else if (2 == contexts.size())
+            {
+                ctx.set(BrokerContext.ROLE, ReplicaRole.SLAVE);
+            }
+            settings.accept(ctx);
         }
 
         return cluster.start(contexts.toArray(BrokerContext[]::new));
