@@ -85,7 +85,7 @@ final class PairedRuns
             table, outDirectory, tableFile, new RigRuns(baselineFlags(baseline)), spec.commandLine().getErr());
         final String build = build(Stream.of(CLASS_PATH.split(File.pathSeparator)).map(File::new));
         final String baselineBuild =
-            null == baseline ? "" : build(Stream.of(RigLoad.home(baseline).resolve("lib").toFile().listFiles()).sorted());
+            null == baseline ? "" : build(Stream.of(libraries(baseline).toFile().listFiles()).sorted());
         comparison.measure(rows, new Method(warmUp, durationNs, method.isInTurns(), build, baselineBuild), pairs);
         return comparison;
     }
@@ -137,7 +137,7 @@ final class PairedRuns
         {
             // The older jars come first and hide today's, so that today's load generator runs on them.
             return null == baseline ? null : new JvmFlags("")
-                .after(RigLoad.home(baseline).resolve("lib/*").toString()).compilingAs(RigLoad.home(baseline));
+                .after(libraries(baseline).resolve("*").toString()).compilingAs(RigLoad.home(baseline));
         }
         catch (final RunException exception)
         {
@@ -212,6 +212,11 @@ final class PairedRuns
     private static String names(final List<Row> rows)
     {
         return rows.stream().map(Row::name).distinct().collect(Collectors.joining(", "));
+    }
+
+    private static Path libraries(final Path build)
+    {
+        return RigLoad.home(build).resolve("lib");
     }
 
     private void checkCores(final Row row)

@@ -142,7 +142,7 @@ final class GroupJoinRequest extends GroupRequest
             }
             if (isOther && !member.commitsAs(commitKind))
             {
-                return CommitKind.STEPS == commitKind ? ErrorCode.GROUP_WITHOUT_STEPS : ErrorCode.GROUP_USES_STEPS;
+                return kindMismatch();
             }
             if (isOther && !member.subscribesAs(subscriptionHash, tagsHash))
             {
@@ -151,5 +151,10 @@ final class GroupJoinRequest extends GroupRequest
         }
 
         return ErrorCode.OK;
+    }
+
+    private ErrorCode kindMismatch()
+    {
+        return CommitKind.STEPS == commitKind ? ErrorCode.GROUP_WITHOUT_STEPS : ErrorCode.GROUP_USES_STEPS;
     }
 }

@@ -65,8 +65,8 @@ class ExcerptDeliveryTest extends SubscriberCluster
         // A reader with credit for one message at a time gets each as a record of its own.
         excerptCount = 0;
         final List<String> whole = new ArrayList<>();
-        new Member(() -> queueZero().fromEarliest().creditBytes(1)).connect(node).handler =
-            (message) -> whole.add(bytesOf(message));
+        final Member single = new Member(() -> queueZero().fromEarliest().creditBytes(1)).connect(node);
+        single.handler = (message) -> whole.add(bytesOf(message));
         await(() -> 400 == whole.size());
         assertEquals(0, excerptCount);
         assertEquals(whole, expanded);
