@@ -985,7 +985,6 @@
     <field name="retentionLengthBytes" id="16" type="int64" description="Longest log; 0 for no bound"/>
     <field name="obstacles" id="17" type="int32" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions; 64: readers wait for a repair"/>
     <field name="formatVersion" id="18" type="int32" description="Of the records in its log"/>
-    <field name="supportedVersion" id="19" type="int32" description="Highest version of the records that it supports"/>
     <field name="delayedMessages" id="20" type="int64" description="Delayed messages and retries that are not due yet"/>
     <field name="storedSteps" id="21" type="int64" description="Steps that it has appended since its start"/>
     <field name="refusedSteps" id="22" type="int64" description="Steps that it has refused since its start"/>

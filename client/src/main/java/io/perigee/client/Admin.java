@@ -54,7 +54,6 @@ public interface Admin extends AutoCloseable
      * @param storage              the size of the replica's log and its disk usage.
      * @param obstacles            the conditions because of which the replica refuses sends or delays readers.
      * @param formatVersion        the version of the record format that the replica's log uses.
-     * @param supportedVersion     the highest version of the log's record format that the replica supports.
      */
     record Replica(
         ReplicaRole role,
@@ -66,8 +65,7 @@ public interface Admin extends AutoCloseable
         int peerCount,
         Storage storage,
         List<Obstacle> obstacles,
-        int formatVersion,
-        int supportedVersion)
+        int formatVersion)
     {
     }
 

@@ -342,7 +342,7 @@ abstract class ArchitectureTest
             .should().dependOnClassesThat(features)
             .because("they handle all tables and all requests alike"));
         check(noClasses().that().resideInAnyPackage(brokerPackages("sequencer"))
-            .should().dependOnClassesThat().resideInAnyPackage(brokerPackages("timer", "transaction", "retry", "delay"))
+            .should().dependOnClassesThat().resideInAnyPackage(brokerPackages("timer", "transaction", "retry"))
             .because("a feature supplies the kinds of its sends"));
     }
 

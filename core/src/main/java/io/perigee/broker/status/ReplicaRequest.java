@@ -98,7 +98,6 @@ public final class ReplicaRequest extends Request
             .retentionLengthBytes(ctx.journal().get(JournalContext.RETENTION_LENGTH))
             .obstacles(ctx.replica().reportedObstacles())
             .formatVersion(ctx.versions().committed())
-            .supportedVersion(ctx.versions().format().version())
             .delayedMessages(delayedMessages.getAsLong())
             .storedSteps(ctx.counters().stepsStored().get())
             .refusedSteps(ctx.counters().stepsRefused().get())
