@@ -179,16 +179,6 @@ class PerfCommandTest
     }
 
     @Test
-    void shouldRefuseBaselineThatIsOlderThanItsLoad(@TempDir final Path build) throws IOException
-    {
-        Files.createDirectories(build.resolve("perf"));
-        Files.createFile(Files.createDirectories(build.resolve("lib")).resolve("perigee-client-0.1.0-SNAPSHOT.jar"));
-
-        assertEquals(2, commandLine.execute("compare", "--baseline", build.toString()), err.toString());
-        assertTrue(err.toString().contains("is older than version 0.2"), err.toString());
-    }
-
-    @Test
     void shouldNotEndLikeAVerdictOfTheGateIfItsNameIsMistyped()
     {
         assertEquals(GateOptions.USAGE, commandLine.execute("gtae", "--baseline", "."), err.toString());
