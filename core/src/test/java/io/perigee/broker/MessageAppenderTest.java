@@ -1,7 +1,7 @@
 package io.perigee.broker;
 
 import io.perigee.broker.config.FlushMode;
-import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.BatchLayout;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.transport.Lane;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -32,7 +32,7 @@ class MessageAppenderTest
     }
 
     @Test
-    void shouldAppendABoundedNumberOfRecordsInACycle()
+    void shouldAppendABoundedNumberOfMessagesInACycle()
     {
         final int entryLength = BatchEntry.entryLength(1);
         final UnsafeBuffer payload = new UnsafeBuffer(new byte[MESSAGE_COUNT * entryLength]);
@@ -47,11 +47,11 @@ class MessageAppenderTest
         }
         final long before = fixture.positions().append().get();
         fixture.step(SEQUENCER_AGENT);
-        final long records = (fixture.positions().append().get() - before) / RecordLayout.recordLength(1);
+        final long batchLength = BatchLayout.FIRST_ENTRY_OFFSET + MESSAGE_COUNT * BatchLayout.entryLength(false, 1);
+        final long batches = (fixture.positions().append().get() - before) / batchLength;
 
-        assertTrue(records > 0 && records < BATCH_COUNT * MESSAGE_COUNT, records + " records");
+        assertTrue(batches > 0 && batches < BATCH_COUNT, batches + " batches");
         fixture.runUntilIdle();
-        assertEquals(BATCH_COUNT * MESSAGE_COUNT,
-            (fixture.positions().append().get() - before) / RecordLayout.recordLength(1));
+        assertEquals(BATCH_COUNT, (fixture.positions().append().get() - before) / batchLength);
     }
 }
