@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.delivery.pull.DamagedRecordReporter;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.state.DeferredReporter;
+import io.perigee.broker.state.ProtocolNotices;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.DamageListener;
@@ -43,6 +44,7 @@ public final class Housekeeping implements Duty
     private final ThreadAllocations allocations;
     private final DeferredReporter<String> slowClients;
     private final PartNotices partNotices;
+    private final ProtocolNotices protocolNotices;
     private final DamagedRecordReporter damaged;
     private final ErrorHandler errorHandler;
     private final Consumer<String> noticeHandler;
@@ -74,6 +76,7 @@ public final class Housekeeping implements Duty
         this.allocations = allocations;
         this.slowClients = slowClients;
         this.partNotices = partNotices;
+        this.protocolNotices = ctx.protocolNotices();
         this.damaged = damaged;
         this.errorHandler = ctx.errorHandler();
         this.noticeHandler = ctx.noticeHandler();
@@ -106,6 +109,7 @@ public final class Housekeeping implements Duty
             ringUsed.setRelease(ring.used());
             workCount += slowClients.report(this::reportSlowClient) + damaged.report(errorHandler) + reportRepairs();
             workCount += partNotices.report(nowNs);
+            protocolNotices.report(noticeHandler, nowNs);
             reportEarlyRemovals(nowNs);
             allocations.publish();
         }

@@ -7,6 +7,7 @@ import io.perigee.broker.state.AccessState;
 import io.perigee.broker.state.AuditQueue;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.broker.state.BrokerPositions;
+import io.perigee.broker.state.ProtocolNotices;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.state.RoleFile;
 import io.perigee.broker.state.Signals;
@@ -249,6 +250,7 @@ public final class BrokerContext extends Settings<BrokerContext>
     private SecurityMode securityMode = SecurityMode.OFF;
     private Supplier<Identity> identity = () -> null;
     private Consumer<AuditEvent> auditHandler = (event) -> {};
+    private final ProtocolNotices protocolNotices = new ProtocolNotices();
     private Consumer<String> noticeHandler = (notice) -> {};
 
     /**
@@ -570,6 +572,11 @@ public final class BrokerContext extends Settings<BrokerContext>
     {
         this.hashSeed = hashSeed;
         return this;
+    }
+
+    public ProtocolNotices protocolNotices()
+    {
+        return protocolNotices;
     }
 
     /** Receives sentences for an operator about the progress of a slave, from threads that may wait. */

@@ -156,10 +156,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
         FrameAction action = FrameAction.CONTINUE;
         if (FrameGuard.UNSUPPORTED == templateId)
         {
-            sessionsRefused.increment();
-            session.refusalDetail = ": " + ProtocolVersion.mismatch(
-                "the program that connects", buffer, offset, "broker " + ctx.get(BrokerContext.NAME));
-            end(session, ErrorCode.VERSION_UNSUPPORTED);
+            refuseProtocol(session, buffer, offset);
         }
         else if (templateId < 0)
         {
@@ -249,6 +246,17 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
                 session.activity.sample(nowNs);
             }
         }
+    }
+
+    private void refuseProtocol(final S session, final DirectBuffer buffer, final int offset)
+    {
+        final String sentence = ProtocolVersion.mismatch(
+            "the program that connects", buffer, offset, "broker " + ctx.get(BrokerContext.NAME));
+        sessionsRefused.increment();
+        ctx.protocolNotices().onRefusal(sentence + (session.link().isSharedMemory() ?
+            "; it runs on this host" : "; its address is " + session.link().source()));
+        session.refusalDetail = ": " + sentence;
+        end(session, ErrorCode.VERSION_UNSUPPORTED);
     }
 
     private FrameAction onFirstFrame(final S session, final DirectBuffer buffer, final int offset)

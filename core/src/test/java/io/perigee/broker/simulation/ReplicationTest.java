@@ -434,6 +434,8 @@ class ReplicationTest extends ReplicationFixture
         });
 
         assertRefused(slave, ErrorCode.VERSION_UNSUPPORTED, "speaks protocol 1 (Perigee 0.6 or older) and ");
+        set.pass(SECOND_NS);
+        assertEquals(isMasterOlder ? 0 : 1, master.notices.stream().filter((it) -> it.startsWith("PG-2003")).count());
         assertEquals(List.of(), slave.storage.files());
     }
 
