@@ -5,8 +5,6 @@ import io.perigee.faultlab.experiment.ExperimentCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-import java.nio.file.Path;
-
 /**
  * The experiment {@code replication}: a master and its slave are killed and stopped under load.
  */
@@ -23,10 +21,6 @@ public final class ReplicationCommand extends ExperimentCommand
         description = "number of kills and stops (default: ${DEFAULT-VALUE})")
     private long cycles;
 
-    @Option(names = "--upgrade-from", paramLabel = "DIR",
-        description = "start each pair with this distribution; upgrade the slave and the master, and go back")
-    private Path oldDistribution;
-
     @Override
     protected long count()
     {
@@ -36,6 +30,6 @@ public final class ReplicationCommand extends ExperimentCommand
     @Override
     protected Experiment prepare(final long seed)
     {
-        return new ReplicationExperiment(cycles, oldDistribution);
+        return new ReplicationExperiment(cycles);
     }
 }

@@ -18,10 +18,8 @@ import io.perigee.process.Shutdown;
 import io.perigee.process.TemporaryDirectory;
 import io.perigee.protocol.ErrorCode;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -43,20 +41,12 @@ final class ReplicationExperiment implements Experiment
     private static final int MAX_DOWN_MS = 1_000;
     private static final int MASTER = 0;
     private static final int SLAVE = 1;
-    /** By the cycles that are left. Each version serves as the master of the other, and the newer one is promoted. */
-    private static final Map<Long, Integer> UPGRADED = Map.of(9L, SLAVE, 7L, MASTER, 2L, SLAVE);
-    private static final Map<Long, Integer> DOWNGRADED = Map.of(5L, SLAVE, 3L, MASTER);
 
     private final long cycleCount;
-    private final Path oldDistribution;
 
-    /**
-     * @param oldDistribution that the pair starts with; null for this one.
-     */
-    ReplicationExperiment(final long cycleCount, final Path oldDistribution)
+    ReplicationExperiment(final long cycleCount)
     {
         this.cycleCount = cycleCount;
-        this.oldDistribution = oldDistribution;
     }
 
     @Override
@@ -65,7 +55,6 @@ final class ReplicationExperiment implements Experiment
         final int requiredSlaves = 0 == run.number() % 2 ? 1 : 0;
         final String transport = run.random().nextInt(4) > 0 ? "udp" : "auto";
         final Consumer<BrokerSettings> customizer = (settings) -> settings.option("--idle", "backoff")
-            .distribution(oldDistribution)
             .property("perigee.broker.required.slaves", requiredSlaves)
             .property("perigee.broker.slave.read.lag", SEGMENT_LENGTH)
             .property("perigee.journal.segment.length", SEGMENT_LENGTH)
@@ -85,17 +74,7 @@ final class ReplicationExperiment implements Experiment
                 awaitHealthy(cluster, load);
                 for (long left = Math.min(CYCLES, cycleCount - run.number() * CYCLES); left > 0; left--)
                 {
-                    if (null != oldDistribution && UPGRADED.containsKey(left))
-                    {
-                        cluster.replaceBroker(UPGRADED.get(left), null);
-                        run.counts().count("brokers upgraded");
-                    }
-                    else if (null != oldDistribution && DOWNGRADED.containsKey(left))
-                    {
-                        cluster.replaceBroker(DOWNGRADED.get(left), oldDistribution);
-                        run.counts().count("brokers downgraded");
-                    }
-                    else if (1 == left && requiredSlaves > 0)
+                    if (1 == left && requiredSlaves > 0)
                     {
                         promote(cluster, client, load);
                         run.counts().count("masters killed and replaced");

@@ -32,8 +32,6 @@ final class GroupExperiment implements Experiment
         final int minNodes = fault.minNodes();
         options.require(options.nodes(minNodes) >= minNodes, "--nodes must be at least " + minNodes);
         options.require(options.rate() > 0, "--rate must be at least 1");
-        options.require(!options.isSecure() || null == fault.firstDistribution(),
-            "--secure and --upgrade-from exclude each other");
         // Wrong options of the links are reported before the first run.
         options.links().impairment();
         this.options = options;

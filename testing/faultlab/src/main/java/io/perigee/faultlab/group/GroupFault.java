@@ -2,7 +2,6 @@ package io.perigee.faultlab.group;
 
 import io.perigee.faultlab.experiment.ExperimentRun;
 
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -26,12 +25,6 @@ interface GroupFault
     default boolean needsNetwork()
     {
         return false;
-    }
-
-    /** The distribution that the members start with; null for this one. */
-    default Path firstDistribution()
-    {
-        return null;
     }
 
     /** Further options for the JVMs of the members. */

@@ -77,8 +77,7 @@ final class GroupRig implements AutoCloseable
         topology = new Topology(1, nodes, this::host, credentials);
         cluster = new BrokerCluster(directory.path(), topology, fault.jvmOptions());
         IntStream.rangeClosed(1, nodes).forEach((id) -> cluster.add((all) -> all.member(id, NAME, options.level()),
-            (member) -> member.distribution(fault.firstDistribution())
-            .prefix(null == network ? List.of() : network.prefix(id))
+            (member) -> member.prefix(null == network ? List.of() : network.prefix(id))
             .property("perigee.broker.admin.token", TOKEN)
             .property("perigee.raft.election.timeout", ELECTION_TIMEOUT_MS + "ms")
             .property("perigee.journal.segment.length", SEGMENT_LENGTH)
@@ -196,12 +195,6 @@ final class GroupRig implements AutoCloseable
     void restart(final int id)
     {
         cluster.startBroker(id - 1);
-    }
-
-    /** Start a member that has ended with another distribution; null for this one. */
-    void restart(final int id, final Path distribution)
-    {
-        cluster.replaceBroker(id - 1, distribution);
     }
 
     void transferLeader(final int id)

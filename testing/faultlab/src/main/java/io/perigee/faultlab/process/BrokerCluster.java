@@ -145,14 +145,6 @@ public final class BrokerCluster implements AutoCloseable
         brokers.forEach((broker) -> broker.awaitReady(TIMEOUT));
     }
 
-    /** Stop a broker, and start that of another distribution; null for this one. It is not ready yet. */
-    public void replaceBroker(final int index, final Path distribution)
-    {
-        brokers.get(index).terminate();
-        settings.get(index).distribution(distribution);
-        startBroker(index);
-    }
-
     /** The data directory of a broker. */
     public Path data(final int index)
     {

@@ -28,14 +28,13 @@ public final class BrokerSettings
 
     private static final int MAX_ATTRIBUTES_LENGTH = 1024;
     private static final int MAX_IN_FLIGHT = 512;
-    private static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     private final Map<String, String> properties = new TreeMap<>();
     private final List<String> prefix = new ArrayList<>();
     private final List<String> options = new ArrayList<>();
     private final Path directory;
     private final Topology topology;
-    private String classPath = OWN_CLASS_PATH;
 
     /** A broker with its own NameServer, on loopback. */
     public BrokerSettings(final Path directory)
@@ -83,13 +82,6 @@ public final class BrokerSettings
         return this;
     }
 
-    /** Run the broker of another distribution from the next start on; null for this one. */
-    public BrokerSettings distribution(final Path home)
-    {
-        classPath = null == home ? OWN_CLASS_PATH : home.resolve("lib") + "/*";
-        return this;
-    }
-
     /** Directory of the data, as the broker sees it. */
     public Path directory()
     {
@@ -130,14 +122,10 @@ public final class BrokerSettings
     {
         final List<String> flags = new ArrayList<>(List.of(
             "-Xms64m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
-            "-XX:ErrorFile=" + errorFile, "-Dperigee.stack.traces=true"));
-        if (OWN_CLASS_PATH.equals(classPath))
-        {
-            flags.add("-Dperigee.broker.warm.up=0");
-        }
+            "-XX:ErrorFile=" + errorFile, "-Dperigee.stack.traces=true", "-Dperigee.broker.warm.up=0"));
         flags.addAll(jvmOptions);
         properties.forEach((name, value) -> flags.add("-D" + name + "=" + value));
-        return Stream.concat(prefix.stream(), JavaCommand.of(classPath, flags, Topology.MAIN_CLASS, options).stream())
+        return Stream.concat(prefix.stream(), JavaCommand.of(CLASS_PATH, flags, Topology.MAIN_CLASS, options).stream())
             .toList();
     }
 
