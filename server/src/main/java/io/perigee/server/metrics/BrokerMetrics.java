@@ -54,9 +54,8 @@ public record BrokerMetrics(
             .value(broker.term());
         out.metric("perigee_record_version", "Version of the records in the log.").series()
             .value(monitor.recordVersion());
-        out.metric("perigee_record_version_supported",
-            "Highest version of the records that this broker and its known slaves and mirrors support.").series()
-            .value(monitor.supportedRecordVersion());
+        out.metric("perigee_record_version_supported", "Highest version of the records that this broker supports.")
+            .series().value(monitor.supportedRecordVersion());
         counters.write(out);
         out.metric("perigee_transactions_open", "Half messages that wait for the end of their transaction.").series()
             .value(monitor.openTransactions());

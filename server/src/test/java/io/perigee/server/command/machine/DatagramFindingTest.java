@@ -20,7 +20,7 @@ class DatagramFindingTest
         "1408 | ok      | datagrams of 1408 bytes",
         "1376 | warning | set perigee.client.udp.mtu.length=1376",
         "512  | warning | raise the MTU of the path",
-        "0    | warning | upgrade that broker"})
+        "0    | warning | run it with its own"})
     void shouldNameTheFixThatFitsTheEcho(final int echoedLength, final String verdict, final String text)
     {
         final String finding =
