@@ -64,7 +64,7 @@ groups:
         expr: perigee_disk_free_bytes / perigee_disk_size_bytes < 0.25 and perigee_disk_free_bytes < 12 * 2 ^ 30
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "The disk of {{ $labels.instance }} fills, so retention may soon remove messages early."}
+        annotations: {summary: "The disk of {{ $labels.instance }} fills, so messages may soon be refused."}
       - alert: PerigeeRemovedEarly
         expr: |
           increase(perigee_log_segments_removed_early_total[1d]) > 0

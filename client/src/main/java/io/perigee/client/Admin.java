@@ -75,7 +75,7 @@ public interface Admin extends AutoCloseable
      * @param logLengthBytes       from the start of the log to its end.
      * @param diskUsedBytes        the space that all files take in the file system that holds the log.
      * @param diskFreeBytes        that the broker can still use.
-     * @param retentionTimeMs      the time for which messages are kept, unless the disk is nearly full; 0 for no limit.
+     * @param retentionTimeMs      the time for which messages are kept; 0 for no limit.
      * @param retentionLengthBytes the log length beyond which the oldest messages are deleted; 0 for no limit.
      * @param delayedMessages      the number of delayed messages and retries that are not due yet. Retention does not
      *                             delete them.

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import static io.perigee.broker.config.BrokerContext.CHECKPOINT_INTERVAL;
+import static io.perigee.journal.JournalContext.DISK_DELETE_PERCENT;
 import static io.perigee.journal.JournalContext.RETENTION_INTERVAL;
 import static io.perigee.journal.JournalContext.RETENTION_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -39,7 +40,7 @@ abstract class RetryFixture
 
     final BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC, (ctx) ->
     {
-        ctx.journal().set(RETENTION_LENGTH, 3L * BrokerFixture.SEGMENT_LENGTH)
+        ctx.journal().set(RETENTION_LENGTH, 3L * BrokerFixture.SEGMENT_LENGTH).set(DISK_DELETE_PERCENT, 85)
             .set(RETENTION_INTERVAL, TimeUnit.MILLISECONDS.toNanos(5));
         ctx.set(CHECKPOINT_INTERVAL, TimeUnit.MILLISECONDS.toNanos(20));
     });

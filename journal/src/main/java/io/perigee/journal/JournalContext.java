@@ -34,7 +34,7 @@ public final class JournalContext extends Settings<JournalContext>
         "Length of a CommitLog segment, a power of two. It cannot be changed once there is a log.");
     public static final Setting<Long> RETENTION_TIME = duration(
         "perigee.journal.retention.time", "72h", "0", "1000000h",
-        "How long messages are kept at least, unless the disk is nearly full; 0 keeps them until it is.");
+        "How long messages are kept at least; 0 keeps them for ever.");
     public static final Setting<Long> RETENTION_LENGTH = longSize(
         "perigee.journal.retention.length", "0", "0", "1000000g",
         "Longest log: beyond it the oldest segment is deleted, whatever its age; 0 for no bound.");
@@ -43,8 +43,8 @@ public final class JournalContext extends Settings<JournalContext>
         "Longest time between two checks of the retention. Each full segment causes a check, too.");
     public static final Setting<Integer> DISK_HURRY_PERCENT = percent("perigee.journal.disk.hurry.percent", 75,
         "Used part of the disk from which on retention checks it ten times as often.");
-    public static final Setting<Integer> DISK_DELETE_PERCENT = percent("perigee.journal.disk.delete.percent", 85,
-        "Used part of the disk from which on the oldest segment is deleted, whatever its age.");
+    public static final Setting<Integer> DISK_DELETE_PERCENT = percent("perigee.journal.disk.delete.percent", 100,
+        "Used part of the disk from which on the oldest segment is deleted, whatever its age; 100 for never.");
     public static final Setting<Integer> DISK_REFUSE_PERCENT = percent("perigee.journal.disk.refuse.percent", 90,
         "Used part of the disk from which on messages are refused.");
     public static final Setting<Long> DISK_RESERVE = longSize(
@@ -111,10 +111,6 @@ public final class JournalContext extends Settings<JournalContext>
             "at least " + recordLength + ", the longest record: raise it, or lower the longest message");
         require(get(ACCEPT_LOSS_FROM) < 0 || 0 == get(ACCEPT_LOSS_FROM) % RecordLayout.ALIGNMENT, ACCEPT_LOSS_FROM,
             "a position that a start has named");
-        require(get(DISK_HURRY_PERCENT) <= get(DISK_DELETE_PERCENT), DISK_HURRY_PERCENT,
-            "at most " + get(DISK_DELETE_PERCENT) + ", as " + DISK_DELETE_PERCENT + " is");
-        require(get(DISK_DELETE_PERCENT) <= get(DISK_REFUSE_PERCENT), DISK_DELETE_PERCENT,
-            "at most " + get(DISK_REFUSE_PERCENT) + ", as " + DISK_REFUSE_PERCENT + " is");
         require(get(BROKER_NAME).length() <= BROKER_NAME_LENGTH_MAX,
             "the name of the broker must have at most " + BROKER_NAME_LENGTH_MAX + " characters");
         return 0 == get(NEW_LOG_ID) ? set(NEW_LOG_ID, SystemEpochNanoClock.INSTANCE.nanoTime()) : this;

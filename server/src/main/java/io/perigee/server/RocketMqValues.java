@@ -66,12 +66,12 @@ final class RocketMqValues
         return entries.values();
     }
 
-    /** The bounds are RocketMQ's, where each threshold also causes the actions of the lower ones. */
+    /** The bounds are RocketMQ's. */
     private void resolveDisk()
     {
-        final long refuse = limit("diskSpaceWarningLevelRatio", 90, 35, 90);
-        final long delete = limit("diskSpaceCleanForciblyRatio", 85, 30, Math.min(85, refuse));
-        limit("diskMaxUsedSpaceRatio", 75, 10, delete);
+        limit("diskSpaceWarningLevelRatio", 90, 35, 90);
+        limit("diskSpaceCleanForciblyRatio", 85, 30, 85);
+        limit("diskMaxUsedSpaceRatio", 75, 10, 95);
     }
 
     private void resolveLengths()

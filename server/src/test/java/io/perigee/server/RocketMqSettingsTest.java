@@ -21,10 +21,9 @@ class RocketMqSettingsTest
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        diskMaxUsedSpaceRatio=88                            | journal.disk.hurry.percent=85
+        diskMaxUsedSpaceRatio=98                            | journal.disk.hurry.percent=95
         diskSpaceCleanForciblyRatio=95                      | journal.disk.delete.percent=85
-        diskSpaceWarningLevelRatio=70 | journal.disk.delete.percent=70, journal.disk.hurry.percent=70, \
-        journal.disk.refuse.percent=70
+        diskSpaceWarningLevelRatio=70                       | journal.disk.refuse.percent=70
         defaultTopicQueueNums=4 autoCreateTopicEnable=false | broker.auto.create.queues=0
         autoCreateTopicEnable=false defaultTopicQueueNums=4 | broker.auto.create.queues=0
         autoCreateTopicEnable=true defaultTopicQueueNums=16 | broker.auto.create.queues=16

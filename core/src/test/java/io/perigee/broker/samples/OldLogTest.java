@@ -88,7 +88,7 @@ class OldLogTest
         final List<Throwable> errors = new ArrayList<>();
         disks.forEach((disk) -> disk.capacityBytes(disk.usedSpaceBytes(Sample.DIRECTORY)));
 
-        // Retention must not make the room.
+        // Without a reserve it is the file system that refuses, and not retention.
         final SampleCluster cluster = start(
             disks, 60_000, (ctx) -> ctx.errorHandler(errors::add).journal().set(JournalContext.DISK_RESERVE, 0L));
 
@@ -100,6 +100,20 @@ class OldLogTest
 
         disks.forEach((disk) -> disk.capacityBytes(Long.MAX_VALUE));
         cluster.await(() -> ErrorCode.OK == send(cluster));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"format-3-killed, 1", "version-5-alone, 1", "version-3-raft, 3"})
+    void shouldKeepEveryMessageOnAFullDiskByDefault(final String name, final int count)
+    {
+        final List<SimulatedStorageIo> disks = load(name, count);
+        disks.forEach((disk) -> disk.capacityBytes(disk.usedSpaceBytes(Sample.DIRECTORY)));
+
+        final SampleCluster cluster = start(disks, 60_000, (ctx) -> {});
+        cluster.await(this::isRaised);
+        cluster.await(() -> ErrorCode.STORAGE_FULL == send(cluster));
+
+        assertEquals(sample.listing(), cluster.listing());
     }
 
     /** The clock is right, or was a year ahead when the retries were stored. They wait two hours. */

@@ -57,7 +57,8 @@ abstract class WaitingFixture implements TransactionHandler, SubscriptionListene
         }
         set.settings = (ctx) -> ctx.initialTopic(TOPIC, 1).errorHandler((error) -> errors.add(error.getMessage()))
             .epochClock(() -> 1_800_000_000_000L + TimeUnit.NANOSECONDS.toMillis(set.simulation.nowNs()))
-            .journal().set(JournalContext.SCRUB_RATE, 0L).set(JournalContext.RETENTION_INTERVAL, SECOND_NS / 50);
+            .journal().set(JournalContext.SCRUB_RATE, 0L).set(JournalContext.DISK_DELETE_PERCENT, 85)
+            .set(JournalContext.RETENTION_INTERVAL, SECOND_NS / 50);
         writer = set.awaitEqualLogs();
         other = set.replicas.stream().filter((replica) -> writer != replica).findFirst().orElseThrow();
         set.pass(SECOND_NS);

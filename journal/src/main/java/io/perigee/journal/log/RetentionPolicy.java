@@ -6,13 +6,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether the oldest segment is deleted, and whether messages are rejected. Immutable.
- * <pre>
- *   used / (used + available)     0 ────────── 75 ─────────── 85 ──────────── 90 ── 100 %
- *                                  expired goes │ checked ten   │ oldest goes,   │ and messages
- *                                               │ times as often│ expired or not │ are refused
- * </pre>
- * These are the default percentages. One counts only when little is free as well: a tenth of a large disk is still a
- * lot of room.
+ * A full disk removes nothing unless the operator has set a percentage for that. A percentage counts only when little
+ * is free as well: a tenth of a large disk is still a lot of room.
  */
 final class RetentionPolicy
 {
@@ -70,7 +65,8 @@ final class RetentionPolicy
         {
             return Reason.LENGTH;
         }
-        return isReached(deletePercent, DELETE_RESERVES, usedBytes, availableBytes) ? Reason.DISK : Reason.NONE;
+        return deletePercent < ALL_PERCENT && isReached(deletePercent, DELETE_RESERVES, usedBytes, availableBytes) ?
+            Reason.DISK : Reason.NONE;
     }
 
     /** Is the disk so full that it should be checked more often? */

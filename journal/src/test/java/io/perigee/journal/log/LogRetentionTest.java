@@ -180,7 +180,7 @@ class LogRetentionTest
     void shouldMakeRoomBeforeTheDiskIsFull()
     {
         fill(10);
-        restart(context());
+        restart(context().set(JournalContext.DISK_DELETE_PERCENT, 85));
         final long used = storageIo.usedSpaceBytes(LogFixture.DIRECTORY);
         storageIo.capacityBytes(used * 100 / 86);
         run(5 * INTERVAL_MS);
@@ -198,7 +198,7 @@ class LogRetentionTest
     void shouldWaitForReaderBeforeRemovingMore()
     {
         fill(10);
-        restart(context());
+        restart(context().set(JournalContext.DISK_DELETE_PERCENT, 85));
         assertTrue(fixture.reader.at(0) > 0);
         storageIo.capacityBytes(storageIo.usedSpaceBytes(LogFixture.DIRECTORY) * 100 / 98);
         run(50 * INTERVAL_MS);

@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class RetentionPolicyTest
@@ -36,6 +35,15 @@ class RetentionPolicyTest
     {
         assertEquals(
             Reason.NONE, policy(0, 0, 1000 * MIB).reason(Long.MAX_VALUE, Long.MAX_VALUE, 0, 1));
+    }
+
+    @Test
+    void shouldRemoveNothingFromAFullDiskByDefault()
+    {
+        final RetentionPolicy standard = new RetentionPolicy(new JournalContext());
+
+        assertEquals(Reason.NONE, standard.reason(0, 900 * MIB, 1000 * MIB, 0));
+        assertTrue(standard.refuses(1000 * MIB, 0));
     }
 
     @Test
@@ -84,21 +92,11 @@ class RetentionPolicyTest
         assertTrue(early.refuses(30, 70));
     }
 
-    @Test
-    void shouldRejectPercentagesThatFall()
-    {
-        final JournalContext context = new JournalContext().set(JournalContext.DISK_REFUSE_PERCENT, 80);
-
-        assertEquals(
-            "perigee.journal.disk.delete.percent is 85, but must be at most 80, as " +
-            "perigee.journal.disk.refuse.percent is",
-            assertThrows(IllegalArgumentException.class, context::conclude).getMessage());
-    }
-
     private static RetentionPolicy policy(final long timeNs, final long lengthBytes, final long reserveBytes)
     {
         return new RetentionPolicy(new JournalContext().set(JournalContext.RETENTION_TIME, timeNs)
-            .set(JournalContext.RETENTION_LENGTH, lengthBytes).set(JournalContext.DISK_RESERVE, reserveBytes));
+            .set(JournalContext.RETENTION_LENGTH, lengthBytes).set(JournalContext.DISK_RESERVE, reserveBytes)
+            .set(JournalContext.DISK_DELETE_PERCENT, 85));
     }
 
     private Reason reason(final long ageMs, final long lengthBytes, final long usedBytes, final long availableBytes)

@@ -496,7 +496,7 @@ class ServiceTest extends ClientFixture
         final List<String> notices = new ArrayList<>();
         broker.restart((ctx) -> ctx.noticeHandler(notices::add).errorHandler((full) -> {})
             .set(BrokerContext.CHECKPOINT_INTERVAL, 50_000_000L)
-            .journal().set(JournalContext.RETENTION_INTERVAL, 50_000_000L));
+            .journal().set(JournalContext.RETENTION_INTERVAL, 50_000_000L).set(JournalContext.DISK_DELETE_PERCENT, 85));
         broker.admin().createTopic("other", 1);
         final ServiceInstance first = start(new CountingService());
         apply("a");

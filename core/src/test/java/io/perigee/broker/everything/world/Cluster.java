@@ -154,6 +154,7 @@ public final class Cluster
     private void configure(final BrokerContext ctx)
     {
         ctx.journal().set(JournalContext.RETENTION_LENGTH, 0L)
+            .set(JournalContext.DISK_DELETE_PERCENT, 85)
             .set(JournalContext.RETENTION_INTERVAL, MILLISECONDS.toNanos(10))
             .set(JournalContext.KEY_INDEX_MEMORY, 1L << 20)
             .set(JournalContext.SCRUB_INTERVAL, SECONDS.toNanos(simulation.random("scrub").nextInt(1, 9)));

@@ -17,7 +17,7 @@ function freeSpace(free, {diskUsedBytes}) {
 
 function retention(timeMs, {retentionLengthBytes}) {
   const bounds = [timeMs > 0 && format.millis(timeMs), retentionLengthBytes > 0 && format.bytes(retentionLengthBytes)];
-  return bounds.filter(Boolean).join(' or ') || 'until the disk is nearly full';
+  return bounds.filter(Boolean).join(' or ') || 'for ever';
 }
 
 /** Replicas that are silent, or of a version that reports no storage, have no row. */
