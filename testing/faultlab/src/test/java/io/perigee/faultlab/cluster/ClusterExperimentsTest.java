@@ -60,7 +60,7 @@ class ClusterExperimentsTest
     @Test
     void shouldKeepAllMessagesWhenASlaveIsPromoted()
     {
-        new ReplicationExperiment(3, null).run(run);
+        new ReplicationExperiment(3).run(run);
 
         assertEquals(1, run.counts().get("masters killed and replaced"));
         assertTrue(run.counts().get("bytes equal in both logs") > 0);
