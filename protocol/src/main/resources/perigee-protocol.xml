@@ -661,7 +661,6 @@
     <field name="sequence" id="2" type="int64"/>
     <field name="epoch" id="3" type="int64" description="As in the header of the file; 0 for a client of another host, or to withdraw an offer"/>
     <field name="lengthBytes" id="4" type="int32" description="Without the header"/>
-    <field name="recordVersion" id="5" type="int32" description="Highest version of the records that the broker may write"/>
     <data name="path" id="6" type="text"/>
   </sbe:message>
 
@@ -908,7 +907,7 @@
     <field name="term" id="31" type="int64" description="In which the receiver must lead, on the peer lane"/>
     <field name="damagedPosition" id="32" type="int64" description="Of a record that has arrived damaged; otherwise -1"/>
     <field name="checksum" id="33" type="int64" description="Of the fields between the sequence and this one"/>
-    <field name="replicaId" id="35" type="int32" description="Of a slave or mirror, by which the master keeps its version while it is absent; -1 for a member of the Raft group"/>
+    <field name="replicaId" id="35" type="int32" description="Of a slave or mirror, by which the master remembers it for repairs; -1 for a member of the Raft group"/>
   </sbe:message>
 
   <sbe:message name="LogBytes" id="81" description="The next bytes of the log, which may end inside a record; the first frame accepts the fetch">
@@ -984,7 +983,7 @@
     <field name="retentionTimeMs" id="15" type="int64" description="Time for which messages are kept; 0 for no bound"/>
     <field name="retentionLengthBytes" id="16" type="int64" description="Longest log; 0 for no bound"/>
     <field name="obstacles" id="17" type="int32" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions; 64: readers wait for a repair"/>
-    <field name="formatVersion" id="18" type="int32" description="Of the records in its log"/>
+    <field name="recordVersion" id="18" type="int32" description="Of the records in its log"/>
     <field name="delayedMessages" id="20" type="int64" description="Delayed messages and retries that are not due yet"/>
     <field name="storedSteps" id="21" type="int64" description="Steps that it has appended since its start"/>
     <field name="refusedSteps" id="22" type="int64" description="Steps that it has refused since its start"/>
@@ -1046,7 +1045,7 @@
     <field name="leaderId" id="10" type="int32" description="0 if none is known"/>
     <field name="recovering" id="11" type="int32" description="1 if it counts for no majority"/>
     <field name="level" id="12" type="int32" description="As in SendAck"/>
-    <field name="formatVersion" id="13" type="int32" description="That the group uses"/>
+    <field name="recordVersion" id="13" type="int32" description="That the group uses"/>
     <field name="obstacles" id="24" type="int32" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions; 64: readers wait for a repair"/>
     <group name="elections" id="20" dimensionType="groupSizeEncoding">
       <field name="term" id="21" type="int64"/>

@@ -30,7 +30,8 @@ class WaitingSpaceTest extends AccessFixture
     @Override
     BrokerContext configure(final BrokerContext ctx)
     {
-        ctx.journal().set(JournalContext.RETENTION_INTERVAL, SECOND_NS / 200).set(JournalContext.DISK_DELETE_PERCENT, 85);
+        ctx.journal().set(JournalContext.RETENTION_INTERVAL, SECOND_NS / 200)
+            .set(JournalContext.DISK_DELETE_PERCENT, 85);
         return ctx.set(BrokerContext.CHECKPOINT_INTERVAL, SECOND_NS / 50);
     }
 

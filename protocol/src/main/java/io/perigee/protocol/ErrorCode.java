@@ -158,7 +158,7 @@ public enum ErrorCode
         "disk of all replicas) or perigee.broker.max.user.waiting.length (half of that)."),
     /** No longer reported. Programs may name it. */
     DELAY_UNSUPPORTED(1031, "the broker does not support delayed messages",
-        "No broker of this version reports this code: upgrade the broker."),
+        "Expect this code only in the logs of older versions."),
     /** A recall has come after the due time. */
     RECALL_TOO_LATE(1032, "the message is due already, and cannot be recalled", "Recall it earlier."),
     /** A recall names no delayed message. */
@@ -225,7 +225,7 @@ public enum ErrorCode
     TRANSACTION_LOADING(2026, "the broker is reading the half message from its disk", "Ask again in a moment."),
     /** No longer reported. Programs may name it. */
     TRANSACTIONS_UNSUPPORTED(2027, "the broker does not support transactions",
-        "No broker of this version reports this code: upgrade the broker."),
+        "Expect this code only in the logs of older versions."),
     /** A condition of a step does not hold. */
     CONDITION_FAILED(2040, "a queue does not end where the step expects it",
         "Nothing of the step is stored. Read the new messages of the queue, rewind, and send a new step."),
@@ -234,7 +234,7 @@ public enum ErrorCode
         "Nothing of this step is stored. Rewind, and continue from the first step that has failed."),
     /** No longer reported. Programs may name it. */
     STEPS_UNSUPPORTED(2042, "the broker does not support steps",
-        "No broker of this version reports this code: upgrade the broker."),
+        "Expect this code only in the logs of older versions."),
     /** The inputs of a step do not start at the offset of the group. */
     INPUT_MOVED(2043, "the group is not at the offset at which the inputs of the step start",
         "Nothing of the step is stored. Continue at the committed offset."),
@@ -260,7 +260,7 @@ public enum ErrorCode
         "Send an ordinary message, or use another topic."),
     /** No longer reported. Programs may name it. */
     LAST_VALUES_UNSUPPORTED(2038, "the broker does not support last values",
-        "No broker of this version reports this code: upgrade the broker."),
+        "Expect this code only in the logs of older versions."),
     /** A sender at one broker has a message whose key belongs to a queue at another one. */
     KEY_AT_OTHER_BROKER(2039, "the queue of the key is at another broker",
         "Send it there, or keep the topic at one broker. For a step, give inputs and outputs the same keys and " +
@@ -436,7 +436,7 @@ public enum ErrorCode
     POLICY_INVALID(7009, "the policy is not valid", "Correct what the message names."),
     /** No longer reported. Programs may name it. */
     POLICY_UNSUPPORTED(7010, "the broker does not support a policy",
-        "No broker of this version reports this code: upgrade the broker.");
+        "Expect this code only in the logs of older versions.");
 
     private static final ErrorCode[] BY_STATUS = new ErrorCode[values()[values().length - 1].status + 1];
 

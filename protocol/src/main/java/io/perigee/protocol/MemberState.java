@@ -59,7 +59,7 @@ public record MemberState(
 
         return new MemberState(reply.memberId(), reply.leaderId(), reply.term(), 0 != reply.recovering(),
             reply.appendPosition(), reply.durablePosition(), reply.commitPosition(), AckLevel.of(reply.level()),
-            reply.formatVersion(), reply.members(), List.copyOf(elections), reply.obstacles());
+            reply.recordVersion(), reply.members(), List.copyOf(elections), reply.obstacles());
     }
 
     /** Write a reply up to its explanation. */
@@ -67,7 +67,7 @@ public record MemberState(
     {
         final MemberReplyEncoder.ElectionsEncoder rows = reply.memberId(memberId).leaderId(leaderId).term(term)
             .recovering(isRecovering ? 1 : 0).appendPosition(appendPosition).durablePosition(durablePosition)
-            .commitPosition(commitPosition).level(level.ordinal()).formatVersion(formatVersion)
+            .commitPosition(commitPosition).level(level.ordinal()).recordVersion(formatVersion)
             .obstacles(obstacles).electionsCount(elections.size());
         for (final Election election : elections)
         {

@@ -47,7 +47,7 @@ public final class ProducerTable implements ReplicatedTable
     private final Long2ObjectHashMap<Producer> producers = new Long2ObjectHashMap<>();
     private final ArrayList<Producer> widened = new ArrayList<>();
     private final int maxSends;
-    /** Of all rings, if they were narrow. Older versions compute the same from a snapshot. */
+    /** Of all rings, if they were narrow. */
     private int capacity;
     /** The room that the widened rings take beyond {@link #capacity}. */
     private int extraCapacity;

@@ -97,7 +97,7 @@ public final class ReplicaRequest extends Request
             .retentionTimeMs(TimeUnit.NANOSECONDS.toMillis(ctx.journal().get(JournalContext.RETENTION_TIME)))
             .retentionLengthBytes(ctx.journal().get(JournalContext.RETENTION_LENGTH))
             .obstacles(ctx.replica().reportedObstacles())
-            .formatVersion(ctx.versions().committed())
+            .recordVersion(ctx.versions().committed())
             .delayedMessages(delayedMessages.getAsLong())
             .storedSteps(ctx.counters().stepsStored().get())
             .refusedSteps(ctx.counters().stepsRefused().get())

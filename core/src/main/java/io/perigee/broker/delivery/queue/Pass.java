@@ -37,8 +37,6 @@ final class Pass implements PullSource
     boolean insistsOnWindow;
     /** Whether the client is yet to learn that the window is offered or withdrawn. */
     boolean isWindowReplyDue;
-    /** Whether the client reads the frames and the marks of a pass. */
-    boolean takesFrames;
     /** Whether it stands in the list of the passes that have pulls. */
     boolean isListed;
 

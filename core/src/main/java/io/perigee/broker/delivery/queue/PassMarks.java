@@ -42,7 +42,7 @@ final class PassMarks
     /** Name a sample to a reader of the window, before that shows the message. Without room the sample is omitted. */
     void sendSample(final Pass pass, final long sample)
     {
-        if (pass.takesFrames && null != pass.inWindow.find(tracer.topicId(sample), tracer.queueId(sample)))
+        if (null != pass.inWindow.find(tracer.topicId(sample), tracer.queueId(sample)))
         {
             final long sentNs = tracer.onSent(sample);
             if (pass.session.isTraced && pass.session.tryClaim(HEADER_LENGTH))
@@ -59,7 +59,7 @@ final class PassMarks
         final boolean isBehind = PullSession.State.READY == pass.pull.state();
         final PassCursors cursors = isBehind && pass.inWindow.isEmpty() ? pass.inFrames : pass.inWindow;
         pass.unmarkedCount = hasLogGrown ? Integer.MAX_VALUE : pass.unmarkedCount;
-        if (0 == pass.unmarkedCount || nowNs - pass.nextMarkNs < 0 || cursors.isEmpty() || !pass.takesFrames)
+        if (0 == pass.unmarkedCount || nowNs - pass.nextMarkNs < 0 || cursors.isEmpty())
         {
             return;
         }

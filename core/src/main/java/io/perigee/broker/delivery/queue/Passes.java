@@ -131,7 +131,6 @@ public final class Passes
     public void onPassRequest(final DeliverySession session, final boolean mapsWindow, final long nowNs)
     {
         final Pass pass = open(session, nowNs);
-        pass.takesFrames = true;
         pass.insistsOnWindow = false;
         // Only a client in shared memory has the right to read all topics.
         pass.window = mapsWindow && session.link().isSharedMemory() && session.isLocal() ?
@@ -223,8 +222,7 @@ public final class Passes
         }
 
         // A single pull is one pass already.
-        return isDue && pass.takesFrames && pass.session.pulls.size() > 1 && !isSilent(cursor, nowNs) ?
-            pass.inFrames : null;
+        return isDue && pass.session.pulls.size() > 1 && !isSilent(cursor, nowNs) ? pass.inFrames : null;
     }
 
     private void join(final Pass pass, final PassCursors cursors, final QueueCursor cursor, final long position)

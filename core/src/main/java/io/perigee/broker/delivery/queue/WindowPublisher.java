@@ -8,7 +8,6 @@ import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.record.RecordLayout;
-import io.perigee.journal.record.WindowLayout;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.DirectStartEncoder;
@@ -108,7 +107,6 @@ public final class WindowPublisher
                 .sequence(session.nextSendSequence++)
                 .epoch(isOffered ? epoch : 0)
                 .lengthBytes(windowLength)
-                .recordVersion(WindowLayout.READER_VERSION)
                 .putPath(shownPath, 0, shownPath.length);
             link.commit();
             pass.isWindowReplyDue = false;

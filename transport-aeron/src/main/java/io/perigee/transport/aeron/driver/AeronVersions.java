@@ -63,7 +63,7 @@ public final class AeronVersions
             Integer.parseInt(parts.group(2)) < OLDEST_MINOR)
         {
             throw new TransportException(ErrorCode.LIBRARY_UNSUPPORTED, found(client, driver) +
-                ", but Perigee needs both in the same version, " + MAJOR + "." + OLDEST_MINOR + " or newer");
+                ", but Perigee needs both in the same version, and is tested with 1.49.3");
         }
     }
 

@@ -60,8 +60,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
     private static final long ALERT_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final Set<ErrorCode> FILTER_REFUSALS =
         EnumSet.of(ErrorCode.FILTER_INVALID, ErrorCode.FILTER_TOO_COMPLEX, ErrorCode.TOO_MANY_FILTERS);
-    private static final Set<ErrorCode> KEY_REFUSALS =
-        EnumSet.of(ErrorCode.TOO_MANY_PATTERNS, ErrorCode.VERSION_UNSUPPORTED);
+    private static final Set<ErrorCode> KEY_REFUSALS = EnumSet.of(ErrorCode.TOO_MANY_PATTERNS);
 
     private final ConsumerOptions settings;
     private final ConsumerWatches watches;

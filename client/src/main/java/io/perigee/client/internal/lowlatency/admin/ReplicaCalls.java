@@ -133,6 +133,6 @@ public final class ReplicaCalls
             reply.role() >= 0 && reply.role() < roles.length ? roles[reply.role()] : ReplicaRole.SLAVE,
             reply.appendPosition(), reply.durablePosition(), reply.dispatchPosition(), reply.lastStoreTimestampMs(),
             reply.requiredSlaves(), reply.peerCount(), storage, Obstacle.of(reply.obstacles()),
-            reply.formatVersion());
+            reply.recordVersion());
     }
 }

@@ -2,7 +2,6 @@ package io.perigee.client.internal.lowlatency.transaction;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.OutgoingMessage;
-import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
 import io.perigee.client.TransactionDecision;
 import io.perigee.client.TransactionHandler;
@@ -162,10 +161,6 @@ public final class DefaultTransactionPublisher
         while (!isConnected())
         {
             deadline.idle(poll());
-            if (ErrorCode.TRANSACTIONS_UNSUPPORTED == fault())
-            {
-                throw new PerigeeException(fault(), broker().name());
-            }
             if (!isConnected())
             {
                 deadline.check(fault(), null == session ? "" : session.explanation());

@@ -229,7 +229,7 @@ class ManyBrokersTest
         lose("b2");
         final SendOperation send = send(null, 2);
         step();
-        publishers.get("b0").answer(0, 1, ErrorCode.DELAY_UNSUPPORTED, -1, -1);
+        publishers.get("b0").answer(0, 1, ErrorCode.STORAGE_FULL, -1, -1);
         step();
         List.of("b1", "b2").forEach((name) ->
         {
