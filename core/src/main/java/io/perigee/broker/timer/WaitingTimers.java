@@ -116,8 +116,9 @@ public final class WaitingTimers implements AutoCloseable
         else if (null != timer)
         {
             endedOrder = key.order;
-            return topicId != timer.topicId() || TimerRecords.isRemnant(timer) || !scanner.loadBody() ||
-                visitor.onMessage(scanner.record(), key.order, key.dueMs - clockOffsetMs);
+            // A body that cannot be read yet ends the pass, so that the next one starts with its message.
+            return topicId != timer.topicId() || TimerRecords.isRemnant(timer) ||
+                scanner.loadBody() && visitor.onMessage(scanner.record(), key.order, key.dueMs - clockOffsetMs);
         }
 
         return true;
