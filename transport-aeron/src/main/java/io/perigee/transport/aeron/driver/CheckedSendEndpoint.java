@@ -102,12 +102,15 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
         return source;
     }
 
-    /** Aeron never lowers a sender's limit, so one wrong position or window would end the stream's flow control. */
+    /**
+     * Aeron never lowers a sender's limit, so one wrong position or window would end the stream's flow control. The
+     * data of a channel with several destinations does not pass this endpoint, so its position is not known.
+     */
     private boolean isPossible(final StatusMessageFlyweight message)
     {
         final SendStream stream = paths.stream(message.sessionId(), message.streamId());
         return null == stream || 0 != (message.flags() & StatusMessageFlyweight.SEND_SETUP_FLAG) ||
-            stream.isPossibleStatus(
+            udpChannel().isMultiDestination() || stream.isPossibleStatus(
             message.consumptionTermId(), message.consumptionTermOffset(), message.receiverWindowLength());
     }
 
