@@ -2,6 +2,7 @@ package io.perigee.transport.aeron.path;
 
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.LogBufferDescriptor;
+import io.perigee.platform.invariant.Invariant;
 import io.perigee.transport.aeron.segmentation.Bundle;
 import org.agrona.concurrent.NanoClock;
 
@@ -268,6 +269,7 @@ public final class SendStream
 
     private boolean tryResend(final Gaps.Gap gap)
     {
+        Invariant.check(0 != termLength, "a stream has gaps only after its setup frame");
         final long position = gap.unsentPosition();
         final int termOffset = (int)position & termLength - 1;
         refusedOffset = -1;

@@ -5,6 +5,7 @@ import io.perigee.client.MessageBatch;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Step;
 import io.perigee.journal.record.Words;
+import io.perigee.platform.invariant.Invariant;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.MessageFieldsEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
@@ -405,6 +406,7 @@ final class SendProxy
         final long sequence = session.claim(overhead(header) + sliceLength, isLong);
         if (sequence > 0)
         {
+            Invariant.check(!hasParts(), "a send begins after the last part of the one before it");
             takeBornTimestampMs();
             putHead(session.buffer(), session.offset(), header, sequence, length, sliceLength);
         }
