@@ -3,12 +3,17 @@ package io.perigee.faultlab.version;
 import io.perigee.process.Shell;
 import org.agrona.IoUtil;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -16,12 +21,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Version 0.6, built from the history of this clone and kept in {@code target}. {@code -Drelease.checkout=DIRECTORY}
- * names a checkout of it that is built already.
+ * Version 0.6, built from the history of this clone with today's Aeron, and kept in {@code target}.
+ * {@code -Drelease.checkout=DIRECTORY} names a checkout of it that is built already.
  */
 record Release(Path checkout)
 {
     private static final String COMMIT = "428a7a2ca";
+    private static final List<String> MODULES =
+        List.of("settings", "journal", "transport-aeron", "client", "core", "gateway", "server");
+    private static final Pattern AERON_VERSIONS = Pattern.compile("<((?:aeron|agrona|sbe)\\.version)>([^<]+)");
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration RUN_TIMEOUT = Duration.ofSeconds(40);
 
@@ -55,10 +63,15 @@ record Release(Path checkout)
         return new Release(checkout);
     }
 
-    /** Its jars, as a class path. */
+    /** Its own jars and today's libraries, as a class path. */
     String libraries()
     {
-        return checkout.resolve("dist/target/perigee/lib") + "/*";
+        final Stream<String> own =
+            MODULES.stream().map((name) -> checkout + "/" + name + "/target/perigee-" + name + "-0.6.0.jar");
+        final Stream<String> others = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter((entry) -> entry.endsWith(".jar") && !new File(entry).getName().startsWith("perigee-"));
+
+        return Stream.concat(own, others).collect(Collectors.joining(File.pathSeparator));
     }
 
     /** Its compiled examples. */
@@ -76,8 +89,11 @@ record Release(Path checkout)
             final String archive = Files.createDirectories(checkout).resolve("source.tar").toString();
             run(List.of("git", "-C", "../..", "archive", "-o", archive, COMMIT), RUN_TIMEOUT);
             run(List.of("tar", "-xf", archive, "-C", checkout.toString()), RUN_TIMEOUT);
-            run(List.of("mvn", "-q", "-B", "-f", checkout.toString(), "-DskipTests", "-pl", "dist,examples", "-am",
-                "package"), BUILD_TIMEOUT);
+            final List<String> build = new ArrayList<>(List.of("mvn", "-q", "-B", "-f", checkout.toString(),
+                "-DskipTests", "-pl", "server,examples", "-am", "package"));
+            AERON_VERSIONS.matcher(Files.readString(Path.of("../../pom.xml"))).results()
+                .forEach((version) -> build.add("-D" + version.group(1) + "=" + version.group(2)));
+            run(build, BUILD_TIMEOUT);
             Files.createFile(marker);
         }
     }
