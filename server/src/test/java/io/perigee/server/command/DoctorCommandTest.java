@@ -1,12 +1,18 @@
 package io.perigee.server.command;
 
+import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.server.terminal.ExitCode;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -18,6 +24,25 @@ class DoctorCommandTest
 
     @TempDir
     private Path directory;
+
+    @Test
+    void shouldFailAtANameServerOfAnotherProtocol() throws IOException
+    {
+        try (DatagramSocket old = new DatagramSocket(0, InetAddress.getLoopbackAddress()))
+        {
+            final CompletableFuture<Commands.Result> doctor =
+                CompletableFuture.supplyAsync(() -> Commands.run("doctor", "-n", "127.0.0.1:" + old.getLocalPort()));
+            final DatagramPacket packet = new DatagramPacket(new byte[1024], 1024);
+            old.setSoTimeout(30_000);
+            old.receive(packet);
+            new MessageHeaderEncoder().wrap(new UnsafeBuffer(packet.getData()), 0).version(0);
+            old.send(packet);
+
+            final Commands.Result result = doctor.join();
+            assertEquals(ExitCode.UNFIT, result.exitCode(), result.err());
+            assertTrue(result.out().contains("speaks protocol 1"), result.out());
+        }
+    }
 
     @Test
     void shouldReportEachCheckAndItsFix() throws IOException

@@ -95,9 +95,13 @@ public final class NetworkChecks
         }
         catch (final PerigeeException ex)
         {
+            if (ErrorCode.VERSION_UNSUPPORTED == ex.code())
+            {
+                return Finding.failed("nameserver", ex.getMessage(), ex.code().hint());
+            }
             final boolean isEmpty = ErrorCode.NO_BROKER == ex.code();
             final String text = address + (isEmpty ? " knows no broker" : " does not answer");
-            final String fix = isEmpty ? "start a broker with --nameserver " + address :
+            final String fix = isEmpty ? "start a broker of this version with --nameserver " + address :
                 "start it, or let UDP pass to its port";
             return isEmpty || !areRequired ? Finding.warning("nameserver", text, fix) :
                 Finding.failed("nameserver", text, fix);
