@@ -58,7 +58,7 @@ public enum ErrorCode
         "If they are published at another address, set perigee.client.address.map."),
     /** A NameServer answered, but no broker is registered. */
     NO_BROKER(1003, "no broker is registered with the NameServer",
-        "Start a broker, or wait until it has registered. If only slaves run, promote one. " +
+        "Start a broker of this version, or wait until it has registered. If only slaves run, promote one. " +
         "A Raft group needs a majority of its members, and a new one needs all."),
     /** The topic does not exist. */
     TOPIC_NOT_FOUND(1004, "the topic does not exist", "Create the topic first; sending to it does not create it."),
