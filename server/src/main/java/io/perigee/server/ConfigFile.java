@@ -33,7 +33,7 @@ public final class ConfigFile
     private static final Set<String> INTERNAL = Set.of(
         "perigee.home", "perigee.command", "perigee.stack.traces", "perigee.memory.limit", "perigee.memory.heap");
     private static final String REFERENCE =
-        "All settings are in docs/reference/configuration.md; CHANGELOG.md names those that were removed.";
+        "All settings are in docs/reference/configuration.md; CHANGELOG.md names those that were removed or renamed.";
     private static final int MAX_REPORTED = 20;
 
     private ConfigFile()
@@ -175,7 +175,7 @@ public final class ConfigFile
         });
         if (!mistakes.isEmpty())
         {
-            mistakes.add(REFERENCE);
+            mistakes.add(mistakes.size() < MAX_REPORTED ? REFERENCE : "There may be more mistakes. " + REFERENCE);
             throw new CommandException(
                 ErrorCode.CONFIGURATION_INVALID, mistakes.remove(0), String.join("\n", mistakes));
         }

@@ -36,7 +36,8 @@ import java.util.stream.Stream;
  */
 public final class HoconFile
 {
-    private static final String HINT = "Write KEY = VALUE on each line, and put a value with signs in double quotes.";
+    private static final String HINT = "Check this line and the one before it. Write KEY = VALUE on each line, " +
+        "put an empty value or one with signs in double quotes, and start a comment with #.";
 
     private static final List<String> SUFFIXES = List.of(".conf", ".json", ".properties");
     private static final int MAX_KEYS = 1000;
