@@ -5,7 +5,6 @@ import io.perigee.broker.delivery.pull.DamagedRecordReporter;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.state.DeferredReporter;
 import io.perigee.broker.state.ProtocolNotices;
-import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.DamageListener;
 import io.perigee.journal.log.LogRetention;
@@ -32,7 +31,6 @@ import static io.perigee.platform.idle.WaitPlan.TICK_NS;
 public final class Housekeeping implements Duty
 {
     private static final long GAUGE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long REMOVAL_NOTICE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final LogRetention retention;
     private final LogScrub scrub;
@@ -45,13 +43,12 @@ public final class Housekeeping implements Duty
     private final DeferredReporter<String> slowClients;
     private final PartNotices partNotices;
     private final ProtocolNotices protocolNotices;
+    private final StorageNotices storageNotices;
     private final DamagedRecordReporter damaged;
     private final ErrorHandler errorHandler;
     private final Consumer<String> noticeHandler;
     private boolean hasReportedMissing;
     private long nextGaugeNs;
-    private long nextRemovalNoticeNs;
-    private long reportedEarlyCount;
     private long fullUntilNs;
     private volatile boolean isFull;
 
@@ -77,6 +74,7 @@ public final class Housekeeping implements Duty
         this.slowClients = slowClients;
         this.partNotices = partNotices;
         this.protocolNotices = ctx.protocolNotices();
+        this.storageNotices = new StorageNotices(ctx, commitLog);
         this.damaged = damaged;
         this.errorHandler = ctx.errorHandler();
         this.noticeHandler = ctx.noticeHandler();
@@ -89,7 +87,7 @@ public final class Housekeeping implements Duty
     {
         nextGaugeNs = nowNs + GAUGE_INTERVAL_NS;
         fullUntilNs = nowNs;
-        nextRemovalNoticeNs = nowNs;
+        storageNotices.onStart(nowNs);
         partNotices.onStart(nowNs);
     }
 
@@ -110,7 +108,7 @@ public final class Housekeeping implements Duty
             workCount += slowClients.report(this::reportSlowClient) + damaged.report(errorHandler) + reportRepairs();
             workCount += partNotices.report(nowNs);
             protocolNotices.report(noticeHandler, nowNs);
-            reportEarlyRemovals(nowNs);
+            storageNotices.report(nowNs);
             allocations.publish();
         }
 
@@ -135,19 +133,6 @@ public final class Housekeeping implements Duty
             ErrorCode.SESSION_TOO_SLOW, ErrorCode.SESSION_TOO_SLOW.label() + " " +
             ErrorCode.SESSION_TOO_SLOW.sentence() + ", and its session was ended: " +
             clientId.replaceAll("\\p{Cc}", "?")));
-    }
-
-    private void reportEarlyRemovals(final long nowNs)
-    {
-        final long count = retention.earlyCount() - reportedEarlyCount;
-        if (count > 0 && nowNs - nextRemovalNoticeNs >= 0)
-        {
-            reportedEarlyCount += count;
-            nextRemovalNoticeNs = nowNs + REMOVAL_NOTICE_INTERVAL_NS;
-            noticeHandler.accept("retention has removed " + count + (1 == count ? " segment" : " segments") +
-                " early, because the disk was nearly full; unread messages and snapshots of services may be gone: " +
-                "free some space, or set " + JournalContext.RETENTION_LENGTH);
-        }
     }
 
     private int reportRepairs()

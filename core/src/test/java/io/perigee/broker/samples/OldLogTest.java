@@ -109,8 +109,10 @@ class OldLogTest
         final List<SimulatedStorageIo> disks = load(name, count);
         disks.forEach((disk) -> disk.capacityBytes(disk.usedSpaceBytes(Sample.DIRECTORY)));
 
-        final SampleCluster cluster = start(disks, 60_000, (ctx) -> {});
-        cluster.await(this::isRaised);
+        final List<String> notices = new ArrayList<>();
+        final SampleCluster cluster = start(disks, 60_000, (ctx) -> ctx.noticeHandler(notices::add));
+        cluster.await(() -> notices.contains("the log has records of version 6 now"));
+        cluster.await(() -> notices.stream().anyMatch((notice) -> notice.startsWith("PG-3003: the disk is nearly")));
         cluster.await(() -> ErrorCode.STORAGE_FULL == send(cluster));
 
         assertEquals(sample.listing(), cluster.listing());
