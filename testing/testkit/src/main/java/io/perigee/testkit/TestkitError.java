@@ -6,8 +6,8 @@ import java.util.Arrays;
 public final class TestkitError extends AssertionError
 {
     private static final long serialVersionUID = 1L;
-    private static final String LIBRARY_CLASS =
-        "(java|jdk|sun|org.agrona|io.perigee.(client|sim))\\..*|io.perigee.testkit.[^.]*";
+    private static final String LIBRARY_CLASS = "(java|jdk|sun|org.agrona)\\..*|io.perigee.testkit.[^.]*|" +
+        "io.perigee.(broker|client|journal|nameserver|pipeline|platform|protocol|raft|settings|sim|transport)\\..*";
 
     /** The kinds of failures. */
     public enum Code
@@ -47,7 +47,7 @@ public final class TestkitError extends AssertionError
         return code;
     }
 
-    /** The innermost frame of a stack that belongs neither to the JDK nor to a client or the kit. */
+    /** The innermost frame of a stack that belongs neither to the JDK nor to Perigee. */
     static String callerIn(final StackTraceElement[] stack)
     {
         for (final StackTraceElement frame : stack)
