@@ -89,6 +89,9 @@ record Release(Path checkout)
             final String archive = Files.createDirectories(checkout).resolve("source.tar").toString();
             run(List.of("git", "-C", "../..", "archive", "-o", archive, COMMIT), RUN_TIMEOUT);
             run(List.of("tar", "-xf", archive, "-C", checkout.toString()), RUN_TIMEOUT);
+            // This test calls a method that only its own Aeron has.
+            Files.delete(checkout.resolve(
+                "transport-aeron/src/test/java/io/perigee/transport/aeron/driver/AeronVersionsTest.java"));
             final List<String> build = new ArrayList<>(List.of("mvn", "-q", "-B", "-f", checkout.toString(),
                 "-DskipTests", "-pl", "server,examples", "-am", "package"));
             AERON_VERSIONS.matcher(Files.readString(Path.of("../../pom.xml"))).results()
