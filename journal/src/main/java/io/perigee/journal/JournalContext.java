@@ -72,6 +72,8 @@ public final class JournalContext extends Settings<JournalContext>
     public static final Setting<Boolean> IS_SLAVE = internal(false);
     /** Whether the broker is only tried out, so that a file system without the guarantees is a warning. */
     public static final Setting<Boolean> IS_TRIAL = internal(false);
+    /** Whether the broker has credentials, which the identity of the log then records for ever. */
+    public static final Setting<Boolean> IS_SECURED = internal(false);
     /** Longest payload of a record: keys, properties and body together. */
     public static final Setting<Integer> MAX_PAYLOAD_LENGTH = internal(4 * 1024 * 1024);
     /** The records that can be read. Tests set that of an older or an invented version. */

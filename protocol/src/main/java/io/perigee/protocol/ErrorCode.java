@@ -328,6 +328,13 @@ public enum ErrorCode
     BROKER_NOT_NAMED(2116, "the topics are at several brokers, which have no common order",
         "Name one broker with Subscription.broker or --broker."),
 
+    /** A server without credentials was given an address that other hosts can reach. */
+    BIND_NOT_SECURED(2150, "a server without credentials must not listen beyond loopback",
+        "Start it with --credentials and a file from 'access issue', or with --security off to admit every host."),
+    /** A broker without credentials was given a data directory that has had access control. */
+    DIRECTORY_SECURED(2151, "the data directory is secured, but the broker has no credentials",
+        "Start it with --credentials and a file from 'access issue', or with --security off to admit every client."),
+
     /** Another process uses the data directory. */
     DATA_DIRECTORY_IN_USE(3001, "another process uses the data directory", "Stop it, or choose another directory."),
     /** The data directory cannot be written. */

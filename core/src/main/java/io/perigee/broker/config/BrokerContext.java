@@ -181,6 +181,8 @@ public final class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Long> INCARNATION = internal(0L);
     /** Whether its only NameServer runs in this process, and starts after the broker. */
     public static final Setting<Boolean> HAS_OWN_NAMESERVER = internal(false);
+    /** Whether the broker lacks credentials without a choice of its operator, and so refuses a secured log. */
+    public static final Setting<Boolean> IS_OPEN_BY_DEFAULT = internal(false);
     /** Of the whole process, as monitors get them. */
     public static final Setting<List<SettingValue>> SHOWN_SETTINGS = internal(List.of());
     /** Makes the threads of the broker. */

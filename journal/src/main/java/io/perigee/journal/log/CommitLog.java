@@ -507,6 +507,7 @@ public final class CommitLog implements AutoCloseable
         identity = null == stored ?
             new LogIdentity(context.get(SEGMENT_LENGTH), context.get(BROKER_NAME), context.get(NEW_LOG_ID)) :
             stored.named(context.get(BROKER_NAME));
+        identity = context.get(JournalContext.IS_SECURED) ? identity.secured() : identity;
         final long epoch = context.get(JournalContext.PROMOTION_EPOCH);
         if (epoch > identity.epoch())
         {

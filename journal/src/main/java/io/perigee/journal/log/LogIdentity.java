@@ -30,6 +30,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *       ancestorCount  i32
  *       ancestors           the newest last; each: logId i64, lastTerm i64
  *       promotion           only after one: originId i64, parentId i64, position i64, epoch i64
+ *       flags          i32  only if one is set. Bit 0: a broker with credentials has used the log
  * </pre>
  */
 public final class LogIdentity
@@ -46,6 +47,7 @@ public final class LogIdentity
     private static final int BRANCH_HEADER_LENGTH = 16;
     private static final int ANCESTOR_LENGTH = 16;
     private static final int PROMOTION_LENGTH = 32;
+    private static final int SECURED_FLAG = 1;
 
     private final int segmentLength;
     private final String brokerName;
@@ -54,6 +56,7 @@ public final class LogIdentity
     private final List<Ancestor> ancestors;
     /** Null if there was none. */
     private final Promotion promotion;
+    private final boolean isSecured;
 
     /**
      * A log that this one is a branch of.
@@ -83,7 +86,8 @@ public final class LogIdentity
         final long logId,
         final boolean isCopy,
         final List<Ancestor> ancestors,
-        final Promotion promotion)
+        final Promotion promotion,
+        final boolean isSecured)
     {
         this.segmentLength = segmentLength;
         this.brokerName = brokerName;
@@ -91,12 +95,13 @@ public final class LogIdentity
         this.isCopy = isCopy;
         this.ancestors = ancestors;
         this.promotion = promotion;
+        this.isSecured = isSecured;
     }
 
     /** The identity of a new log. */
     public LogIdentity(final int segmentLength, final String brokerName, final long logId)
     {
-        this(segmentLength, brokerName, logId, false, List.of(), null);
+        this(segmentLength, brokerName, logId, false, List.of(), null, false);
     }
 
     /** The identity of a directory, or null if it has none that can be read. Changes nothing. */
@@ -148,13 +153,20 @@ public final class LogIdentity
     /** The same log with the name of its broker, if there is one. */
     LogIdentity named(final String name)
     {
-        return name.isEmpty() ? this : new LogIdentity(segmentLength, name, logId, isCopy, ancestors, promotion);
+        return name.isEmpty() ? this :
+            new LogIdentity(segmentLength, name, logId, isCopy, ancestors, promotion, isSecured);
+    }
+
+    /** The same log, once a broker with credentials uses it. Its copies and branches keep that mark. */
+    LogIdentity secured()
+    {
+        return new LogIdentity(segmentLength, brokerName, logId, isCopy, ancestors, promotion, true);
     }
 
     /** The identity of a backup: that of its source, until a broker starts with it. */
     public LogIdentity copied()
     {
-        return new LogIdentity(segmentLength, brokerName, logId, true, ancestors, promotion);
+        return new LogIdentity(segmentLength, brokerName, logId, true, ancestors, promotion, isSecured);
     }
 
     /**
@@ -171,20 +183,20 @@ public final class LogIdentity
             shared.add(new Ancestor(logId, lastTerm));
         }
         final List<Ancestor> newest = shared.subList(Math.max(0, shared.size() - MAX_ANCESTORS), shared.size());
-        return new LogIdentity(segmentLength, brokerName, newLogId, false, List.copyOf(newest), promotion);
+        return new LogIdentity(segmentLength, brokerName, newLogId, false, List.copyOf(newest), promotion, isSecured);
     }
 
     /** The identity of a backup that continues as a slave, and so does not branch off. */
     public LogIdentity following()
     {
-        return new LogIdentity(segmentLength, brokerName, logId, false, ancestors, promotion);
+        return new LogIdentity(segmentLength, brokerName, logId, false, ancestors, promotion, isSecured);
     }
 
     /** The identity of the branch that a slave starts as the master, after a record of a term that ends there. */
     LogIdentity promoted(final long newLogId, final long lastTerm, final long position, final long epoch)
     {
         return new LogIdentity(segmentLength, brokerName, newLogId, false, branch(newLogId, lastTerm).ancestors,
-            new Promotion(originId(), logId, position, epoch));
+            new Promotion(originId(), logId, position, epoch), isSecured);
     }
 
     /** The ids of the logs that this one is a branch of, the newest last. */
@@ -245,6 +257,12 @@ public final class LogIdentity
         return logId;
     }
 
+    /** Whether a broker with credentials has used this log or one that it continues. */
+    public boolean isSecured()
+    {
+        return isSecured;
+    }
+
     boolean isCopy()
     {
         return isCopy;
@@ -283,7 +301,7 @@ public final class LogIdentity
         final int branchOffset = NAME_OFFSET + name.length;
         final UnsafeBuffer buffer = new UnsafeBuffer(
             new byte[branchOffset + BRANCH_HEADER_LENGTH + ancestors.size() * ANCESTOR_LENGTH +
-                (null == promotion ? 0 : PROMOTION_LENGTH)]);
+                (null == promotion ? 0 : PROMOTION_LENGTH) + (isSecured ? Integer.BYTES : 0)]);
         buffer.putInt(0, segmentLength, LITTLE_ENDIAN);
         buffer.putInt(NAME_LENGTH_OFFSET, name.length, LITTLE_ENDIAN);
         buffer.putBytes(NAME_OFFSET, name);
@@ -303,6 +321,10 @@ public final class LogIdentity
             buffer.putLong(offset + 8, promotion.parentId, LITTLE_ENDIAN);
             buffer.putLong(offset + 16, promotion.position, LITTLE_ENDIAN);
             buffer.putLong(offset + 24, promotion.epoch, LITTLE_ENDIAN);
+        }
+        if (isSecured)
+        {
+            buffer.putInt(buffer.capacity() - Integer.BYTES, SECURED_FLAG, LITTLE_ENDIAN);
         }
         return buffer;
     }
@@ -339,7 +361,10 @@ public final class LogIdentity
         final Promotion promotion = offset + PROMOTION_LENGTH > payload.capacity() ? null : new Promotion(
             payload.getLong(offset, LITTLE_ENDIAN), payload.getLong(offset + 8, LITTLE_ENDIAN),
             payload.getLong(offset + 16, LITTLE_ENDIAN), payload.getLong(offset + 24, LITTLE_ENDIAN));
+        offset += null == promotion ? 0 : PROMOTION_LENGTH;
+        final int flags = offset + Integer.BYTES > payload.capacity() ? 0 : payload.getInt(offset, LITTLE_ENDIAN);
         return new LogIdentity(segmentLength, brokerName, payload.getLong(branchOffset, LITTLE_ENDIAN),
-            0 != payload.getInt(branchOffset + 8, LITTLE_ENDIAN), List.copyOf(ancestors), promotion);
+            0 != payload.getInt(branchOffset + 8, LITTLE_ENDIAN), List.copyOf(ancestors), promotion,
+            0 != (flags & SECURED_FLAG));
     }
 }
