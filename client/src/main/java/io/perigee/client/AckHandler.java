@@ -1,8 +1,8 @@
 package io.perigee.client;
 
 /**
- * Receives the results of a publisher's sends, in the order of the sends. Only {@link Publisher#poll()} calls the
- * handler. The handler may offer further messages, but must not throw.
+ * Receives the results of a publisher's sends, in the order of the sends. Only {@link Publisher#poll()} and the
+ * methods that wait or close call the handler. The handler may offer further messages, but must not throw.
  */
 @FunctionalInterface
 public interface AckHandler

@@ -78,7 +78,8 @@ public final class ClientContext extends Settings<ClientContext>
         "perigee.client.commit.interval", "500ms", "1ms", "1h",
         "Time between two commits of a Subscriber. Classic consumers use setPersistConsumerOffsetInterval instead.");
     public static final Setting<Long> CLOSE_TIMEOUT = duration(
-        "perigee.client.close.timeout", "2s", "0", "1h", "How long closing a subscriber may wait for its last commit.");
+        "perigee.client.close.timeout", "2s", "0", "1h",
+        "How long a close waits for the next answer to its sends, or for a subscriber's last commit.");
     public static final Setting<Long> SERVICE_GRACE = duration(
         "perigee.client.service.grace", "20ms", "1ms", "1h",
         "Silence of a service's active instance after which a standby with waiting inputs takes over.");
@@ -359,7 +360,7 @@ public final class ClientContext extends Settings<ClientContext>
         return get(NAMESERVER_RESEND);
     }
 
-    /** Time that closing a subscriber may wait for its last commit. */
+    /** Time that a close waits for the next answer to its sends, or for a subscriber's last commit. */
     public long closeTimeoutNs()
     {
         return get(CLOSE_TIMEOUT);

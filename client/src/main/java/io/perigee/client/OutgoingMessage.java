@@ -82,8 +82,8 @@ public final class OutgoingMessage
     }
 
     /**
-     * Set the queue that the message is sent to; it applies until {@link #clear()}. The default is queue 0, not
-     * {@link Publisher#queueId()}.
+     * Set the queue that the message is sent to; it applies until {@link #clear()}. The default is
+     * {@link Publisher#queueId()}, and queue 0 for a sender that has no queue of its own.
      *
      * @param queueId from 0 to the topic's queue count less one.
      * @return this.
@@ -120,7 +120,7 @@ public final class OutgoingMessage
         return this;
     }
 
-    /** Whether a queue was chosen, by id or by key. If not, the message goes to queue 0. */
+    /** Whether a queue was chosen, by id or by key. If not, the message goes to the queue of its sender. */
     @Internal
     public boolean namesQueue()
     {
@@ -135,15 +135,16 @@ public final class OutgoingMessage
     }
 
     /**
-     * Compute the queue from the message's key for the next offer, if the message is routed by key.
+     * Set the queue of the next offer, unless the message has a queue id: that of its key, or else the sender's.
      *
      * @return 0 on success, or one of the negative error constants of {@link Publisher} if no queue can be chosen.
      */
     @Internal
-    public long chooseQueue(final PublishedTopic target)
+    public long chooseQueue(final PublishedTopic target, final int senderQueueId)
     {
         if (!isByKey)
         {
+            queueId = hasQueueId ? queueId : senderQueueId;
             return 0;
         }
         final int result = target.queueOfKey(keys, keysOffset, keysLength);

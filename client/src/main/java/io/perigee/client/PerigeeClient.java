@@ -11,6 +11,7 @@ import io.perigee.client.internal.lowlatency.service.DefaultServiceInstance;
 import io.perigee.client.internal.lowlatency.service.ServiceSetup;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.RouteQueries;
+import io.perigee.client.internal.lowlatency.session.SendDrain;
 import io.perigee.client.internal.lowlatency.subscribe.LogSubscriber;
 import io.perigee.client.internal.lowlatency.subscribe.PolledSubscriber;
 import io.perigee.client.internal.lowlatency.subscribe.QueueSubscriber;
@@ -112,8 +113,7 @@ public final class PerigeeClient implements AutoCloseable
      * Open a publisher that sends to a topic at one of its brokers. Returns at once; {@link Publisher#poll()} connects.
      *
      * @param topic   to send to.
-     * @param queueId the default queue, used by the publisher's send methods that take only a body and no queue id. An
-     *                {@link OutgoingMessage} names its own queue.
+     * @param queueId of the sends that name no queue.
      * @return the publisher, owned by the thread that uses it.
      * @throws PerigeeException if the topic's name is empty or much too long.
      */
@@ -127,14 +127,13 @@ public final class PerigeeClient implements AutoCloseable
      *
      * @param topic      to send to; empty if {@link Publisher#addTopic(String)} names the topics.
      * @param brokerName that has the queues.
-     * @param queueId    the default queue, used by the publisher's send methods that take only a body and no queue id.
-     *                   An {@link OutgoingMessage} names its own queue.
+     * @param queueId    of the sends that name no queue.
      * @return the publisher, owned by the thread that uses it.
      * @throws PerigeeException if the topic's name is much too long.
      */
     public Publisher addPublisher(final String topic, final String brokerName, final int queueId)
     {
-        return newPublisher(topic, brokerName, queueId, false).reporter(reporter("publisher", topic));
+        return newPublisher(topic, brokerName, queueId, false).reporter(reporter("publisher", topic)).ofApplication();
     }
 
     /**
@@ -143,14 +142,20 @@ public final class PerigeeClient implements AutoCloseable
      *
      * @param topic      to send to; empty if {@link Publisher#addTopic(String)} names the topics.
      * @param brokerName that has the queues; empty for the first one that is found.
-     * @param queueId    the default queue, used by the publisher's send methods that take only a body and no queue id.
-     *                   An {@link OutgoingMessage} names its own queue.
+     * @param queueId    of the sends that name no queue.
      * @return the publisher, owned by the thread that uses it. It has at most 16,384 sends in flight.
      * @throws PerigeeException if the topic's name is much too long.
      */
     public Publisher addIdempotentPublisher(final String topic, final String brokerName, final int queueId)
     {
-        return newPublisher(topic, brokerName, queueId, true).reporter(reporter("publisher", topic));
+        return newPublisher(topic, brokerName, queueId, true).reporter(reporter("publisher", topic)).ofApplication();
+    }
+
+    /** Open an idempotent publisher that the close of the client does not poll, because an agent owns it. */
+    @Internal
+    public Publisher addAgentPublisher(final String topic, final String brokerName)
+    {
+        return newPublisher(topic, brokerName, 0, true).reporter(reporter("publisher", topic));
     }
 
     /**
@@ -447,14 +452,33 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Close all publishers, subscribers and other objects of this client, without storing their pending offset commits,
-     * and release the transport. Any thread may call this, and further calls have no effect. It waits up to
-     * {@code perigee.client.close.timeout} for calls that other threads are making on those objects. If such a call
-     * takes longer, or a publisher still has an uncommitted {@link MessageClaim}, the transport is released later, when
-     * that call or claim ends.
+     * Wait for the accepted sends of all publishers, requesters and responders as {@link Publisher#close()} does, and
+     * then {@link #closeNow()}. Any thread may call this. It polls those objects that no other thread polls, so their
+     * handlers can run in the closing thread.
+     *
+     * @throws PerigeeException if the close of one of those objects would throw. The client is closed nevertheless.
      */
     @Override
     public void close()
+    {
+        try
+        {
+            SendDrain.run(context, context.monitor().beginClose());
+        }
+        finally
+        {
+            closeNow();
+        }
+    }
+
+    /**
+     * Close all publishers, subscribers and other objects of this client, without waiting for their sends or storing
+     * their pending offset commits, and release the transport. Any thread may call this, and further calls have no
+     * effect. It waits up to {@code perigee.client.close.timeout} for calls that other threads are making on those
+     * objects. If such a call takes longer, or a publisher still has an uncommitted {@link MessageClaim}, the transport
+     * is released later, when that call or claim ends.
+     */
+    public void closeNow()
     {
         isClosed = true;
         try

@@ -60,8 +60,8 @@ public interface Publisher extends AutoCloseable
     /**
      * Set the handler that receives the results of the sends.
      *
-     * @param ackHandler the handler, which {@link #poll()} calls. If it is null, failed sends are logged instead, once
-     *                   for each distinct cause.
+     * @param ackHandler the handler, which {@link #poll()} calls. If it is null, a failed send is logged and shows in
+     *                   {@link #fault()}, and {@link #close()} throws unless {@link #awaitAnswers} has reported it.
      * @return this.
      */
     Publisher ackHandler(AckHandler ackHandler);
@@ -82,8 +82,7 @@ public interface Publisher extends AutoCloseable
     PublishedTopic topic();
 
     /**
-     * The id of the default queue, used by the send methods that take only a body and no queue id. An
-     * {@link OutgoingMessage} names its own queue.
+     * The queue of the sends that name none, also of an {@link OutgoingMessage} without a queue.
      */
     int queueId();
 
@@ -228,7 +227,7 @@ public interface Publisher extends AutoCloseable
     boolean isClosed();
 
     /**
-     * The last error.
+     * The last error. Without an ack handler that includes a failed send, until a later one is stored.
      *
      * @return OK while none is known.
      */
@@ -303,16 +302,27 @@ public interface Publisher extends AutoCloseable
     void awaitConnected(Duration timeout);
 
     /**
-     * Poll until all sends are answered. A refusal is an answer too: see {@link AckHandler}.
+     * Poll until all sends are answered.
      *
-     * @return false if a send still waits for its answer after the timeout.
+     * @return true if all sends were stored with the status OK. After false, {@link #inFlight()} is 0 if a send has
+     *         failed, and the next call covers only later sends; otherwise the timeout has expired.
      */
     boolean awaitAnswers(Duration timeout);
 
     /**
-     * End the session. Unanswered sends are answered with OUTCOME_UNKNOWN, and an open claim is aborted. Does not wait;
-     * idempotent. When the ack handler calls it, the session ends after the current poll.
+     * Abort an open claim, poll until all sends are answered, and end the session. The wait ends when no answer has
+     * come for {@code perigee.client.close.timeout}, and the remaining sends get OUTCOME_UNKNOWN. Idempotent. When the
+     * ack handler calls it, it does what {@link #closeNow()} does.
+     *
+     * @throws PerigeeException if a send has failed, and neither an ack handler nor {@link #awaitAnswers} has reported
+     *                          that. The publisher is closed nevertheless.
      */
     @Override
     void close();
+
+    /**
+     * End the session without waiting. Unanswered sends are answered with OUTCOME_UNKNOWN, and an open claim is
+     * aborted. Idempotent. When the ack handler calls it, the session ends after the current poll.
+     */
+    void closeNow();
 }

@@ -69,7 +69,15 @@ public interface Requester extends AutoCloseable
      */
     void awaitConnected(Duration timeout);
 
-    /** End the sessions. Pending requests get no outcome. Idempotent. A handler must not call it. */
+    /**
+     * Wait as {@link Publisher#close()} does until the requests are stored, but not for their replies, and end the
+     * sessions. Pending requests get no outcome. Idempotent. A handler must not call it.
+     *
+     * @throws PerigeeException if a pending request was refused, or is not known to be stored.
+     */
     @Override
     void close();
+
+    /** End the sessions without waiting. Pending requests may not be stored. */
+    void closeNow();
 }

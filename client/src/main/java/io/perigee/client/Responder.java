@@ -44,9 +44,7 @@ public interface Responder extends AutoCloseable
      */
     long reply(RecordView request, OutgoingMessage message);
 
-    /**
-     * The number of replies that the broker has not acknowledged yet. Poll until it is 0 before closing the responder.
-     */
+    /** The number of replies that the broker has not acknowledged yet. */
     int pending();
 
     /** Whether this responder or its client was closed. */
@@ -76,7 +74,15 @@ public interface Responder extends AutoCloseable
      */
     void awaitConnected(Duration timeout);
 
-    /** Close the subscriber and the publisher. Idempotent. A handler must not call it. */
+    /**
+     * Wait for the replies as {@link Publisher#close()} does, and close the subscriber. Idempotent. A handler must not
+     * call it.
+     *
+     * @throws PerigeeException if a reply has failed, and no ack handler has got that result.
+     */
     @Override
     void close();
+
+    /** End the sessions without waiting for replies and commits. */
+    void closeNow();
 }

@@ -55,6 +55,15 @@ public final class Step
          * the publisher's offer.
          */
         long refuse(PublishedTopic topic, long result);
+
+        /** The queue of a message that names none. */
+        int defaultQueueId();
+    }
+
+    /** How the queue of a row is chosen. */
+    private enum Choice
+    {
+        GIVEN, BY_KEY, OF_SENDER
     }
 
     private final Rows messages = new Rows();
@@ -117,18 +126,20 @@ public final class Step
      */
     public Step send(final PublishedTopic topic, final int queueId, final OutgoingMessage message)
     {
-        return add(topic, queueId, false, message);
+        return add(topic, queueId, Choice.GIVEN, message);
     }
 
     /**
      * Add a message for its {@linkplain OutgoingMessage#queueId(int) own queue}, or for the
-     * {@linkplain OutgoingMessage#queueByKey() queue of its key}.
+     * {@linkplain OutgoingMessage#queueByKey() queue of its key}. A message with neither goes to the queue of the
+     * publisher, and to queue 0 in the step of a processor or service.
      *
      * @throws IllegalArgumentException if the message is delayed and not due yet.
      */
     public Step send(final PublishedTopic topic, final OutgoingMessage message)
     {
-        return add(topic, message.queueId(), message.isByKey(), message);
+        final Choice choice = message.isByKey() ? Choice.BY_KEY : Choice.GIVEN;
+        return add(topic, message.queueId(), message.namesQueue() ? choice : Choice.OF_SENDER, message);
     }
 
     /**
@@ -148,7 +159,7 @@ public final class Step
         final int row = conditions.reserve(StepLayout.CONDITION_LENGTH);
         StepLayout.putQueue(conditions.buffer, row, 0, queueId);
         StepLayout.putExpected(conditions.buffer, row, endOffset);
-        conditions.add(topic, false, StepLayout.CONDITION_LENGTH);
+        conditions.add(topic, Choice.GIVEN, StepLayout.CONDITION_LENGTH);
         return this;
     }
 
@@ -223,7 +234,7 @@ public final class Step
         StepLayout.putQueue(inputs.buffer, row, topicId, queueId);
         StepLayout.putExpected(inputs.buffer, row, expectedOffset);
         StepLayout.putInput(inputs.buffer, row, nextOffset, generation, resetEpoch);
-        inputs.add(null, false, StepLayout.INPUT_LENGTH);
+        inputs.add(null, Choice.GIVEN, StepLayout.INPUT_LENGTH);
         return this;
     }
 
@@ -311,7 +322,7 @@ public final class Step
     }
 
     private Step add(
-        final PublishedTopic topic, final int queueId, final boolean isByKey, final OutgoingMessage message)
+        final PublishedTopic topic, final int queueId, final Choice choice, final OutgoingMessage message)
     {
         if (Delay.NONE != message.delayKind() && !message.isDueAt(topic.timeMs()))
         {
@@ -329,7 +340,7 @@ public final class Step
         BatchEntry.putHeader(messages.buffer, row + StepLayout.ENTRY_OFFSET, message.keysLength(),
             message.propertiesLength(), message.bodyLength(), message.userFlag(), message.tagHash());
         message.copyPayload(messages.buffer, row + StepLayout.PAYLOAD_OFFSET);
-        messages.add(topic, isByKey, length);
+        messages.add(topic, choice, length);
         return this;
     }
 
@@ -384,7 +395,7 @@ public final class Step
         int excessCount;
         int excessLength;
         private PublishedTopic[] topics = new PublishedTopic[INITIAL_COUNT];
-        private boolean[] areByKey = new boolean[INITIAL_COUNT];
+        private Choice[] choices = new Choice[INITIAL_COUNT];
 
         /**
          * Ensure that the buffer has space for a new entry of the given length after the existing ones, and return the
@@ -400,17 +411,17 @@ public final class Step
         }
 
         /** Add the row that the caller has written into the reserved space. */
-        void add(final PublishedTopic topic, final boolean isByKey, final int rowLength)
+        void add(final PublishedTopic topic, final Choice choice, final int rowLength)
         {
             if (count == offsets.length)
             {
                 offsets = Arrays.copyOf(offsets, 2 * count);
                 topics = Arrays.copyOf(topics, 2 * count);
-                areByKey = Arrays.copyOf(areByKey, 2 * count);
+                choices = Arrays.copyOf(choices, 2 * count);
             }
             offsets[count] = length;
             topics[count] = topic;
-            areByKey[count] = isByKey;
+            choices[count] = choice;
             count++;
             length += rowLength;
         }
@@ -432,8 +443,13 @@ public final class Step
         long resolve(final int index, final Resolver resolver, final int attributesLength)
         {
             final int row = offsets[index];
-            final int queueId = areByKey[index] ? queueOfKey(row, topics[index]) : StepLayout.queueId(buffer, row);
-            if (areByKey[index] && queueId < 0)
+            final int queueId = switch (choices[index])
+            {
+                case GIVEN -> StepLayout.queueId(buffer, row);
+                case BY_KEY -> queueOfKey(row, topics[index]);
+                case OF_SENDER -> resolver.defaultQueueId();
+            };
+            if (Choice.BY_KEY == choices[index] && queueId < 0)
             {
                 return resolver.refuse(topics[index], queueId);
             }

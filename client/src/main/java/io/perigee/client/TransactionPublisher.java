@@ -88,14 +88,20 @@ public interface TransactionPublisher extends AutoCloseable
 
     /**
      * Poll until the broker has answered all messages, commits and rollbacks. Returns false if the timeout expires
-     * first.
+     * first, or if one of them has failed since the last call that has seen all answers.
      */
     boolean awaitAnswers(Duration timeout);
 
     /**
-     * End the sessions. Unanswered messages, commits and rollbacks are reported as OUTCOME_UNKNOWN. Calling it again
-     * has no effect. A handler must not call it.
+     * Wait for the answers as {@link Publisher#close()} does, and end the sessions. The handler still decides the
+     * transactions that are prepared meanwhile. Calling it again has no effect. A handler must not call it.
+     *
+     * @throws PerigeeException if a commit or rollback has failed, and neither {@link TransactionHandler#onEnded} nor
+     *                          {@link #awaitAnswers} has reported that.
      */
     @Override
     void close();
+
+    /** End the sessions without waiting. Unanswered messages, commits and rollbacks are reported as OUTCOME_UNKNOWN. */
+    void closeNow();
 }

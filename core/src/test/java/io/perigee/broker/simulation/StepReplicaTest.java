@@ -64,7 +64,8 @@ class StepReplicaTest extends RaftFixture
         leader.die(false, SECOND_NS);
         leader.afterAgent = rules;
         leader.heldAgents.clear();
-        assertTrue(steps.awaitAnswers(TIMEOUT));
+        assertEquals(isIdempotent, steps.awaitAnswers(TIMEOUT));
+        assertEquals(0, steps.inFlight());
         settle();
 
         assertEquals(List.of(ErrorCode.OK, isIdempotent ? ErrorCode.OK : ErrorCode.OUTCOME_UNKNOWN), answers);

@@ -69,7 +69,7 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
         loop.every(CHECK_INTERVAL_MS, this::expire);
         loop.every(SHRINK_INTERVAL_MS, publisher::shrinkBuffers);
         loop.beforeClose(() -> 0 == pendingBytes);
-        loop.onClose(publisher::close);
+        loop.onClose(publisher::closeNow);
     }
 
     void add(final Send send)

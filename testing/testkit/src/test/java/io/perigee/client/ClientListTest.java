@@ -434,7 +434,7 @@ class ClientListTest
         }
         assertEquals(3, client.counters().inFlight());
 
-        assertTrue(publisher.awaitAnswers(TIMEOUT));
+        assertTrue(!publisher.awaitAnswers(TIMEOUT));
         assertEquals(List.of(0L, 3L, 0L),
             List.of(client.counters().inFlight(), client.counters().refusals(), client.counters().backPressured()));
     }

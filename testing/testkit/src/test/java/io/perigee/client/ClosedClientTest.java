@@ -73,14 +73,14 @@ class ClosedClientTest extends ClientFixture
         requester.awaitConnected(TIMEOUT);
         transactions.awaitConnected(TIMEOUT);
         assertTrue(requester.request(0, body, 0, 1) > 0 && transactions.prepare(0, body, 0, 1) > 0);
-        client.close();
+        assertCode(ErrorCode.OUTCOME_UNKNOWN, client::close);
 
         assertEquals(Publisher.CLOSED, requester.request(0, body, 0, 1));
         assertEquals(Publisher.CLOSED, transactions.prepare(0, body, 0, 1));
         assertTrue(requester.isClosed() && transactions.isClosed());
         requester.poll(outcomes, 1);
         transactions.poll();
-        assertEquals(List.of(CLIENT_CLOSED, ErrorCode.OUTCOME_UNKNOWN), outcomes.codes);
+        assertEquals(List.of(ErrorCode.OUTCOME_UNKNOWN, CLIENT_CLOSED), outcomes.codes);
     }
 
     @Test

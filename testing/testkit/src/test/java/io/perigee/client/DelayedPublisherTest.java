@@ -118,7 +118,9 @@ class DelayedPublisherTest extends ClientFixture implements AckHandler
 
     private Answer answer(final long sequence)
     {
-        assertTrue(sequence > 0 && publisher.awaitAnswers(TIMEOUT));
+        assertTrue(sequence > 0);
+        publisher.awaitAnswers(TIMEOUT);
+        assertEquals(0, publisher.inFlight());
         return answers.get(answers.size() - 1);
     }
 

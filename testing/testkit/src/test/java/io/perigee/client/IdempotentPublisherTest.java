@@ -160,7 +160,7 @@ class IdempotentPublisherTest extends ClientFixture
     {
         final long sequence = publisher.offer(body, 0, 5);
         loseConnection();
-        publisher.close();
+        publisher.closeNow();
 
         assertEquals(List.of(sequence + "x1 OUTCOME_UNKNOWN -1@-1"), acks);
         assertEquals(0, publisher.inFlight());

@@ -169,7 +169,7 @@ class LastValueTest extends ClientFixture implements SubscriptionListener
     void shouldRefuseADelayedValue()
     {
         connect();
-        assertTrue(publisher.offer(message("a=1").delayMs(1)) > 0 && publisher.awaitAnswers(TIMEOUT));
+        assertTrue(publisher.offer(message("a=1").delayMs(1)) > 0 && !publisher.awaitAnswers(TIMEOUT));
 
         assertEquals(List.of(ErrorCode.VALUE_DEFERRED), results);
     }
@@ -475,7 +475,7 @@ class LastValueTest extends ClientFixture implements SubscriptionListener
     {
         connect();
         Stream.of(texts).forEach((text) -> assertTrue(publisher.offer(message(text)) > 0));
-        assertTrue(publisher.awaitAnswers(TIMEOUT));
+        awaitResults();
         return List.copyOf(results);
     }
 
@@ -484,8 +484,15 @@ class LastValueTest extends ClientFixture implements SubscriptionListener
         final MessageBatch batch = new MessageBatch(1024);
         Stream.of(texts).forEach((text) -> batch.add(message(text)));
         connect();
-        assertTrue(publisher.offerBatch(0, batch) > 0 && publisher.awaitAnswers(TIMEOUT));
+        assertTrue(publisher.offerBatch(0, batch) > 0);
+        awaitResults();
         return results.get(0);
+    }
+
+    private void awaitResults()
+    {
+        final boolean areStored = publisher.awaitAnswers(TIMEOUT);
+        assertEquals(results.stream().allMatch(ErrorCode.OK::equals), areStored);
     }
 
     private void connect()

@@ -377,8 +377,8 @@ class PublisherTest extends ClientFixture
     void shouldSendLargeMessageInParts()
     {
         final String body = IntStream.range(0, 3_000).mapToObj(Integer::toString).collect(Collectors.joining());
-        final long sequence =
-            publisher.offer(new OutgoingMessage().keys(hello, 0, 5).body(bytes(body), 0, body.length()));
+        final long sequence = publisher.offer(
+            new OutgoingMessage().queueId(0).keys(hello, 0, 5).body(bytes(body), 0, body.length()));
         poll();
 
         assertEquals(List.of("0:" + body), bodies());

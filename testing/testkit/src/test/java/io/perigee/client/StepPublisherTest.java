@@ -157,7 +157,7 @@ class StepPublisherTest extends ClientFixture
 
     private void assertAcks(final String... expected)
     {
-        assertTrue(publisher.awaitAnswers(TIMEOUT));
+        assertEquals(List.of(expected).stream().allMatch((ack) -> ack.contains("OK")), publisher.awaitAnswers(TIMEOUT));
         assertEquals(List.of(expected), acks);
         acks.clear();
     }

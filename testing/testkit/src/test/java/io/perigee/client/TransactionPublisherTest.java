@@ -69,9 +69,9 @@ class TransactionPublisherTest implements TransactionHandler
             assertThrows(IllegalArgumentException.class, () -> shop.commit(0));
             assertTrue(prepare(shop, 1, "a") > 0 && prepare(shop, 1, "b") > 0 && shop.awaitAnswers(TIMEOUT));
 
-            assertTrue(bank.commit(ids.get(1)) && bank.awaitAnswers(TIMEOUT));
+            assertTrue(bank.commit(ids.get(1)) && !bank.awaitAnswers(TIMEOUT));
             assertTrue(shop.commit(ids.get(0)) && shop.rollback(ids.get(0)) && shop.commit(ids.get(0)));
-            assertTrue(shop.rollback(ids.get(1)) && shop.commit(ids.get(1)) && shop.awaitAnswers(TIMEOUT));
+            assertTrue(shop.rollback(ids.get(1)) && shop.commit(ids.get(1)) && !shop.awaitAnswers(TIMEOUT));
 
             assertEquals(List.of("commit 1 TRANSACTION_OF_OTHER_GROUP", "commit 0 OK", "rollback 0 TRANSACTION_ENDED",
                 "commit 0 OK", "rollback 1 OK", "commit 1 TRANSACTION_ENDED"), events);
@@ -154,7 +154,7 @@ class TransactionPublisherTest implements TransactionHandler
         {
             admin.keepLastValues("prices", 10, 0);
             shop.awaitConnected(TIMEOUT);
-            assertTrue(prepare(shop, 0, "a") > 0 && shop.awaitAnswers(TIMEOUT));
+            assertTrue(prepare(shop, 0, "a") > 0 && !shop.awaitAnswers(TIMEOUT));
 
             assertEquals(List.of("failure VALUE_DEFERRED"), events);
             assertEquals(List.of(), admin.listTransactions("", 10));
@@ -192,7 +192,8 @@ class TransactionPublisherTest implements TransactionHandler
             shop.awaitConnected(TIMEOUT);
             for (int i = 0; i <= 100; i++)
             {
-                assertTrue(prepare(shop, 0, i + "x".repeat(2000)) > 0 && shop.awaitAnswers(TIMEOUT));
+                assertTrue(prepare(shop, 0, i + "x".repeat(2000)) > 0);
+                assertEquals(i < 100, shop.awaitAnswers(TIMEOUT));
             }
             assertEquals(List.of("failure TOO_MANY_TRANSACTIONS"), events);
             assertEquals(ids, admin.listTransactions("", 1000).stream().map(TransactionInfo::id).toList());

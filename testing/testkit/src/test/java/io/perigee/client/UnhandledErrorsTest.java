@@ -35,12 +35,12 @@ class UnhandledErrorsTest extends ConsumerFixture
         admin((admin) -> admin.keepLastValues("orders", 10, 1024));
         final List<Integer> statuses = new ArrayList<>();
         final Publisher publisher = publisher(0).ackHandler((s, n, status, q, o, p, l) -> statuses.add(status));
-        store(publisher);
+        assertTrue(publisher.offer(body, 0, 8) > 0 && !publisher.awaitAnswers(TIMEOUT));
         assertEquals(List.of(ErrorCode.KEY_MISSING.status()), statuses);
         assertEquals(List.of(), logged);
 
-        store(publisher.ackHandler(null));
-        store(publisher);
+        assertTrue(publisher.ackHandler(null).offer(body, 0, 8) > 0 && !publisher.awaitAnswers(TIMEOUT));
+        assertTrue(publisher.offer(body, 0, 8) > 0 && !publisher.awaitAnswers(TIMEOUT));
         assertOneLine("publisher of 'orders'", ErrorCode.KEY_MISSING.label());
     }
 
@@ -105,7 +105,7 @@ class UnhandledErrorsTest extends ConsumerFixture
         final TransactionPublisher publisher =
             client.addTransactionPublisher("orders", "", "g", new RecordedOutcomes());
         publisher.awaitConnected(TIMEOUT);
-        assertTrue(publisher.commit(77) && publisher.awaitAnswers(TIMEOUT));
+        assertTrue(publisher.commit(77) && !publisher.awaitAnswers(TIMEOUT));
         assertOneLine("the commit of transaction 77");
     }
 
@@ -203,19 +203,6 @@ class UnhandledErrorsTest extends ConsumerFixture
         consumer.start();
         awaitCall("reported");
         assertTrue(logged.toString().contains("10 s at offset 0 of queue 1 of 'orders'"), logged::toString);
-    }
-
-    @Test
-    void shouldWarnOfMessageThatIgnoresThePublishersQueue()
-    {
-        final Publisher publisher = publisher(1);
-        final OutgoingMessage message = new OutgoingMessage();
-        assertTrue(publisher.offer(message.queueId(0).body(body, 0, 8)) > 0 && publisher.awaitAnswers(TIMEOUT));
-        assertEquals(List.of(), logged);
-
-        message.clear().body(body, 0, 8);
-        assertTrue(publisher.offer(message) > 0 && publisher.offer(message) > 0 && publisher.awaitAnswers(TIMEOUT));
-        assertOneLine("goes to queue 0, not to the publisher's queue 1");
     }
 
     private Publisher publisher(final int queueId)

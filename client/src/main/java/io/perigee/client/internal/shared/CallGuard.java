@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -20,6 +21,9 @@ import java.util.function.Supplier;
  * }</pre>
  * A call costs a few loads and stores, without a clock, a fence or an atomic instruction. Two threads that enter at the
  * same instant can therefore both pass. Calls can nest, and the thread can change between calls.
+ * <p>
+ * Any thread may close a {@link Sender}, and then polls it. The guard is <i>shared</i> from then on: calls start under
+ * the monitor's lock, and wait for the poll of the closing thread.
  */
 public final class CallGuard
 {
@@ -27,6 +31,8 @@ public final class CallGuard
     private static final int SLOW_SECONDS = 10;
     private static final long SLOW_CHECKS = TimeUnit.SECONDS.toNanos(SLOW_SECONDS) / ClientMonitor.CHECK_INTERVAL_NS;
     private static final long NO_INPUT = -1;
+    /** Time without a call after which a closing thread polls in place of the object's own thread. */
+    private static final long ALONE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** An atomic object would cost each message a dependent load. */
     private static final VarHandle PROGRESS;
 
@@ -49,6 +55,13 @@ public final class CallGuard
     private volatile Thread thread;
     private volatile FaultReporter reporter = FaultReporter.NONE;
     private volatile boolean isClosed;
+    private volatile boolean isShared;
+    private volatile Sender sender;
+    /** The closing thread, while it keeps the calls of others from starting. Set under the monitor's lock. */
+    private volatile Thread taker;
+    /** Only closing threads use these two fields. */
+    private volatile long quietProgress = -1;
+    private volatile long quietSinceNs;
     private boolean isClosedBeforeClient;
     private IntFunction<String> topics;
     /** Changes with each outermost call and each callback, and publishes the fields that describe the callback. */
@@ -78,6 +91,12 @@ public final class CallGuard
         return reporter;
     }
 
+    /** Let the close of the client wait for the object's sends. */
+    public void sender(final Sender ofApplication)
+    {
+        sender = ofApplication;
+    }
+
     /** Set the names of the inputs' topics. The monitor's thread reads them while a callback is stalled. */
     public void topics(final IntFunction<String> nameOfId)
     {
@@ -102,7 +121,12 @@ public final class CallGuard
         }
         else if (id != outer)
         {
-            throw concurrentUse();
+            if (!isShared)
+            {
+                throw concurrentUse();
+            }
+            monitor.admit(this, id);
+            return FREE;
         }
         return outer;
     }
@@ -134,6 +158,40 @@ public final class CallGuard
         {
             leave(outer);
         }
+    }
+
+    /** Run a call while no other thread can start one. Returns 0 without running it if the object stays in use. */
+    public int runAlone(final IntSupplier call)
+    {
+        if (isUsedByCaller() || !monitor.take(this))
+        {
+            return 0;
+        }
+        try
+        {
+            return call.getAsInt();
+        }
+        finally
+        {
+            giveBack();
+        }
+    }
+
+    /** Whether the last call was of this thread, or no call has started for a while. */
+    public boolean isLeftAlone(final long nowNs)
+    {
+        final long current = (long)PROGRESS.getVolatile(this);
+        if (current != quietProgress)
+        {
+            quietSinceNs = nowNs;
+            quietProgress = current;
+        }
+        return Thread.currentThread() == thread || nowNs - quietSinceNs >= ALONE_NS && !isInUse();
+    }
+
+    public boolean isUsedByCaller()
+    {
+        return isInUse() && !isOfOtherThread();
     }
 
     /** Within a call, name the application's code that runs next, such as "save". */
@@ -191,18 +249,50 @@ public final class CallGuard
         if (!isClosed)
         {
             final FaultReporter last = reporter;
-            isClosedBeforeClient = !monitor.isClosed();
+            isClosedBeforeClient = !monitor.isClosing();
             isClosed = true;
             isClaimed.set(false);
             reporter = FaultReporter.NONE;
             topics = null;
+            sender = null;
             last.flush();
         }
     }
 
-    void mark(final long threadId)
+    /** Null unless the object is an open sender of the application. */
+    Sender sender()
     {
-        user.setOpaque(threadId);
+        return sender;
+    }
+
+    void share()
+    {
+        isShared = true;
+    }
+
+    /** Under the monitor's lock. The taker ignores the brief mark of a thread that is about to wait. */
+    boolean tryMark(final long threadId)
+    {
+        final boolean isFree = null == taker ? FREE == user.get() : Thread.currentThread() == taker;
+        if (isFree)
+        {
+            mark(threadId);
+            thread = Thread.currentThread();
+        }
+        return isFree;
+    }
+
+    /** Under the monitor's lock. A call that has started may still run. */
+    boolean tryTake()
+    {
+        final boolean isFree = null == taker;
+        taker = isFree ? Thread.currentThread() : taker;
+        return isFree;
+    }
+
+    void giveBack()
+    {
+        taker = null;
     }
 
     boolean isInUse()
@@ -213,7 +303,7 @@ public final class CallGuard
 
     boolean isOfOtherThread()
     {
-        return !hasEnded() && Thread.currentThread() != thread;
+        return !hasEnded() && null != thread && Thread.currentThread() != thread;
     }
 
     boolean hasEnded()
@@ -247,11 +337,16 @@ public final class CallGuard
         isInCallback = false;
         PROGRESS.setOpaque(this, progress + 1);
         mark(id);
-        if (monitor.isClosed())
+        if (isShared || monitor.isClosed())
         {
             mark(FREE);
             monitor.admit(this, id);
         }
+    }
+
+    private void mark(final long threadId)
+    {
+        user.setOpaque(threadId);
     }
 
     private void changeThread(final Thread current)
@@ -275,7 +370,7 @@ public final class CallGuard
             callback + " for offset " + queueOffset + " of queue " + queueId + " of '" + names.apply(topicId) + "'";
     }
 
-    private IllegalStateException concurrentUse()
+    IllegalStateException concurrentUse()
     {
         final Thread other = thread;
         final Thread current = Thread.currentThread();

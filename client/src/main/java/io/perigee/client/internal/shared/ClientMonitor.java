@@ -1,17 +1,21 @@
 package io.perigee.client.internal.shared;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
  * Supervises the objects of one client from outside the threads that poll them. Thread-safe.
  * <ul>
  * <li>The runtime calls {@link #check}, which finds calls that do not return, and writes the queued log lines.</li>
+ * <li>A thread that closes a {@link Sender} takes its guard under the lock, so it can poll beside the owner.</li>
  * <li>{@link #close} releases the transport when no {@link CallGuard} is in use, because an access to unmapped memory
  * ends the JVM. Later calls start under the lock, so each call runs wholly before or after the release.</li>
  * </ul>
@@ -24,6 +28,8 @@ public final class ClientMonitor
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
     /** A guard marks a call without a fence. A core publishes such a store in far less than this time. */
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** For the call of another thread. Only a handler that blocks takes longer. */
+    private static final int MAX_PAUSES = 1000;
 
     private record Line(String text, Throwable stack)
     {
@@ -34,6 +40,7 @@ public final class ClientMonitor
     private final CounterTable counters = new CounterTable();
     private volatile CallGuard[] guards = {};
     private volatile int checkCount;
+    private volatile boolean isClosing;
     private volatile boolean isClosed;
     /** Null except between the close and the release. */
     private Runnable release;
@@ -60,6 +67,23 @@ public final class ClientMonitor
     public boolean isClosed()
     {
         return isClosed;
+    }
+
+    /** Start the close of the client, and return the senders that it waits for. */
+    public List<Sender> beginClose()
+    {
+        isClosing = true;
+        return Arrays.stream(guards).map(CallGuard::sender).filter(Objects::nonNull).toList();
+    }
+
+    /** Let this thread take the guards of senders, whichever thread uses them. */
+    public void share(final List<Sender> senders)
+    {
+        senders.forEach((sender) -> sender.guard().share());
+        if (senders.stream().map(Sender::guard).anyMatch(CallGuard::isOfOtherThread))
+        {
+            pause();
+        }
     }
 
     /**
@@ -89,6 +113,11 @@ public final class ClientMonitor
         flush();
     }
 
+    boolean isClosing()
+    {
+        return isClosing || isClosed;
+    }
+
     int checkCount()
     {
         return checkCount;
@@ -100,11 +129,28 @@ public final class ClientMonitor
             .toArray(CallGuard[]::new);
     }
 
-    /** Mark a call that starts after the close. The attempt to release keeps a busy loop from delaying that. */
-    synchronized void admit(final CallGuard guard, final long threadId)
+    /** Mark a call that starts after a close has begun. */
+    void admit(final CallGuard guard, final long threadId)
     {
-        tryRelease();
-        guard.mark(threadId);
+        if (!await(() -> tryAdmit(guard, threadId)))
+        {
+            throw guard.concurrentUse();
+        }
+    }
+
+    /** Keep the calls of other threads from starting, and wait for the end of a running one. */
+    boolean take(final CallGuard guard)
+    {
+        if (!await(() -> tryTake(guard)))
+        {
+            return false;
+        }
+        final boolean isFree = await(() -> !guard.isInUse());
+        if (!isFree)
+        {
+            guard.giveBack();
+        }
+        return isFree;
     }
 
     /** Returns whether the transport of the closed client is released. */
@@ -147,6 +193,31 @@ public final class ClientMonitor
         }
     }
 
+    /** The attempt to release keeps a busy loop from delaying that. */
+    private synchronized boolean tryAdmit(final CallGuard guard, final long threadId)
+    {
+        tryRelease();
+        return guard.tryMark(threadId);
+    }
+
+    private synchronized boolean tryTake(final CallGuard guard)
+    {
+        return guard.tryTake();
+    }
+
+    private static boolean await(final BooleanSupplier attempt)
+    {
+        for (int i = 0; i < MAX_PAUSES; i++)
+        {
+            if (attempt.getAsBoolean())
+            {
+                return true;
+            }
+            pause();
+        }
+        return false;
+    }
+
     private void writeFirst()
     {
         final Line line = lines.element();
@@ -164,7 +235,7 @@ public final class ClientMonitor
 
     private boolean isUsedByCaller()
     {
-        return Arrays.stream(guards).anyMatch((guard) -> guard.isInUse() && !guard.isOfOtherThread());
+        return Arrays.stream(guards).anyMatch(CallGuard::isUsedByCaller);
     }
 
     private static void pause()

@@ -1,7 +1,6 @@
 package io.perigee.server.command.message;
 
 import io.perigee.client.Publisher;
-import org.agrona.CloseHelper;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +65,8 @@ public final class TargetQueues implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.closeAll(brokers.stream().map(Broker::publisher).toList());
+        // The run has waited for the results already.
+        brokers.forEach((broker) -> broker.publisher.closeNow());
     }
 
     boolean areSeveralBrokers()

@@ -79,7 +79,7 @@ final class DeadLetterCopies implements AckHandler
     {
         if (null != publisher)
         {
-            publisher.close();
+            publisher.closeNow();
             publisher = null;
         }
     }

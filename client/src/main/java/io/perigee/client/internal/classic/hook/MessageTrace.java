@@ -103,7 +103,7 @@ public final class MessageTrace implements Agent
     /** Publish the records that wait, within the close timeout, and end. Idempotent. */
     public void close()
     {
-        runner.close(() -> CloseHelper.closeAll(creation, publisher));
+        runner.close(() -> CloseHelper.closeAll(creation, this::closePublisher));
     }
 
     @Override
@@ -198,12 +198,20 @@ public final class MessageTrace implements Agent
         return ErrorCode.OK != lastRefusal;
     }
 
+    private void closePublisher()
+    {
+        if (null != publisher)
+        {
+            publisher.closeNow();
+        }
+    }
+
     private int pollPublisher(final long nowNs)
     {
         if (null == publisher || !publisher.isConnected() && nowNs - connectedNs >= MOVE_NS)
         {
-            CloseHelper.close(publisher);
-            publisher = client.addIdempotentPublisher(topic, "", 0).ackHandler(
+            closePublisher();
+            publisher = client.addAgentPublisher(topic, "").ackHandler(
                 (sequence, count, status, queueId, queueOffset, position, recordLengthBytes) ->
                 lastRefusal = 0 == status ? lastRefusal : ErrorCode.of(status));
             connectedNs = nowNs;

@@ -61,7 +61,7 @@ public final class ClientInstance
         {
             final PerigeeClient client = connector.open();
             return new ClientInstance(client, new ProducerAgent(
-                (brokerName) -> client.addIdempotentPublisher("", brokerName, 0), client::followOrCreateRoutes,
+                (brokerName) -> client.addAgentPublisher("", brokerName), client::followOrCreateRoutes,
                 new LatencyFaults(settings), client.context().nanoClock()));
         });
     }

@@ -322,7 +322,7 @@ public abstract class SendQueue<S extends SendQueue.Entry> implements AckHandler
         outdated.clear();
         inFlight.forEach(unanswered);
         inFlight.clear();
-        publisher.close();
+        publisher.closeNow();
     }
 
     /** A send. */

@@ -6,21 +6,25 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.MessageBatch;
 import io.perigee.client.MessageClaim;
 import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.Step;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.Deadline;
+import io.perigee.client.internal.lowlatency.session.SendDrain;
 import io.perigee.client.internal.shared.CallGuard;
 import io.perigee.client.internal.shared.CounterTable;
 import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.client.internal.shared.NameChecks;
+import io.perigee.client.internal.shared.Sender;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 
 import java.time.Duration;
+import java.util.List;
 
 /**
  * The application's side of a publisher at one broker. A message takes these steps, all in the caller's thread:
@@ -31,7 +35,7 @@ import java.time.Duration;
  * </ol>
  * Polls also connect, look topics up, and write the remaining parts of a long message.
  */
-public final class DefaultPublisher implements Publisher, MessageClaim.Owner
+public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Sender
 {
     private static final long SENDABLE = 0;
 
@@ -51,7 +55,15 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
     private final int queueId;
     private final OutgoingMessage bodyOnly = new OutgoingMessage();
     private boolean isPolling;
+    private boolean hasAckHandler;
+    /** Failed sends that neither an ack handler nor {@link #awaitAnswers} has reported. */
+    private long unreportedCount;
+    private ErrorCode unreportedCode = ErrorCode.OK;
+    /** The last result, if no ack handler has got it. */
+    private ErrorCode unhandledResult = ErrorCode.OK;
+    /** Offers have stopped; the answers are read until {@link #hasEnded}. */
     private volatile boolean isClosed;
+    private volatile boolean hasEnded;
 
     /**
      * @param topicName    of the publisher's own topic; empty for none.
@@ -77,7 +89,7 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
         this.topics = sessions.topics;
         this.sends = sessions.sends;
         this.inFlight = sessions.inFlight;
-        this.stepResolver = new StepResolver(session, topics, sends);
+        this.stepResolver = new StepResolver(session, topics, sends, queueId);
         this.topic = topicName.isEmpty() ? null : topics.add(topicName);
         this.queueId = queueId;
         ackHandler(null);
@@ -90,11 +102,20 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
         return this;
     }
 
+    /** Let the close of the client wait for the sends. */
+    public DefaultPublisher ofApplication()
+    {
+        guard.sender(this);
+        return this;
+    }
+
     @Override
     public Publisher ackHandler(final AckHandler handler)
     {
-        inFlight.ackHandler(null != handler ? handler :
-            (sequence, count, status, queue, queueOffset, position, length) -> onUnhandledAck(sequence, status));
+        hasAckHandler = null != handler;
+        unhandledResult = ErrorCode.OK;
+        inFlight.ackHandler(hasAckHandler ? handler :
+            (sequence, count, status, queue, queueOffset, position, length) -> onUnhandledAck(sequence, count, status));
         return this;
     }
 
@@ -136,10 +157,6 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
         final long outer = guard.enter();
         try
         {
-            if (0 != queueId && !message.namesQueue())
-            {
-                warnOfDefaultQueue(message);
-            }
             return counted(send(message));
         }
         finally
@@ -151,7 +168,7 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
     private long send(final OutgoingMessage message)
     {
         final TopicLookup target = own(null == message.topic() ? topic : message.topic());
-        final long choice = isClosed() ? CLOSED : message.chooseQueue(target);
+        final long choice = isClosed() ? CLOSED : message.chooseQueue(target, queueId);
         final long result = SENDABLE != choice ? choice : check(
             target, message.queueId(), message.bodyLength(), message.payloadLength() - message.bodyLength());
 
@@ -415,13 +432,13 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
         isPolling = true;
         try
         {
-            return isClosed() ? 0 : sessions.poll(context.nanoClock().nanoTime());
+            return hasEndedSends() ? 0 : sessions.poll(context.nanoClock().nanoTime());
         }
         finally
         {
             isPolling = false;
             levels.inFlight(inFlight.size());
-            if (isClosed())
+            if (hasEndedSends())
             {
                 closeSessions();
             }
@@ -451,7 +468,11 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
         {
             return topic.fault();
         }
-        return ErrorCode.OK == connection.fault() ? topics.routeFault() : connection.fault();
+        if (ErrorCode.OK != connection.fault())
+        {
+            return connection.fault();
+        }
+        return ErrorCode.OK == topics.routeFault() ? unhandledResult : topics.routeFault();
     }
 
     @Override
@@ -543,13 +564,80 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
         }
         guard.reporter().flush();
 
-        return 0 == inFlight.size();
+        if (inFlight.size() > 0)
+        {
+            return false;
+        }
+        unreportedCount = 0;
+        return !inFlight.takeFailure();
     }
 
     @Override
     public void close()
     {
+        try
+        {
+            if (sends.isClaimed() && guard.isUsedByCaller())
+            {
+                abortClaim();
+            }
+            SendDrain.run(context, List.of(this));
+        }
+        finally
+        {
+            closeNow();
+        }
+    }
+
+    @Override
+    public CallGuard guard()
+    {
+        return guard;
+    }
+
+    @Override
+    public void stopOffers()
+    {
         isClosed = true;
+    }
+
+    @Override
+    public int unanswered()
+    {
+        return inFlight.size();
+    }
+
+    @Override
+    public int pollAnswers()
+    {
+        return poll();
+    }
+
+    @Override
+    public void endSends()
+    {
+        closeNow();
+    }
+
+    @Override
+    public boolean hasEndedSends()
+    {
+        return hasEnded || guard.isClientClosed();
+    }
+
+    @Override
+    public PerigeeException unreported()
+    {
+        final int unanswered = hasAckHandler ? 0 : inFlight.size();
+        return SendDrain.failure(unanswered > 0 ? ErrorCode.OUTCOME_UNKNOWN : unreportedCode,
+            unreportedCount + unanswered, null == topic ? "sends" : "sends to '" + topic.name() + "'");
+    }
+
+    @Override
+    public void closeNow()
+    {
+        isClosed = true;
+        hasEnded = true;
         sessions.stopRepeating();
         // Otherwise a poll of the owner closes the sessions.
         if (!isPolling && !guard.isUsedByOtherThread())
@@ -586,21 +674,18 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner
         return ErrorCode.ACCESS_DENIED == topic.fault() ? topic.explanation() : topic.name();
     }
 
-    /** Released programs rely on queue 0, so the message cannot inherit the publisher's queue. */
-    private void warnOfDefaultQueue(final OutgoingMessage message)
+    private void onUnhandledAck(final long sequence, final int count, final int status)
     {
-        if ((null == message.topic() || topic == message.topic()) && guard.reporter().isNew(ErrorCode.OK, "queue"))
+        unhandledResult = ErrorCode.of(status);
+        if (ErrorCode.OK == unhandledResult)
         {
-            guard.reporter().warn("an OutgoingMessage without a queue goes to queue 0, not to the publisher's queue " +
-                queueId + ". Call queueId(publisher.queueId()), queueId(0) or queueByKey() on the message.");
+            return;
         }
-    }
-
-    private void onUnhandledAck(final long sequence, final int status)
-    {
-        if (ErrorCode.OK.status() != status && guard.reporter().isNew(ErrorCode.of(status), "send"))
+        unreportedCount += count;
+        unreportedCode = unhandledResult;
+        if (guard.reporter().isNew(unhandledResult, "send"))
         {
-            guard.reporter().log(ErrorCode.of(status),
+            guard.reporter().log(unhandledResult,
                 "this is the result of send " + sequence + ", and no ack handler is set for it or for later ones");
         }
     }

@@ -59,6 +59,7 @@ final class InFlightSends
     private AckHandler ackHandler = NO_HANDLER;
     private Throwable handlerFailure;
     private boolean isTopicRefused;
+    private boolean hasFailed;
 
     /**
      * @param copies of an idempotent publisher, else null.
@@ -235,6 +236,14 @@ final class InFlightSends
         final boolean wasRefused = isTopicRefused;
         isTopicRefused = false;
         return wasRefused;
+    }
+
+    /** Whether a send has had another result than OK, since the last call. */
+    boolean takeFailure()
+    {
+        final boolean hadFailed = hasFailed;
+        hasFailed = false;
+        return hadFailed;
     }
 
     /** Returns false if the error is not the answer to a send. */
@@ -468,6 +477,7 @@ final class InFlightSends
         final int recordLengthBytes)
     {
         stepEpoch.onAnswer(publicSequence, count, isStored(status));
+        hasFailed |= ErrorCode.OK.status() != status;
         if (!isStored(status) && ErrorCode.OUTCOME_UNKNOWN.status() != status)
         {
             counters.onRefusals(count);

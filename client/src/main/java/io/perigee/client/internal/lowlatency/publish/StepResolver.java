@@ -12,10 +12,12 @@ final class StepResolver implements Step.Resolver
     private final BrokerSession session;
     private final TopicLookups topics;
     private final SendProxy sends;
+    private final int defaultQueueId;
     private PublishedTopic refusedTopic;
 
-    StepResolver(final BrokerSession session, final TopicLookups topics, final SendProxy sends)
+    StepResolver(final BrokerSession session, final TopicLookups topics, final SendProxy sends, final int queueId)
     {
+        this.defaultQueueId = queueId;
         this.session = session;
         this.topics = topics;
         this.sends = sends;
@@ -64,6 +66,12 @@ final class StepResolver implements Step.Resolver
         }
         return attributesLength > session.handshake().maxAttributesLengthBytes() ?
             refuse(target, Publisher.MESSAGE_TOO_LARGE) : target.topicId();
+    }
+
+    @Override
+    public int defaultQueueId()
+    {
+        return defaultQueueId;
     }
 
     @Override

@@ -218,7 +218,7 @@ final class CopySender implements AckHandler, AutoCloseable
     @Override
     public void close()
     {
-        publisher.ackHandler((sequence, count, result, queueId, queueOffset, position, length) -> {}).close();
+        publisher.ackHandler((sequence, count, result, queueId, queueOffset, position, length) -> {}).closeNow();
     }
 
     /** Ids only rise within a log, so a higher one than that of the bookmark belongs to a replacement. */

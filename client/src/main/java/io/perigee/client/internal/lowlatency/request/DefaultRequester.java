@@ -9,6 +9,7 @@ import io.perigee.client.ReplyHandler;
 import io.perigee.client.Requester;
 import io.perigee.client.internal.lowlatency.session.Deadline;
 import io.perigee.client.internal.lowlatency.session.PairedPublisher;
+import io.perigee.client.internal.lowlatency.session.SendDrain;
 import io.perigee.client.internal.shared.CompressedRecords;
 import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.client.internal.shared.reply.Replies;
@@ -74,6 +75,7 @@ public final class DefaultRequester extends PairedPublisher implements Requester
         this.timeoutNs = Deadline.nanos(timeout);
         this.ttl = Long.toString(Duration.ofNanos(timeoutNs).toMillis());
         this.startNs = clock.nanoTime();
+        guard.sender(this);
         guard.topics((topicId) -> Replies.TOPIC);
         guard.reporter(reporter.sample(this::fault, this::faultDetail));
     }
@@ -190,9 +192,44 @@ public final class DefaultRequester extends PairedPublisher implements Requester
     }
 
     @Override
-    public void close()
+    public int unanswered()
     {
-        CloseHelper.closeAll(inbox, publisher);
+        return deadlinesNs.isEmpty() ? 0 : publisher.inFlight();
+    }
+
+    @Override
+    public int pollAnswers()
+    {
+        return guard.run(publisher::poll);
+    }
+
+    @Override
+    public void endSends()
+    {
+        publisher.closeNow();
+    }
+
+    @Override
+    public PerigeeException unreported()
+    {
+        ErrorCode code = ErrorCode.OUTCOME_UNKNOWN;
+        int count = 0;
+        for (long id = oldestId; id <= lastId; id++)
+        {
+            final long value = deadlinesNs.get(id);
+            if (MISSING != value && (value < 0 || id > acknowledgedId))
+            {
+                code = value < 0 ? ErrorCode.of((int)-value) : ErrorCode.OUTCOME_UNKNOWN;
+                count++;
+            }
+        }
+        return SendDrain.failure(code, count, "requests to '" + publisher.topic().name() + "'");
+    }
+
+    @Override
+    public void closeNow()
+    {
+        CloseHelper.closeAll(inbox, publisher::closeNow);
         guard.close();
     }
 
@@ -227,6 +264,10 @@ public final class DefaultRequester extends PairedPublisher implements Requester
     /** Only notes refusals, because a wait for the connection has no handler. */
     private void onAck(final int count, final int status)
     {
+        if (publisher.isClosed())
+        {
+            return;
+        }
         final long firstId = acknowledgedId + 1;
         acknowledgedId += count;
         // With these a reply may still come.

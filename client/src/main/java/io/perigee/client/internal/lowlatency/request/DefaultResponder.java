@@ -7,10 +7,13 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
 import io.perigee.client.Responder;
 import io.perigee.client.Subscriber;
+import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
 import io.perigee.client.internal.lowlatency.session.Deadline;
+import io.perigee.client.internal.lowlatency.session.SendDrain;
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.client.internal.shared.CallGuard;
 import io.perigee.client.internal.shared.OwnTopicCreation;
+import io.perigee.client.internal.shared.Sender;
 import io.perigee.client.internal.shared.reply.Replies;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.RecordView;
@@ -22,13 +25,14 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
  * A responder at the broker of its subscriber.
  */
-public final class DefaultResponder implements Responder
+public final class DefaultResponder implements Responder, Sender
 {
     private static final MessageHandler NO_HANDLER = (message) -> {};
     /** Of a tag or an id. Requesters have shorter ones, and much longer ones would not fit a reply. */
@@ -48,9 +52,10 @@ public final class DefaultResponder implements Responder
     private final Subscriber subscriber;
     private final Runnable stopPoll;
     private final CallGuard guard;
-    private final Function<String, Publisher> publishers;
+    private final Function<String, DefaultPublisher> publishers;
     private final OwnTopicCreation creation;
-    private Publisher publisher;
+    private DefaultPublisher publisher;
+    private volatile boolean areOffersStopped;
     private boolean isHolding;
     private MessageHandler requestHandler;
     private long runEndNs;
@@ -66,7 +71,7 @@ public final class DefaultResponder implements Responder
         final Subscriber subscriber,
         final CallGuard guard,
         final Runnable stopPoll,
-        final Function<String, Publisher> publishers,
+        final Function<String, DefaultPublisher> publishers,
         final OwnTopicCreation creation)
     {
         this.context = context;
@@ -75,6 +80,7 @@ public final class DefaultResponder implements Responder
         this.stopPoll = stopPoll;
         this.publishers = publishers;
         this.creation = creation;
+        guard.sender(this);
     }
 
     @Override
@@ -159,7 +165,7 @@ public final class DefaultResponder implements Responder
         {
             return NOT_A_REQUEST;
         }
-        if (isClosed())
+        if (areOffersStopped || isClosed())
         {
             return Publisher.CLOSED;
         }
@@ -229,7 +235,61 @@ public final class DefaultResponder implements Responder
     @Override
     public void close()
     {
-        CloseHelper.closeAll(creation, subscriber, publisher);
+        // The replies come first, because the subscriber commits their requests.
+        CloseHelper.closeAll(() -> SendDrain.run(context, List.of(this)), this::endSends, creation, subscriber);
+    }
+
+    @Override
+    public void closeNow()
+    {
+        CloseHelper.closeAll(this::endSends, creation, subscriber::closeNow);
+    }
+
+    @Override
+    public CallGuard guard()
+    {
+        return guard;
+    }
+
+    @Override
+    public void stopOffers()
+    {
+        areOffersStopped = true;
+    }
+
+    @Override
+    public int unanswered()
+    {
+        return pending();
+    }
+
+    @Override
+    public int pollAnswers()
+    {
+        return poll(NO_HANDLER, 0);
+    }
+
+    @Override
+    public void endSends()
+    {
+        if (null != publisher)
+        {
+            publisher.closeNow();
+        }
+    }
+
+    @Override
+    public boolean hasEndedSends()
+    {
+        return null != publisher && publisher.hasEndedSends();
+    }
+
+    @Override
+    public PerigeeException unreported()
+    {
+        final PerigeeException failure = null == publisher ? null : publisher.unreported();
+        return null == failure && isHolding ?
+            SendDrain.failure(ErrorCode.BROKER_UNREACHABLE, 1, "replies to requests") : failure;
     }
 
     private void onRequest(final RecordView request)
@@ -244,7 +304,7 @@ public final class DefaultResponder implements Responder
 
     private boolean canReply()
     {
-        return !isHolding && isConnected();
+        return !isHolding && !areOffersStopped && isConnected();
     }
 
     private void offerHeld()

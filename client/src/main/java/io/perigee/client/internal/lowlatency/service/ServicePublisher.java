@@ -99,7 +99,7 @@ final class ServicePublisher implements AckHandler, AutoCloseable
     @Override
     public void close()
     {
-        publisher.close();
+        publisher.closeNow();
     }
 
     PublishedTopic addTopic(final String name)

@@ -5,20 +5,24 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.shared.CallGuard;
+import io.perigee.client.internal.shared.Sender;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.DirectBuffer;
+
+import java.util.List;
 
 /**
  * A publisher with a companion at the same broker: the inbox of a requester, or the session that ends transactions. The
  * subclass opens the companion once the publisher has connected. A fault of the publisher hides that of the companion.
  */
-public abstract class PairedPublisher
+public abstract class PairedPublisher implements Sender
 {
     protected final ClientContext context;
     protected final Publisher publisher;
     protected final CallGuard guard;
 
     private final OutgoingMessage bodyOnly = new OutgoingMessage();
+    private volatile boolean areOffersStopped;
 
     protected PairedPublisher(final ClientContext context, final Publisher publisher)
     {
@@ -52,6 +56,38 @@ public abstract class PairedPublisher
         return ErrorCode.OK != publisher.fault() ? publisher.fault() : companionFault();
     }
 
+    public final void close()
+    {
+        try
+        {
+            SendDrain.run(context, List.of(this));
+        }
+        finally
+        {
+            closeNow();
+        }
+    }
+
+    public abstract void closeNow();
+
+    @Override
+    public final CallGuard guard()
+    {
+        return guard;
+    }
+
+    @Override
+    public final void stopOffers()
+    {
+        areOffersStopped = true;
+    }
+
+    @Override
+    public final boolean hasEndedSends()
+    {
+        return isClosed();
+    }
+
     /** Explains a {@link #fault()}. */
     protected final String faultDetail()
     {
@@ -63,7 +99,7 @@ public abstract class PairedPublisher
         final long outer = guard.enter();
         try
         {
-            return send(bodyOnly.queueId(queueId).body(buffer, offset, length));
+            return areOffersStopped ? Publisher.CLOSED : send(bodyOnly.queueId(queueId).body(buffer, offset, length));
         }
         finally
         {
@@ -76,7 +112,7 @@ public abstract class PairedPublisher
         final long outer = guard.enter();
         try
         {
-            return send(message);
+            return areOffersStopped ? Publisher.CLOSED : send(message);
         }
         finally
         {

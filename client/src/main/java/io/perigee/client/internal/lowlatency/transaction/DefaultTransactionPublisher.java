@@ -2,6 +2,7 @@ package io.perigee.client.internal.lowlatency.transaction;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
 import io.perigee.client.TransactionDecision;
 import io.perigee.client.TransactionHandler;
@@ -9,6 +10,7 @@ import io.perigee.client.TransactionInfo;
 import io.perigee.client.TransactionPublisher;
 import io.perigee.client.internal.lowlatency.session.Deadline;
 import io.perigee.client.internal.lowlatency.session.PairedPublisher;
+import io.perigee.client.internal.lowlatency.session.SendDrain;
 import io.perigee.client.internal.shared.CompressedRecords;
 import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.client.internal.shared.Namespace;
@@ -28,10 +30,16 @@ public final class DefaultTransactionPublisher
 {
     private final String group;
     private final TransactionHandler handler;
+    private final boolean ignoresEnds;
     /** Null until the publisher has connected. */
     private TransactionSession session;
     private Throwable handlerFailure;
     private boolean hasClosedSessions;
+    /** Since the last wait that has seen all answers. */
+    private boolean hasFailed;
+    /** Failed commits and rollbacks that neither the handler nor such a wait has reported. */
+    private long unreportedCount;
+    private ErrorCode unreportedCode = ErrorCode.OK;
 
     public DefaultTransactionPublisher(
         final ClientContext context,
@@ -43,6 +51,8 @@ public final class DefaultTransactionPublisher
         super(context, publisher);
         this.group = Namespace.of(context).qualify(group);
         this.handler = handler;
+        this.ignoresEnds = FaultReporter.ignores(TransactionHandler.class, handler, "onEnded");
+        guard.sender(this);
         publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, length) ->
         {
             for (int i = 0; i < count; i++)
@@ -108,7 +118,7 @@ public final class DefaultTransactionPublisher
         {
             if (publisher.isClosed())
             {
-                close();
+                closeNow();
                 return 0;
             }
             guard.reporter().poll();
@@ -178,11 +188,42 @@ public final class DefaultTransactionPublisher
         }
         guard.reporter().flush();
 
-        return 0 == inFlight();
+        if (inFlight() > 0)
+        {
+            return false;
+        }
+        final boolean areStored = !hasFailed;
+        hasFailed = false;
+        unreportedCount = 0;
+        return areStored;
     }
 
     @Override
-    public void close()
+    public int unanswered()
+    {
+        return inFlight();
+    }
+
+    @Override
+    public int pollAnswers()
+    {
+        return poll();
+    }
+
+    @Override
+    public void endSends()
+    {
+        closeNow();
+    }
+
+    @Override
+    public PerigeeException unreported()
+    {
+        return SendDrain.failure(unreportedCode, unreportedCount, "commits and rollbacks of '" + group + "'");
+    }
+
+    @Override
+    public void closeNow()
     {
         final long outer = guard.enter();
         try
@@ -190,7 +231,7 @@ public final class DefaultTransactionPublisher
             if (!hasClosedSessions)
             {
                 hasClosedSessions = true;
-                publisher.close();
+                publisher.closeNow();
                 if (null != session)
                 {
                     session.close();
@@ -233,8 +274,13 @@ public final class DefaultTransactionPublisher
     @Override
     public void onEnded(final long id, final boolean isCommit, final ErrorCode status)
     {
-        if (ErrorCode.OK != status && guard.reporter().isNew(status, "onEnded") &&
-            FaultReporter.ignores(TransactionHandler.class, handler, "onEnded"))
+        hasFailed |= ErrorCode.OK != status;
+        if (ErrorCode.OK != status && ignoresEnds)
+        {
+            unreportedCount++;
+            unreportedCode = status;
+        }
+        if (ErrorCode.OK != status && guard.reporter().isNew(status, "onEnded") && ignoresEnds)
         {
             guard.reporter().log(status, (isCommit ? "the commit" : "the rollback") + " of transaction " + id);
         }
@@ -251,6 +297,7 @@ public final class DefaultTransactionPublisher
 
     private void onAck(final long sequence, final ErrorCode status, final long id)
     {
+        hasFailed |= ErrorCode.OK != status;
         guard.beginCallback(ErrorCode.OK == status ? "onPrepared" : "onFailure");
         try
         {

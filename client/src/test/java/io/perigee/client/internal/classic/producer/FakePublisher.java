@@ -137,6 +137,12 @@ final class FakePublisher implements Publisher
     @Override
     public void close()
     {
+        throw new AssertionError("an agent must not wait");
+    }
+
+    @Override
+    public void closeNow()
+    {
         isClosed = true;
     }
 
