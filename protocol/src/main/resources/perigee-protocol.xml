@@ -266,6 +266,12 @@
     <field name="permission" id="3" type="int32" description="4 read, 2 write; -1: as before"/>
   </sbe:message>
 
+  <sbe:message name="BrokerRemove" id="190" description="Ends the placements of another broker; answered by TopicReply">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <data name="brokerName" id="3" type="text"/>
+  </sbe:message>
+
   <sbe:message name="Authorize" id="35" description="Presents the operator's token, before changes from another host; not answered">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>

@@ -275,6 +275,14 @@ public interface Admin extends AutoCloseable
     void drainBroker();
 
     /**
+     * Remove another broker, which is {@linkplain BrokerInfo#isAway() away} for good, from the cluster and from all its
+     * topics. The keys of those topics then move to other queues. A broker that runs, or returns, joins again.
+     *
+     * @throws PerigeeException with {@link ErrorCode#NO_BROKER} if this broker has never stored that one.
+     */
+    void removeBroker(String brokerName);
+
+    /**
      * Let the broker accept messages again.
      */
     void resumeBroker();
@@ -391,7 +399,7 @@ public interface Admin extends AutoCloseable
     void endTransaction(long transactionId, boolean isCommit);
 
     /**
-     * List the brokers that are registered at the NameServers.
+     * List the brokers of the NameServers, with those that are {@linkplain BrokerInfo#isAway() away}.
      */
     default List<BrokerInfo> brokers()
     {
@@ -399,17 +407,15 @@ public interface Admin extends AutoCloseable
     }
 
     /**
-     * List the brokers that have a topic: for each name the master, or a slave if no master is registered.
+     * List the brokers that have a topic: for each name the master, or a slave if no master is registered. Those
+     * that are {@linkplain BrokerInfo#isAway() away} are listed too.
      *
      * @param topic empty for all brokers.
      */
-    default List<BrokerInfo> brokers(final String topic)
-    {
-        return BrokerInfo.onePerName(replicas(topic));
-    }
+    List<BrokerInfo> brokers(String topic);
 
     /**
-     * List the masters and slaves that have a topic.
+     * List the registered masters and slaves that have a topic.
      *
      * @param topic empty for all.
      */

@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.protocol.RouteScope;
 import io.perigee.transport.BrokerAddress;
 
 import java.util.LinkedHashMap;
@@ -11,7 +12,7 @@ import java.util.Map;
  *
  * @param name            of the broker, which its master and slaves share.
  * @param cluster         of the broker.
- * @param brokerId        0 is the master or leader; slaves have others.
+ * @param brokerId        0 is the master or leader; slaves have higher ones, and a broker that is away has -1.
  * @param term            the leadership term (epoch number) of the broker's master.
  * @param readQueueCount  readable queues of the requested topic.
  * @param writeQueueCount writable queues of the requested topic.
@@ -55,12 +56,21 @@ public record BrokerInfo(
         return 0 == brokerId;
     }
 
+    /**
+     * Whether the broker belongs to the topic or the cluster, but no replica of it is registered there. It then has its
+     * last queue counts and an empty address. It stays in the route until it returns, or an operator removes it.
+     */
+    public boolean isAway()
+    {
+        return RouteScope.AWAY == brokerId;
+    }
+
     /** Select one replica for each broker name, in the order of the list: the master, or else a slave. */
     public static List<BrokerInfo> onePerName(final List<BrokerInfo> replicas)
     {
         final Map<String, BrokerInfo> byName = new LinkedHashMap<>();
-        replicas.forEach((replica) ->
-            byName.merge(replica.name, replica, (first, second) -> second.brokerId < first.brokerId ? second : first));
+        replicas.forEach((replica) -> byName.merge(replica.name, replica,
+            (first, second) -> Integer.compareUnsigned(second.brokerId, first.brokerId) < 0 ? second : first));
         return List.copyOf(byName.values());
     }
 }

@@ -148,6 +148,9 @@ public enum ErrorCode
     /** A watch list is full, or the broker has no room for its patterns. */
     TOO_MANY_PATTERNS(1051, "the watch list would exceed a limit",
         "Watch fewer keys or tags, or use prefixes. If the broker is full, raise perigee.broker.max.watch.memory."),
+    /** A broker of the cluster or of a topic is not registered with it. */
+    BROKER_AWAY(1052, "the broker is away",
+        "Start it. If it never returns, run 'perigee cluster remove NAME', which moves its keys to other queues."),
 
     /** The delay is longer than the limit. */
     DELAY_TOO_LONG(1030, "the message is delayed by more than 40 days",

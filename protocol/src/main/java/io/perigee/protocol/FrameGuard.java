@@ -32,7 +32,7 @@ public final class FrameGuard
     private static final int SCHEMA_SHIFT = 32;
     private static final int TEMPLATE_SHIFT = 16;
     private static final int VERSION_SHIFT = 48;
-    private static final int TEMPLATE_LIMIT = 160;
+    private static final int TEMPLATE_LIMIT = 200;
     private static final int NONE = -1;
 
     /** Lengths of the fixed blocks by template. */

@@ -12,6 +12,9 @@ public final class RouteScope
     /** The master with a name, which stands in the place of the topic. */
     public static final int NAMED_MASTER = 2;
 
+    /** The broker id, in the first two scopes, of a broker that has no registered replica with the topic. */
+    public static final int AWAY = -1;
+
     private RouteScope()
     {
     }

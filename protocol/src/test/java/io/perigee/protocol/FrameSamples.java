@@ -132,6 +132,7 @@ final class FrameSamples
         add(begin(new TopicAlterEncoder()).topicName("topic"), new TopicAlterDecoder());
         add(begin(new TopicDeleteEncoder()).topicName("topic"), new TopicDeleteDecoder());
         add(begin(new BrokerAlterEncoder()), new BrokerAlterDecoder());
+        add(begin(new BrokerRemoveEncoder()).brokerName("b1"), new BrokerRemoveDecoder());
         add(begin(new TopicDescribeEncoder()).topicName("topic"), new TopicDescribeDecoder());
         add(begin(new TopicReplyEncoder()).topicName("topic"), new TopicReplyDecoder());
         add(begin(new GroupJoinEncoder()).groupName("group").subscription("orders"), new GroupJoinDecoder());

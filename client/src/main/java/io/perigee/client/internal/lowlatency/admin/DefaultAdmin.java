@@ -180,6 +180,12 @@ public final class DefaultAdmin implements Admin
     }
 
     @Override
+    public void removeBroker(final String brokerName)
+    {
+        calls.get(ReplicaCalls.remove(brokerName), brokerName, NEEDS_ADMIN);
+    }
+
+    @Override
     public void resumeBroker()
     {
         alterBroker(Permission.READ_WRITE);
@@ -306,7 +312,14 @@ public final class DefaultAdmin implements Admin
     @Override
     public List<BrokerInfo> replicas(final String topic)
     {
-        return new BrokerQuery(context).await(topic, calls.timeout);
+        return new BrokerQuery(context).await(topic, calls.timeout).stream()
+            .filter((replica) -> !replica.isAway()).toList();
+    }
+
+    @Override
+    public List<BrokerInfo> brokers(final String topic)
+    {
+        return BrokerInfo.onePerName(new BrokerQuery(context).await(topic, calls.timeout));
     }
 
     @Override

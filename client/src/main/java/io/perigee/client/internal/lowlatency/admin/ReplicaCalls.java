@@ -6,6 +6,7 @@ import io.perigee.client.internal.lowlatency.session.Answer;
 import io.perigee.client.internal.lowlatency.session.Call;
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.protocol.BrokerAlterEncoder;
+import io.perigee.protocol.BrokerRemoveEncoder;
 import io.perigee.protocol.LatencyQueryEncoder;
 import io.perigee.protocol.LatencyReplyDecoder;
 import io.perigee.protocol.MemberReplyDecoder;
@@ -41,6 +42,12 @@ public final class ReplicaCalls
     {
         return Call.of((out) -> out.write(out.frame(new BrokerAlterEncoder()::wrapAndApplyHeader)
             .permission(permission).encodedLength()), (answer) -> answer.topic().brokerPermission());
+    }
+
+    static Call<?> remove(final String brokerName)
+    {
+        return Call.of((out) -> out.write(out.frame(new BrokerRemoveEncoder()::wrapAndApplyHeader)
+            .brokerName(brokerName).encodedLength()), Answer::status);
     }
 
     public static Call<Admin.Replica> replica(final int action, final int requiredSlaves)
