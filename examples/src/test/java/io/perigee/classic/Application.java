@@ -8,7 +8,6 @@ import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.client.producer.TransactionMQProducer;
-import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
@@ -118,7 +117,6 @@ final class Application implements AutoCloseable
     DefaultMQPushConsumer newConsumer(final String expression) throws MQClientException
     {
         final DefaultMQPushConsumer added = connect(Users.READER, new DefaultMQPushConsumer(group));
-        added.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         added.subscribe(topic, expression);
         added.registerMessageListener(inbox);
         shutdowns.push(added::shutdown);
@@ -130,7 +128,6 @@ final class Application implements AutoCloseable
     DefaultLitePullConsumer newLitePullConsumer()
     {
         final DefaultLitePullConsumer added = connect(Users.READER, new DefaultLitePullConsumer(group));
-        added.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         shutdowns.push(added::shutdown);
 
         return added;

@@ -37,7 +37,7 @@ interface GroupBehaviour extends Behaviour
     }
 
     @Test
-    default void shouldStartAtTheEndByDefault() throws Exception
+    default void shouldStartAtTheEndIfTheProgramChoosesThat() throws Exception
     {
         final Application app = app();
         app.sendToEachQueue(2);
@@ -189,7 +189,7 @@ interface GroupBehaviour extends Behaviour
         final long sentMs = app().cluster.nowMs();
         app().cluster.await("50 ms have passed", () -> app().cluster.nowMs() - sentMs > 50);
         final DefaultMQPushConsumer consumer = app().newConsumer("*");
-        consumer.setConsumeFromWhere(new DefaultMQPushConsumer("defaults").getConsumeFromWhere());
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET);
         consumer.start();
 
         return consumer;

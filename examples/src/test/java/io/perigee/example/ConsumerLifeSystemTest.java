@@ -7,6 +7,7 @@ import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.producer.DefaultMQProducer;
+import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
@@ -87,6 +88,7 @@ class ConsumerLifeSystemTest
         send("old");
         final long sentMs = System.currentTimeMillis();
         final DefaultMQPushConsumer consumer = push(new DefaultMQPushConsumer(name));
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET);
         consumer.start();
         // The start is found by store time, to within a round trip.
         while (System.currentTimeMillis() - sentMs < 500)

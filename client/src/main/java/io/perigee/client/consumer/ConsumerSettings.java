@@ -55,8 +55,7 @@ abstract class ConsumerSettings extends MQAdminMethods
     private volatile WatchListener watchListener;
     private String consumerGroup;
     private MessageModel messageModel = MessageModel.CLUSTERING;
-    private ConsumeFromWhere consumeFromWhere = ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET;
-    private boolean isStartSet;
+    private ConsumeFromWhere consumeFromWhere = ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET;
     private final long defaultTimestampMs = ClientRuntime.current().epochMs() - DEFAULT_CONSUME_AGE_MS;
     private String consumeTimestamp;
     private volatile MessageQueueListener messageQueueListener;
@@ -111,27 +110,16 @@ abstract class ConsumerSettings extends MQAdminMethods
 
     public ConsumeFromWhere getConsumeFromWhere()
     {
-        return !isStartSet && hasSteps() ? ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET : consumeFromWhere;
+        return consumeFromWhere;
     }
 
     /**
-     * Set where the group starts in a queue for which it has no committed offset. The setting is applied strictly: a
-     * new group that starts at the last offset gets no older messages, even in a newly created topic.
+     * Set where a new group starts; by default at the first stored message, unlike in RocketMQ. The setting is applied
+     * strictly: a new group that starts at the last offset gets no older messages, even in a newly created topic.
      */
     public void setConsumeFromWhere(final ConsumeFromWhere consumeFromWhere)
     {
         this.consumeFromWhere = consumeFromWhere;
-        isStartSet = true;
-    }
-
-    /**
-     * Whether the consumer processes messages exactly once, by committing its offsets atomically with its output
-     * messages. A new group of such consumers starts at the first stored message by default, because that is the only
-     * start position on which all members and brokers are sure to agree.
-     */
-    boolean hasSteps()
-    {
-        return false;
     }
 
     /**

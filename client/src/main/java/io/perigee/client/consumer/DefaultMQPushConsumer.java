@@ -202,16 +202,14 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
 
     /**
      * Register a listener for exactly-once processing, instead of an ordinary message listener. The output messages
-     * that it produces are stored atomically with the offsets of the consumed messages. With such a listener, a new
-     * group starts at the first stored message, unless {@link #setConsumeFromWhere} selects another start.
+     * that it produces are stored atomically with the offsets of the consumed messages.
      */
     public void registerStepListener(final StepListener stepListener)
     {
         setMessageListener(stepListener);
     }
 
-    @Override
-    boolean hasSteps()
+    private boolean hasSteps()
     {
         return getMessageListener() instanceof StepListener;
     }

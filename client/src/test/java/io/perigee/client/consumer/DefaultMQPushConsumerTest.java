@@ -35,7 +35,7 @@ class DefaultMQPushConsumerTest
         assertEquals(14, consumer.getConsumeTimestamp().length());
         assertEquals(15, consumer.getConsumeTimeout());
         assertEquals(5000, consumer.getPersistConsumerOffsetInterval());
-        assertEquals(ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET, consumer.getConsumeFromWhere());
+        assertEquals(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET, consumer.getConsumeFromWhere());
         assertEquals(MessageModel.CLUSTERING, consumer.getMessageModel());
     }
 
