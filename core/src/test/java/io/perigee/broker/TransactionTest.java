@@ -33,12 +33,20 @@ class TransactionTest
     private static final int GIVEN_UP_TOPIC = 2;
     private static final int MAX_OPEN = 8;
 
+    private final List<String> notices = new ArrayList<>();
+    private int maxChecks;
+    private long maxWaitingLength;
     private final BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC, (ctx) ->
     {
         ctx.journal().set(JournalContext.RETENTION_LENGTH, 3L * BrokerFixture.SEGMENT_LENGTH)
             .set(JournalContext.RETENTION_INTERVAL, MILLISECONDS.toNanos(5));
         ctx.set(BrokerContext.CHECKPOINT_INTERVAL, MILLISECONDS.toNanos(20))
-            .set(BrokerContext.MAX_TRANSACTIONS, MAX_OPEN);
+            .set(BrokerContext.MAX_TRANSACTIONS, MAX_OPEN).set(BrokerContext.MAX_WAITING_LENGTH, maxWaitingLength)
+            .noticeHandler(notices::add);
+        if (maxChecks > 0)
+        {
+            ctx.set(BrokerContext.TRANSACTION_MAX_CHECKS, maxChecks);
+        }
     });
     private final TestTransactions shop = new TestTransactions(fixture, "shop");
     private final TestTransactions bank = new TestTransactions(fixture, "bank");
@@ -101,8 +109,46 @@ class TransactionTest
     }
 
     @Test
-    void shouldCheckAfterSixSecondsAndGiveUpAfterFifteenChecks()
+    void shouldKeepAnUndecidedTransactionOpenWithRarerChecks()
     {
+        final long id = shop.open("unsure");
+        final List<Integer> checkedAt = new ArrayList<>();
+        for (int interval = 0; interval < 100; interval++)
+        {
+            fixture.pause(MILLISECONDS.toNanos(30_010));
+            if (List.of(id).equals(shop.takeChecks()))
+            {
+                checkedAt.add(interval);
+            }
+        }
+        assertEquals(List.of(13, 14, 15, 17, 20, 24, 29, 35, 42, 50, 59, 69, 79, 89, 99),
+            checkedAt.subList(13, checkedAt.size()));
+        assertEquals(4, notices.stream().filter((it) -> it.matches("PG-2130.*commit --group shop'.*")).count());
+
+        assertEquals(ErrorCode.OK, shop.commit(id));
+        assertEquals(List.of("unsure"), read(TOPIC));
+    }
+
+    @Test
+    void shouldLeaveOtherGroupsRoomForTheirMessages()
+    {
+        maxWaitingLength = 5_000;
+        fixture.killAndStart();
+        final String body = "x".repeat(1_000);
+        for (int i = 0; i < 3; i++)
+        {
+            shop.open(body);
+        }
+
+        assertEquals(ErrorCode.TOO_MANY_TRANSACTIONS, shop.prepare(body, null));
+        assertEquals(ErrorCode.OK, bank.prepare(body, null));
+    }
+
+    @Test
+    void shouldCheckAfterSixSecondsAndGiveUpAtTheOperatorsLimit()
+    {
+        maxChecks = 15;
+        fixture.killAndStart();
         final long id = shop.open("unsure");
         fixture.pause(MILLISECONDS.toNanos(5_900));
         assertEquals(List.of(), shop.takeChecks());

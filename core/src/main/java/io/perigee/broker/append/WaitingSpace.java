@@ -58,7 +58,7 @@ public final class WaitingSpace
      *
      * @param user null for a session without quotas.
      */
-    public boolean hasRoom(final User user, final int recordLength)
+    public boolean hasRoom(final User user, final long recordLength)
     {
         long length = recordLength;
         long userLength = recordLength;

@@ -141,8 +141,8 @@ public final class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Long> TRANSACTION_CHECK_INTERVAL = duration(
         "perigee.broker.transaction.check.interval", "30s", "1ms", "24h", "Time between two checks of a transaction.");
     public static final Setting<Integer> TRANSACTION_MAX_CHECKS = count(
-        "perigee.broker.transaction.max.checks", 15, 1, 1 << 30,
-        "Checks without an outcome after which the message goes to the topic TRANS_CHECK_MAX_TIME_TOPIC.");
+        "perigee.broker.transaction.max.checks", 0, 0, 1 << 30,
+        "Checks without an outcome after which the message goes to the topic TRANS_CHECK_MAX_TIME_TOPIC; 0: never.");
     public static final Setting<Integer> AUTO_CREATE_QUEUES = count(
         "perigee.broker.auto.create.queues", 0, 0, 1 << 16,
         "Queues of a topic that a producer or consumer creates by its first use; 0: only operators create topics.");

@@ -11,14 +11,19 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * When transactions are checked, and when they are given up. A check counts once a listener has answered it, so a group
- * whose producers are absent or stuck loses nothing. Only the leader has the counts: the next one starts them again.
- * Part of the sequencer.
+ * When transactions are checked. Checks without an outcome become rarer, and end only if the operator has set a limit.
+ * A check counts once a listener has answered it, so a group whose producers are absent or stuck loses nothing. Only
+ * the leader has the counts: the next one starts them again. Part of the sequencer.
  */
 final class CheckSchedule
 {
     /** Head start of the other producers after a check without an answer. They query twice in that time. */
     private static final long OTHERS_FIRST_MS = 1000;
+    /** After so many checks, each further one waits an interval longer than the one before. */
+    private static final int FREQUENT_CHECKS = 15;
+    private static final int MAX_INTERVALS = 10;
+    /** A transaction is overdue so many intervals after its first check was due. */
+    private static final int OVERDUE_INTERVALS = 20;
 
     /** After its last check; the times rise. */
     private final ArrayDeque<LastCheck> lastChecks = new ArrayDeque<>();
@@ -28,7 +33,9 @@ final class CheckSchedule
     private final LongSupplier skippedNs;
     private final long timeoutMs;
     private final long intervalMs;
+    /** 0 for no limit. */
     private final int maxChecks;
+    private long nextReportMs = Long.MIN_VALUE;
 
     private record LastCheck(long id, long endMs)
     {
@@ -62,11 +69,21 @@ final class CheckSchedule
     /** Schedule the first check. A wall clock that was wrong delays it by the immunity time at most. */
     void start(final Transaction open, final long clockMs, final long nowMs)
     {
-        final long immunityMs = open.immunitySeconds < 0 ? timeoutMs : TimeUnit.SECONDS.toMillis(open.immunitySeconds);
         open.checkCount = 0;
         open.checkSessionId = 0;
         open.giveUpMs = Transaction.NEVER;
-        table.schedule(open, nowMs + Math.max(0, immunityMs - Math.max(0, clockMs - open.startMs)));
+        table.schedule(open, nowMs + Math.max(0, immunityMs(open) - Math.max(0, clockMs - open.startMs)));
+    }
+
+    /** Report the first transaction if it is overdue, and again after the same time. */
+    void reportOverdue(final long clockMs, final long nowMs)
+    {
+        final Transaction first = table.first();
+        if (nowMs >= nextReportMs && clockMs - first.startMs - immunityMs(first) >= OVERDUE_INTERVALS * intervalMs)
+        {
+            nextReportMs = nowMs + OVERDUE_INTERVALS * intervalMs;
+            counters.onOverdue(first, table.ofGroup(first.group).size());
+        }
     }
 
     /** The transaction of a group whose check is due first, among those that a producer can answer; null for none. */
@@ -92,7 +109,8 @@ final class CheckSchedule
     {
         counters.onCheck();
         open.checkSessionId = sessionId;
-        table.schedule(open, nowMs + intervalMs);
+        final int intervals = 0 == maxChecks ? Math.min(open.checkCount + 2 - FREQUENT_CHECKS, MAX_INTERVALS) : 1;
+        table.schedule(open, nowMs + Math.max(1, intervals) * intervalMs);
     }
 
     /** A listener has answered a check without an outcome. Further answers to the same check do not count. */
@@ -105,7 +123,7 @@ final class CheckSchedule
         }
 
         open.checkSessionId = 0;
-        if (++open.checkCount >= maxChecks)
+        if (++open.checkCount >= maxChecks && maxChecks > 0)
         {
             table.schedule(open, Transaction.NEVER);
             open.giveUpMs = nowMs + intervalMs;
@@ -145,5 +163,10 @@ final class CheckSchedule
         }
 
         return unanswered;
+    }
+
+    private long immunityMs(final Transaction open)
+    {
+        return open.immunitySeconds < 0 ? timeoutMs : TimeUnit.SECONDS.toMillis(open.immunitySeconds);
     }
 }

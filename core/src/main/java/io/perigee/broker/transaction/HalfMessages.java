@@ -56,8 +56,9 @@ final class HalfMessages implements SendKind
             return ErrorCode.ACCESS_DENIED;
         }
 
-        // A group takes no more places than it leaves free, so that it cannot stop the others.
+        // A group takes no more places and bytes than it leaves free, so that it cannot stop the others.
         if (table.ofGroup(properties.group()).size() >= maxOpen - table.count() ||
+            !writer.waiting().hasRoom(null, table.lengthBytes(properties.group())) ||
             !writer.tableSpace().hasRoom(RowCost.TRANSACTION, 1))
         {
             return ErrorCode.TOO_MANY_TRANSACTIONS;

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has the parts that the requests of transactions share. By itself it gives up transactions after their last check, and
- * moves old half messages to the end of the log. Part of the sequencer.
+ * Has the parts that the requests of transactions share. By itself it reports overdue transactions, gives them up after
+ * a limit of checks if there is one, and moves old half messages to the end of the log. Part of the sequencer.
  */
 public final class TransactionCoordinator implements Feature.Timed, WaitingSpace.Holder
 {
@@ -105,6 +105,7 @@ public final class TransactionCoordinator implements Feature.Timed, WaitingSpace
         }
 
         final long nowMs = schedule.nowMs();
+        schedule.reportOverdue(writer.clockMs(), nowMs);
         final long limitPosition = writer.appendPosition() + COPY_LENGTH;
         final int count = giveUpUnanswered(limitPosition, nowMs) + moveOldest(limitPosition);
         nextNs = count > 0 ? nowNs : nowNs + INTERVAL_NS;

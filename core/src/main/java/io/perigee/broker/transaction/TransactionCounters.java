@@ -10,9 +10,13 @@ import io.perigee.transport.TransportException;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.status.AtomicCounter;
 
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/** Counts checks and outcomes for the sequencer. As a duty of housekeeping it logs transactions that were given up. */
+/**
+ * Counts checks and outcomes for the sequencer. As a duty of housekeeping it logs transactions that are overdue or were
+ * given up.
+ */
 public final class TransactionCounters implements Duty
 {
     private final AtomicCounter checks;
@@ -20,12 +24,19 @@ public final class TransactionCounters implements Duty
     private final AtomicCounter rolledBack;
     private final DeferredReporter<Transaction> givenUp;
     private final Consumer<Transaction> report;
+    private final AtomicReference<Overdue> unreported = new AtomicReference<>();
+    private final Consumer<String> noticeHandler;
+
+    private record Overdue(Transaction first, int groupCount)
+    {
+    }
 
     public TransactionCounters(final BrokerContext ctx)
     {
         final BrokerCounters counters = ctx.counters();
         final ErrorHandler errorHandler = ctx.errorHandler();
         final ErrorCode code = ErrorCode.TRANSACTION_GIVEN_UP;
+        noticeHandler = ctx.noticeHandler();
         checks = counters.newCounter(BrokerCounters.TYPE_TRANSACTION_CHECKS, "transaction checks");
         committed = counters.newCounter(BrokerCounters.TYPE_TRANSACTIONS_COMMITTED, "transactions committed");
         rolledBack = counters.newCounter(BrokerCounters.TYPE_TRANSACTIONS_ROLLED_BACK, "transactions rolled back");
@@ -38,6 +49,14 @@ public final class TransactionCounters implements Duty
     @Override
     public int perform(final long nowNs)
     {
+        final Overdue overdue = unreported.getAndSet(null);
+        if (null != overdue)
+        {
+            final ErrorCode code = ErrorCode.TRANSACTION_OVERDUE;
+            noticeHandler.accept(code.label() + " " + code.sentence() + ": " + overdue.first + ", which has " +
+                overdue.groupCount + " open. " + code.hint().replace("GROUP", overdue.first.group));
+        }
+
         return givenUp.report(report);
     }
 
@@ -50,6 +69,12 @@ public final class TransactionCounters implements Duty
     void onCheck()
     {
         checks.increment();
+    }
+
+    /** @param groupCount of the open transactions of its group. */
+    void onOverdue(final Transaction first, final int groupCount)
+    {
+        unreported.set(new Overdue(first, groupCount));
     }
 
     void onEnd(final Transaction ended, final TransactionOutcome outcome)

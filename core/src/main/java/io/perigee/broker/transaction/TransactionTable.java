@@ -11,6 +11,7 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.TransactionOutcome;
 import org.agrona.collections.Long2LongCounterMap;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.Object2LongCounterMap;
 
 import java.util.Collection;
 import java.util.Comparator;
@@ -49,6 +50,7 @@ public final class TransactionTable implements ReplicatedTable
     private final Map<Long, TransactionOutcome> outcomes = new LinkedHashMap<>();
     private final Long2LongCounterMap lengthByUser = new Long2LongCounterMap(0);
     private final Long2LongCounterMap lengthByTopic = new Long2LongCounterMap(0);
+    private final Object2LongCounterMap<String> lengthByGroup = new Object2LongCounterMap<>(0);
     private final TopicTable topics;
     private long lengthBytes;
     private volatile int count;
@@ -179,6 +181,12 @@ public final class TransactionTable implements ReplicatedTable
         return outcomes.getOrDefault(id, TransactionOutcome.NONE);
     }
 
+    /** The one with the lowest position. The table must not be empty. */
+    Transaction first()
+    {
+        return byPosition.get(byPosition.firstKey());
+    }
+
     /** In the order of their positions. */
     Collection<Transaction> all()
     {
@@ -209,6 +217,11 @@ public final class TransactionTable implements ReplicatedTable
     long lengthBytes(final long userId)
     {
         return lengthByUser.get(userId);
+    }
+
+    long lengthBytes(final String group)
+    {
+        return lengthByGroup.get(group);
     }
 
     void add(final Transaction open, final long position, final int length)
@@ -288,6 +301,7 @@ public final class TransactionTable implements ReplicatedTable
         lengthBytes += addedLength;
         lengthByUser.addAndGet(open.userId, addedLength);
         lengthByTopic.addAndGet(open.topicId, addedLength);
+        lengthByGroup.addAndGet(open.group, addedLength);
         count = byId.size();
         oldestStartMs = byPosition.isEmpty() ? 0 : byPosition.firstEntry().getValue().startMs;
     }

@@ -3,6 +3,8 @@ package io.perigee.server.command;
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.StoredMessage;
+import io.perigee.client.TransactionInfo;
+import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.print.QueryResultTable;
@@ -15,6 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -23,7 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 
-/** {@code perigee transactions}: lists open transactions; its verbs show or end one. */
+/** {@code perigee transactions}: lists open transactions; its verbs show one, or end one or those of a group. */
 @Command(name = "transactions", description = "List open transactions, show the message of one, or end it.")
 final class TransactionsCommand implements Callable<Integer>
 {
@@ -37,6 +40,26 @@ final class TransactionsCommand implements Callable<Integer>
             names = "--limit", paramLabel = "N", defaultValue = "100",
             description = "List so many of each broker at most, the oldest first (default: ${DEFAULT-VALUE}).")
         private int limit;
+    }
+
+    static final class EndOptions
+    {
+        @Parameters(paramLabel = "ID", arity = "0..1", description = ID)
+        private String id;
+
+        @Option(names = "--group", paramLabel = "G", description = "End the transactions of this producer group.")
+        private String group;
+
+        @Option(
+            names = "--older-than",
+            paramLabel = "D",
+            defaultValue = "10m",
+            description = "With --group: leave younger ones to their producer (default: ${DEFAULT-VALUE}).")
+        private Duration minAge;
+    }
+
+    private record Counts(int ended, int younger)
+    {
     }
 
     private final Terminal terminal;
@@ -93,20 +116,41 @@ final class TransactionsCommand implements Callable<Integer>
     }
 
     @Command(name = "commit", description = "Commit a transaction: consumers get its message.")
-    int commit(@Mixin final ClientOptions options, @Parameters(paramLabel = "ID", description = ID) final String id)
+    int commit(@Mixin final ClientOptions options, @Mixin final EndOptions selection)
     {
-        return end(options, parse(id), true);
+        return end(options, selection, true);
     }
 
     @Command(name = "rollback", description = "Roll a transaction back: its message is never delivered.")
-    int rollback(@Mixin final ClientOptions options, @Parameters(paramLabel = "ID", description = ID) final String id)
+    int rollback(@Mixin final ClientOptions options, @Mixin final EndOptions selection)
     {
-        return end(options, parse(id), false);
+        return end(options, selection, false);
     }
 
-    private int end(final ClientOptions options, final long id, final boolean isCommit)
+    private int end(final ClientOptions options, final EndOptions selection, final boolean isCommit)
     {
+        if ((null == selection.id) == (null == selection.group))
+        {
+            throw new CommandException(ErrorCode.COMMAND_INVALID, "name either the id of a transaction or --group",
+                "See:  " + Terminal.COMMAND + " transactions");
+        }
+
         final String outcome = isCommit ? "committed" : "rolled back";
+        if (null != selection.group)
+        {
+            // An empty name would select all groups.
+            final String group = NameChecks.checkGroup(selection.group);
+            return options.request(terminal, "", (brokers) ->
+            {
+                final Table table = new Table(brokers.column(), "GROUP", "OUTCOME", "ENDED", "YOUNGER");
+                brokers.request((admin) -> endGroup(admin, group, selection.minAge, isCommit))
+                    .forEach((broker, counts) -> table.row(broker, group, outcome, counts.ended, counts.younger));
+
+                return table.text(options.isJson());
+            });
+        }
+
+        final long id = parse(selection.id);
         final String name = HexFormat.of().toHexDigits(id);
         return options.request(terminal, "", (brokers) -> find(brokers, id, (admin, ended) ->
         {
@@ -115,6 +159,15 @@ final class TransactionsCommand implements Callable<Integer>
                 new JsonText().beginObject().field("id", name).field("outcome", outcome).endObject().toString() :
                 outcome + " " + name;
         }));
+    }
+
+    private static Counts endGroup(final Admin admin, final String group, final Duration minAge, final boolean isCommit)
+    {
+        final List<TransactionInfo> all = admin.listTransactions(group, Integer.MAX_VALUE);
+        final List<TransactionInfo> old = all.stream().filter((open) -> open.ageMs() >= minAge.toMillis()).toList();
+        old.forEach((open) -> admin.endTransaction(open.id(), isCommit));
+
+        return new Counts(old.size(), all.size() - old.size());
     }
 
     /** The result of the one broker that has the transaction. */

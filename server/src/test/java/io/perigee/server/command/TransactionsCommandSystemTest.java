@@ -66,6 +66,12 @@ class TransactionsCommandSystemTest implements TransactionListener
             assertTrue(run("transactions show 0000000000000001").expect(1).err().contains("PG-1035"));
             assertTrue(run("transactions commit 1").expect(2).err().contains("16 hexadecimal digits"));
             run("transactions --limit 0").expect(2);
+
+            leaveOpen("third", "fourth");
+            assertTrue(run("transactions rollback --group shop").expect(0).out().matches("(?s).*back +0 +2\n"));
+            assertTrue(run("transactions commit --group shop --older-than 0s").out().matches("(?s).*ted +2 +0\n"));
+            assertTrue(run("sub orders --count 3").out().endsWith("fourth\n"));
+            run("transactions commit").expect(2);
         }
     }
 

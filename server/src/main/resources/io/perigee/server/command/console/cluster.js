@@ -72,7 +72,9 @@ export async function overview({seconds = 300}, status) {
     failing.rows[0]?.deadLetters > 0 && card('Most dead letters', null, table(
       only(GROUP_COLUMNS, 'name', 'waitingRetries', 'deadLetters'), failing.rows.filter((row) => row.deadLetters > 0))),
     services.length > 0 && card('Services', null, table([brokerColumn(services), ...SERVICE_COLUMNS], services)),
-    open.length > 0 && card('Oldest open transactions', null, table([
+    open.length > 0 && card('Oldest open transactions', h('small',
+      ['A producer of the group decides them, or ', h('code', 'perigee transactions commit|rollback --group GROUP')]),
+    table([
       brokerColumn(open), wide(column('Id', 'id')), column('Producer group', 'group'),
       column('Topic', 'topic', topicLink), numbers('Age', 'ageMs', format.millis), wide(numbers('Checks', 'checks')),
     ], open)),
