@@ -112,7 +112,10 @@ groups:
       - alert: PerigeeTransactionOpen
         expr: max by (broker) (perigee_transactions_age_seconds) > 600
         labels: {severity: warning}
-        annotations: {summary: "A transaction at broker {{ $labels.broker }} has been open for more than ten minutes."}
+        annotations:
+          summary: >-
+            A transaction at broker {{ $labels.broker }} has been open for more than ten minutes. Start its producer,
+            or run 'perigee transactions commit --group GROUP' or its rollback.
       - alert: PerigeeTransactionsGivenUp
         expr: |
           increase(perigee_transactions_given_up_total[1h]) > 0

@@ -181,8 +181,8 @@ public enum ErrorCode
         "Its message is in the topic TRANS_CHECK_MAX_TIME_TOPIC: send it again if the local transaction was made."),
     /** The broker has reached its limit of open transactions. */
     TOO_MANY_TRANSACTIONS(1039, "the producer group has reached its limit of open transactions",
-        "End some, or raise perigee.broker.max.transactions (by default 50000; a group gets half of the free places) " +
-        "or a heap that the limits do not fit (-Xmx in PERIGEE_JVM_OPTS)."),
+        "Run 'perigee transactions commit --group GROUP' or its rollback, or raise " +
+        "perigee.broker.max.transactions, perigee.broker.max.waiting.length or the heap (-Xmx in PERIGEE_JVM_OPTS)."),
 
     /** The message is longer than the limit. */
     MESSAGE_TOO_LARGE(2001, "the message is longer than a limit",
@@ -330,6 +330,12 @@ public enum ErrorCode
     /** Each broker has a log of its own. */
     BROKER_NOT_NAMED(2116, "the topics are at several brokers, which have no common order",
         "Name one broker with Subscription.broker or --broker."),
+    /** The broker keeps the transaction, and goes on checking it. */
+    TRANSACTION_OVERDUE(2130, "a transaction stays open, because no producer has decided it",
+        "Start a producer that can decide it, or run 'perigee transactions commit --group GROUP' or its rollback."),
+    /** Retention keeps the log from the snapshot on. */
+    SERVICE_HOLDS_LOG(2131, "retention waits, because the state of a service cannot be copied to the end of the log",
+        "Remove the cause or start the service. 'perigee topics delete SERVICE%progress' gives its state up."),
 
     /** A server without credentials was given an address that other hosts can reach. */
     BIND_NOT_SECURED(2150, "a server without credentials must not listen beyond loopback",

@@ -53,6 +53,7 @@ public enum ErrorKind
                 GROUP_NOT_FOUND, QUEUE_TAKEN, CONDITION_FAILED, STEP_AFTER_REFUSAL, INPUT_MOVED, TERM_CHANGED,
                 COMMIT_BESIDE_STEPS, OFFSET_TOO_SMALL, OFFSET_TOO_LARGE, LONG_POLL_EXPIRED, OFFSET_MOVED, PULL_STOPPED,
                 CORRUPT, LOG_CHANGED, OFFSETS_RESET, LOG_BRANCHED, MASTER_REPLACED, ROLE_CHANGED,
+                TRANSACTION_OVERDUE, SERVICE_HOLDS_LOG,
                 // This one also stands for the codes of newer versions, which must not stop a client.
                 FRAME_INVALID -> NOTICE;
 
