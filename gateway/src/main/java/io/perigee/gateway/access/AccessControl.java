@@ -140,6 +140,12 @@ public final class AccessControl implements Access
         return Loopback.TRUSTED == loopback && connection.remoteAddress().getAddress().isLoopbackAddress();
     }
 
+    /** A gateway with credentials must not open a broker without them to other hosts, by way of shared memory. */
+    boolean mayUseOpenBrokers(final RemotingConnection connection)
+    {
+        return null == credentials || isLocal(connection);
+    }
+
     BrokerPolicy policyOf(final Broker broker)
     {
         final BrokerPolicy policy = policies.get(broker.name());

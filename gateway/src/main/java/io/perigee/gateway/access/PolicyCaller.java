@@ -171,6 +171,10 @@ final class PolicyCaller implements RequestUser
     /** OK, or the reason why the broker would refuse a session. */
     ErrorCode status()
     {
+        if (null != broker && SecurityMode.OFF == broker.mode() && !access.mayUseOpenBrokers(connection))
+        {
+            return ErrorCode.SERVER_NOT_SECURED;
+        }
         final boolean isKnown = null == login.principal() || is(Principal.Kind.ADMIN) || null != rules();
 
         return isKnown ? login.status(broker) : ErrorCode.ACCESS_DENIED;

@@ -19,6 +19,7 @@ import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Request;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.access.Principal;
 
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -32,7 +33,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 /**
  * Carries replies to requesters. To all responders the gateway is one requester of Perigee: a request gets the
  * gateway's tag as its reply address, and the correlation id leads back to the client. A reply from a client of the
- * same gateway is passed on directly, and any other travels through {@link Replies#TOPIC}.
+ * same gateway is passed on directly, and any other travels through {@link Replies#TOPIC}. Clients choose their
+ * correlation ids, so that of a user gets the user's name appended, and no other user can wait for it.
  */
 final class RequestReply
 {
@@ -58,7 +60,7 @@ final class RequestReply
         this.loop = loop;
         this.cluster = cluster;
         this.sends = sends;
-        this.tag = Replies.tag(cluster.client().context().random().nextLong());
+        this.tag = Replies.tag(cluster.client().context());
         loop.every(EXPIRY_INTERVAL_MS, this::expire);
     }
 
@@ -73,12 +75,15 @@ final class RequestReply
 
     void onRequest(final Request request, final IncomingMessage message)
     {
-        final String id = message.properties().get(CORRELATION_ID);
+        final String ownId = message.properties().get(CORRELATION_ID);
+        final String id = request.caller().owner() instanceof Principal user ?
+            ownId + "/" + user.kind() + "/" + user.name() : ownId;
+        message.properties().put(CORRELATION_ID, id);
         final String clientId = message.properties().put(REPLY_TO, tag);
         final long ttlNs = ttlNs(request.command(), message);
         final Send send = new MessageSend(request, message);
-        final Waiter waiter =
-            new Waiter(id, clientId, request.connection(), Compression.of(request.command()), loop.nowNs() + ttlNs);
+        final Waiter waiter = new Waiter(
+            id, ownId, clientId, request.connection(), Compression.of(request.command()), loop.nowNs() + ttlNs);
         if (null == waiterById.putIfAbsent(id, waiter))
         {
             waiter.connection.hold(waiter.footprintBytes());
@@ -134,6 +139,7 @@ final class RequestReply
         {
             remove(waiter);
             properties.put(REPLY_TO, waiter.clientId);
+            properties.put(CORRELATION_ID, waiter.ownId);
             final Compression.Body body = waiter.compression.outwards(properties, data);
             waiter.connection.sendOneWay(Command.request(RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT)
                 .with("producerGroup", "")
@@ -188,11 +194,12 @@ final class RequestReply
     }
 
     private record Waiter(
-        String id, String clientId, RemotingConnection connection, Compression compression, long deadlineNs)
+        String id, String ownId, String clientId, RemotingConnection connection, Compression compression,
+        long deadlineNs)
     {
         private int footprintBytes()
         {
-            return REQUESTER_BYTES + id.length() + clientId.length();
+            return REQUESTER_BYTES + id.length() + ownId.length() + clientId.length();
         }
     }
 

@@ -34,6 +34,7 @@ import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.netty.TlsSystemConfig;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -336,6 +338,36 @@ class AccessTest
     }
 
     @Test
+    void shouldNotOpenABrokerWithoutCredentialsToOtherHosts()
+    {
+        try (GatewayFixture other = secured("off", (gateway) -> gateway.set(GatewayContext.LOOPBACK, Loopback.UNTRUSTED)
+            .client().credentials(AUTHORITY.issue(directory, Principal.Kind.GATEWAY, "g1")));
+            RawClient raw = other.rawBroker())
+        {
+            assertTrue(raw.call(request(RequestCode.SEND_MESSAGE)).remark().contains("PG-7008"));
+        }
+    }
+
+    @Test
+    void shouldNotPushAReplyToAnotherUserWithTheSameCorrelationId()
+    {
+        final Map<String, String> properties = Map.of("CORRELATION_ID", "7", "REPLY_TO_CLIENT", "@1", "TTL", "30000");
+        try (RawClient ops = new RawClient(brokerAddress); RawClient ann = new RawClient(brokerAddress))
+        {
+            assertEquals(SUCCESS, ops.call(sign("ops", withProperties(RequestCode.SEND_MESSAGE, properties))).code());
+            final Command sent = ann.call(sign("ann", withProperties(RequestCode.SEND_MESSAGE, properties)));
+            final Command found = call("ops", request(RequestCode.VIEW_MESSAGE_BY_ID)
+                .with("offset", Long.parseLong(sent.text("msgId").substring(16), 16)));
+            final Map<String, String> stored = MessageDecoder.decode(ByteBuffer.wrap(found.body())).getProperties();
+
+            assertEquals(SUCCESS, call("ops", withProperties(RequestCode.SEND_REPLY_MESSAGE, stored)).code());
+
+            assertEquals("7",
+                MessageDecoder.string2messageProperties(ann.nextRequest().text("properties")).get("CORRELATION_ID"));
+        }
+    }
+
+    @Test
     void shouldFollowSecretsFile()
     {
         TestAuthority.write(secrets, SECRETS.replace("ann-secret", "new-secret"));
@@ -539,6 +571,11 @@ class AccessTest
         return request.json(Map.of("topic", "ann", "group", "ann", "groupName", "ann", "consumerGroup", "ann",
             "subscriptionData", Map.of("topic", "ann"), "acks", List.of(Map.of("c", "ann", "t", "ann")),
             "clientID", "one", "consumerDataSet", List.of(Map.of("groupName", "ann"))));
+    }
+
+    private static Command withProperties(final int code, final Map<String, String> properties)
+    {
+        return request(code).with("properties", MessageDecoder.messageProperties2String(properties));
     }
 
     private static Command call(final String user, final Command request)
