@@ -16,6 +16,7 @@ import io.perigee.protocol.WindowRequestEncoder;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Quotas;
+import io.perigee.protocol.access.ReplyTags;
 import io.perigee.protocol.access.SecurityMode;
 import io.perigee.transport.Lane;
 import org.junit.jupiter.api.Test;
@@ -285,20 +286,26 @@ class AccessTest extends AccessFixture
     }
 
     @Test
-    void shouldGiveRequesterOnlyTheRepliesOfOneTag()
+    void shouldGiveRequesterOnlyTheRepliesOfItsUser()
     {
         allow("read:%REPLY%");
         expect(OK, ANN, (ann) -> ann.createTopic("%REPLY%", 1));
-        expect(OK, BOB, (bob) -> LongStream.of(1, 1, 2, 1).forEach((tag) -> bob.send(3, 0, new byte[8], tag)));
+        final int own = ReplyTags.tag(ANN, 1).hashCode();
+        final int foreign = ReplyTags.tag(BOB, 1).hashCode();
+        expect(OK, BOB,
+            (bob) -> LongStream.of(1, foreign, own, 1).forEach((tag) -> bob.send(3, 0, new byte[8], tag)));
         final AccessClient reader = connect(ANN, Lane.DELIVERY);
 
         reader.pullQueue(3, 0);
         assertEquals(ACCESS_DENIED, reader.status());
 
-        final PullEncoder pull = reader.begin(new PullEncoder()).topicId(3).creditLimitBytes(9000);
-        pull.longPollMs(1000).tagHashesCount(1).next().tagHash(2);
-        reader.send(pull);
-        assertEquals(OK, reader.status());
+        for (final long tag : new long[]{1, foreign, own})
+        {
+            final PullEncoder pull = reader.begin(new PullEncoder()).pullId(tag).topicId(3).creditLimitBytes(9000);
+            pull.longPollMs(1000).tagHashesCount(1).next().tagHash(tag);
+            reader.send(pull);
+            assertEquals(own == tag ? OK : ACCESS_DENIED, reader.status());
+        }
         assertEquals(1, reader.field("recordCount"));
     }
 

@@ -1,6 +1,7 @@
 package io.perigee.transport;
 
 import io.perigee.platform.idle.Doorbell;
+import io.perigee.protocol.access.Identity;
 
 /**
  * The network interface of a client: links to brokers.
@@ -32,6 +33,12 @@ public interface ClientTransport extends AutoCloseable
     default ClientProcess process()
     {
         return ClientProcess.UNKNOWN;
+    }
+
+    /** Of the client's credentials; null without them. Any thread. */
+    default Identity identity()
+    {
+        return null;
     }
 
     /** False if all frames are known to arrive as datagrams. Any thread. */

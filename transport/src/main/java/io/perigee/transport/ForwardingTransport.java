@@ -1,6 +1,7 @@
 package io.perigee.transport;
 
 import io.perigee.platform.idle.Doorbell;
+import io.perigee.protocol.access.Identity;
 
 /**
  * Passes each call to another transport. A subclass overrides the calls that it changes, and defines what closing does.
@@ -35,6 +36,12 @@ public abstract class ForwardingTransport implements ClientTransport
     public boolean mayShareClock(final BrokerAddress address)
     {
         return target.mayShareClock(address);
+    }
+
+    @Override
+    public Identity identity()
+    {
+        return target.identity();
     }
 
     @Override

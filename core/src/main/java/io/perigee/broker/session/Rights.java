@@ -53,7 +53,7 @@ public final class Rights
         return isAllowed;
     }
 
-    /** Whether it may read every message of a topic. A requester may read only the replies with its tag. */
+    /** Whether it may read every message of a topic. The right to read replies covers only its own. */
     public boolean mayReadAll(final String topic)
     {
         return allows(Right.READ, topic) && (!SystemTopics.REPLY.equals(topic) || allows(Right.MANAGE, topic));

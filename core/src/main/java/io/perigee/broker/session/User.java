@@ -5,6 +5,7 @@ import io.perigee.broker.state.AccessState;
 import io.perigee.broker.state.StoredPolicy;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Quotas;
+import io.perigee.protocol.access.ReplyTags;
 
 import java.nio.charset.StandardCharsets;
 
@@ -25,6 +26,7 @@ public final class User
     private final AccessState access;
     private final String name;
     private final long id;
+    private final int replyRange;
     private final Quotas brokerDefaults;
     private volatile Rights rights;
 
@@ -34,6 +36,7 @@ public final class User
         this.name = name;
         access = ctx.access();
         id = Policy.digest(name.getBytes(StandardCharsets.UTF_8));
+        replyRange = ReplyTags.range(name);
         brokerDefaults = new Quotas(maxSessions - maxSessions / 4, Quotas.UNLIMITED, DEFAULT_WAITING);
         rights = new Rights(access.policy(), name, brokerDefaults);
     }
@@ -42,6 +45,12 @@ public final class User
     public long id()
     {
         return id;
+    }
+
+    /** Whether replies with this hash of their tag answer its own requests. */
+    public boolean ownsReplies(final long tagHash)
+    {
+        return ReplyTags.isInRange(tagHash, replyRange);
     }
 
     /** Under the policy in force. Any thread: two that race create equal ones. */

@@ -10,6 +10,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Principal;
 import io.perigee.protocol.access.Quotas;
+import io.perigee.protocol.access.ReplyTags;
 import io.perigee.protocol.access.Right;
 import io.perigee.protocol.access.UserRules;
 import io.perigee.server.input.HoconFile;
@@ -108,6 +109,7 @@ public final class PolicyFile
             throw invalid(path + (root.isEmpty() ? " is empty" : " gives no user a right") +
                 ", which would lock out all users", "Add at least one entry, such as " + EXAMPLE + ".");
         }
+        ReplyTags.checkRanges(policy);
         return policy;
     }
 

@@ -1,5 +1,6 @@
 package io.perigee.sim;
 
+import io.perigee.protocol.access.Identity;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientTransport;
@@ -241,6 +242,12 @@ public final class SimulatedHost
             opened.add(link);
             network.after(network.delayNs(), () -> accept(link, target, lane));
             return link;
+        }
+
+        @Override
+        public Identity identity()
+        {
+            return network.identity(address);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Quotas;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -192,6 +194,51 @@ class AccessTest
         expectDenial("'read' for %REPLY%", () -> requester.awaitConnected(TIMEOUT));
         expectDenial("'write' for %REPLY%", () -> responder.awaitConnected(TIMEOUT));
         assertEquals(Publisher.REFUSED, requester.request(0, body, 0, 8));
+    }
+
+    @Test
+    void shouldGiveRepliesOnlyToTheUserOfTheRequest()
+    {
+        final List<String> topics = List.of("orders", "%REPLY%");
+        final UserRules rules = new UserRules(topics, topics, List.of(), List.of(), false, Quotas.NONE);
+        cluster.applyPolicy(new Policy(Map.of("risk", rules, "quotes", rules), Quotas.NONE, Set.of()));
+        try (PerigeeClient quotes = PerigeeClient.connect(new ClientContext().credentials(Path.of("quotes.pem"))))
+        {
+            final Requester requester = client.addRequester("orders", "", TIMEOUT);
+            requester.awaitConnected(TIMEOUT);
+            final Responder responder = quotes.addResponder(new Subscription().topic("orders"));
+            responder.awaitConnected(TIMEOUT);
+            final Map<String, String> properties = new HashMap<>();
+            final List<Long> answered = new ArrayList<>();
+            cluster.poll(quotes, () -> responder.poll((request) ->
+            {
+                request.properties(properties);
+                responder.reply(request, body, 0, 8);
+            }, 1));
+            cluster.poll(client, () -> requester.poll(new ReplyHandler()
+            {
+                @Override
+                public void onReply(final long id, final RecordView reply)
+                {
+                    answered.add(id);
+                }
+
+                @Override
+                public void onFailure(final long id, final ErrorCode code)
+                {
+                    throw new AssertionError(code);
+                }
+            }, 1));
+            assertEquals(1, requester.request(0, body, 0, 8));
+            cluster.await(TIMEOUT, () -> answered.contains(1L));
+
+            final Subscriber foreign =
+                quotes.addSubscriber(new Subscription().topic("%REPLY%").tags(properties.get("REPLY_TO_CLIENT")));
+            cluster.poll(quotes, () -> foreign.poll((reply) -> answered.add(0L), 1));
+            cluster.await(TIMEOUT, () -> null != foreign.refusal("%REPLY%") || answered.size() > 1);
+            assertEquals(List.of(1L), answered);
+            assertEquals(ErrorCode.ACCESS_DENIED, foreign.fault());
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.perigee.platform.address.HostPort;
 import io.perigee.platform.idle.Doorbell;
 import io.perigee.platform.thread.Uninterruptible;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Identity;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.Bursts;
 import io.perigee.transport.ClientLink;
@@ -156,6 +157,12 @@ public final class AeronClientTransport implements ClientTransport
         {
             return failedLink(AeronVersions.unsupported(error));
         }
+    }
+
+    @Override
+    public Identity identity()
+    {
+        return null == context.security() ? null : context.security().credentials().current().identity();
     }
 
     @Override

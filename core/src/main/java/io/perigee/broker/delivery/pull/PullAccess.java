@@ -15,22 +15,25 @@ public final class PullAccess
     private final Session session;
     private final String topic;
     private final String group;
-    private final boolean isOfOneTag;
+    private final boolean isOfOwnReplies;
     private Rights checked;
     private boolean isDenied;
 
-    /** @param group whose lease the pull names; null for none. */
+    /**
+     * @param group          whose lease the pull names; null for none.
+     * @param isOfOwnReplies whether the pull has a single tag, which is one of the user's requesters.
+     */
     public PullAccess(
         final Session session,
         final String topic,
         final String group,
-        final boolean isOfOneTag,
+        final boolean isOfOwnReplies,
         final AtomicCounter quotaHits)
     {
         this.session = session;
         this.topic = topic;
         this.group = group;
-        this.isOfOneTag = isOfOneTag;
+        this.isOfOwnReplies = isOfOwnReplies;
         throttle = new Throttle(session.user, quotaHits);
     }
 
@@ -41,7 +44,7 @@ public final class PullAccess
         if (rights != checked && !isDenied)
         {
             checked = rights;
-            isDenied = !(isOfOneTag ? rights.allows(Right.READ, topic) : rights.mayReadAll(topic)) ||
+            isDenied = !(isOfOwnReplies ? rights.allows(Right.READ, topic) : rights.mayReadAll(topic)) ||
                 null != group && !rights.allows(Right.GROUPS, group);
             if (isDenied)
             {

@@ -77,7 +77,7 @@ public final class PullAdapter
         final QueueCursor cursor = new QueueCursor(pull, queue, groupId, frame.generation());
         cursor.nextOffset = requestedOffset;
         pull.turnTo(new QueueSource(cursor, pulls));
-        pull.access = access(session, topic, groupId, tagCount, frame.filterId());
+        pull.access = access(session, topic, groupId, tagCount, frame);
         pull.nextSample = tracer.dispatchedCount();
 
         if (tagCount > MAX_TAGS || isFull)
@@ -109,10 +109,21 @@ public final class PullAdapter
     }
 
     private PullAccess access(
-        final DeliverySession session, final Topic topic, final int groupId, final int tagCount, final int filterId)
+        final DeliverySession session,
+        final Topic topic,
+        final int groupId,
+        final int tagCount,
+        final PullDecoder frame)
     {
-        return null == session.user || null == topic ? null : new PullAccess(
-            session, topic.name(), groups.nameOf(groupId), 1 == tagCount && filterId <= 0, quotaHits);
+        if (null == session.user || null == topic)
+        {
+            return null;
+        }
+
+        // The decoder stands before the first tag, which a later step reads.
+        final boolean isOfOwnReplies = 1 == tagCount && frame.filterId() <= 0 &&
+            session.user.ownsReplies(frame.buffer().getLong(frame.limit(), PullDecoder.BYTE_ORDER));
+        return new PullAccess(session, topic.name(), groups.nameOf(groupId), isOfOwnReplies, quotaHits);
     }
 
     /** Whether an offset past the end of a queue may be right: another replica, or the last start, was further. */

@@ -57,7 +57,7 @@ final class ReplyAgent implements Agent
     {
         this.client = owner.auxiliary();
         this.clock = client.context().nanoClock();
-        this.tag = Replies.tag(client.context().random().nextLong());
+        this.tag = Replies.tag(client.context());
         final long startNs = clock.nanoTime();
         this.byDeadline = new ConcurrentSkipListSet<>(Comparator
             .<PendingRequest>comparingLong((request) -> request.deadlineNs - startNs)

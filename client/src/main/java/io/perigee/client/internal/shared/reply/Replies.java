@@ -1,8 +1,10 @@
 package io.perigee.client.internal.shared.reply;
 
+import io.perigee.client.ClientContext;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.access.ReplyTags;
 import org.agrona.DirectBuffer;
 
 import java.nio.charset.StandardCharsets;
@@ -31,11 +33,10 @@ public final class Replies
     {
     }
 
-    /** The tag of a requester. It has a hash other than 0, which stands for messages without a tag. */
-    public static String tag(final long random)
+    /** A new tag for a requester, whose replies no other user can read. */
+    public static String tag(final ClientContext context)
     {
-        final String tag = Long.toUnsignedString(random, Character.MAX_RADIX);
-        return 0 == tag.hashCode() ? tag + "x" : tag;
+        return ReplyTags.tag(context.transport().identity(), context.random().nextLong());
     }
 
     /** The id of the request that a reply names; 0 if it names none. Safe for any message. */

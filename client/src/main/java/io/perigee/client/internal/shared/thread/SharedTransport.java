@@ -3,6 +3,7 @@ package io.perigee.client.internal.shared.thread;
 import io.perigee.client.LinkSharing;
 import io.perigee.client.internal.shared.BorrowedTransport;
 import io.perigee.platform.idle.Doorbell;
+import io.perigee.protocol.access.Identity;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientProcess;
@@ -159,6 +160,12 @@ public final class SharedTransport
         {
             bulkLease.compareAndSet(null, this);
             return this == bulkLease.get() ? add(transport.connectForBulk(address, lane)) : connect(address, lane);
+        }
+
+        @Override
+        public Identity identity()
+        {
+            return transport.identity();
         }
 
         @Override
