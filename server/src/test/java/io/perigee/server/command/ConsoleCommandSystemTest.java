@@ -71,18 +71,18 @@ class ConsoleCommandSystemTest
             "dev", "--data", directory.resolve("data").toString(), "--port", "0", "--console", "0"))
         {
             final String builtIn = link(dev, "Console:");
-            Await.until(() -> request("GET", builtIn + "api/v1/topics").contains("\"demo\""));
+            Await.until(() -> request("GET", builtIn, "topics").contains("\"demo\""));
             final String nameServer = dev.lines().get(0).replaceFirst(".*nameserver (\\S+).*", "$1");
             try (ChildCommand console =
                 ChildCommand.start(directory, List.of(), "console", "--port", "0", "-n", nameServer))
             {
-                final String api = link(console, "ready") + "api/v1/";
-                assertTrue(request("POST", api + "reset?group=g&topic=demo&to=0").contains("the console is read-only"));
-                Await.until(() -> request("GET", api + "topics").contains("\"stale\":false"));
+                final String link = link(console, "ready");
+                assertTrue(request("POST", link, "reset?group=g&topic=demo&to=0").contains("the console is read-only"));
+                Await.until(() -> request("GET", link, "topics").contains("\"stale\":false"));
 
                 stop(dev);
-                Await.until(() -> request("GET", api + "topics").contains("\"stale\":true"));
-                assertTrue(request("GET", api + "status").contains("\"current\":false"));
+                Await.until(() -> request("GET", link, "topics").contains("\"stale\":true"));
+                assertTrue(request("GET", link, "status").contains("\"current\":false"));
                 stop(console);
             }
         }
@@ -113,11 +113,12 @@ class ConsoleCommandSystemTest
     /** Returns the status with the token, after a refusal without it. */
     private static int describeTopic(final String readyLine, final SSLContext tls) throws IOException
     {
-        final String[] parts = readyLine.split("https://|/  login token in ");
+        final String[] parts = readyLine.split("https://|/#token=|  login token in ");
+        assertEquals(parts[2], Files.readString(Path.of(parts[3])).strip());
         final String path = "/api/v1/topic?name=demo";
         assertEquals(401, HttpAnswer.get(parts[1], path, tls).status());
         final HttpURLConnection http = HttpAnswer.open(parts[1], path, tls);
-        http.setRequestProperty("Authorization", "Bearer " + Files.readString(Path.of(parts[2])).strip());
+        http.setRequestProperty("Authorization", "Bearer " + parts[2]);
         return HttpAnswer.read(http).status();
     }
 
@@ -134,9 +135,12 @@ class ConsoleCommandSystemTest
         return command.lines().get(command.lines().size() - 1).replaceFirst(".* http", "http");
     }
 
-    private static String request(final String method, final String url) throws IOException
+    private static String request(final String method, final String link, final String resource) throws IOException
     {
-        final HttpURLConnection http = (HttpURLConnection)URI.create(url).toURL().openConnection();
+        final String[] parts = link.split("#token=");
+        final HttpURLConnection http =
+            (HttpURLConnection)URI.create(parts[0] + "api/v1/" + resource).toURL().openConnection();
+        http.setRequestProperty("Authorization", "Bearer " + parts[1]);
         http.setRequestMethod(method);
 
         return new String(

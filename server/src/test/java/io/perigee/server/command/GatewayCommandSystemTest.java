@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,12 +63,12 @@ class GatewayCommandSystemTest
         try (ChildCommand dev = ChildCommand.start(
             directory, List.of("perigee.gateway.port=" + port, "perigee.gateway.broker.port=" + (port + 4)),
             "dev", "--gateway", "--console", Integer.toString(port + 3), "--port", Integer.toString(port + 5),
-            "--data", directory + "/data"))
+            "--data", directory + "/data", "--token-file", directory + "/token"))
         {
             assertTrue(dev.awaitLine("ready in ").lines().get(0).contains("  gateway " + HOST + ":" + port));
             Await.until(() -> 200 == get("/health").status());
-            Await.until(() -> get(port + 3, "/api/v1/brokers").text().contains(HOST + ":" + (port + 4)));
-            assertEquals(List.of(), Stream.of(get(port + 3, "/api/v1/groups").text(), get(port + 6, "/metrics").text(),
+            Await.until(() -> console("brokers").text().contains(HOST + ":" + (port + 4)));
+            assertEquals(List.of(), Stream.of(console("groups").text(), get(port + 6, "/metrics").text(),
                 Commands.run("groups", "-n", nameServer).out())
                 .flatMap(String::lines).filter((line) -> line.contains(SystemTopics.GATEWAY)).toList());
 
@@ -120,6 +121,13 @@ class GatewayCommandSystemTest
         {
             CloseHelper.closeAll(sockets);
         }
+    }
+
+    private HttpAnswer console(final String resource) throws IOException
+    {
+        final HttpURLConnection http = HttpAnswer.open(HOST + ":" + (port + 3), "/api/v1/" + resource, null);
+        http.setRequestProperty("Authorization", "Bearer " + Files.readString(directory.resolve("token")).strip());
+        return HttpAnswer.read(http);
     }
 
     private static void sendHeartbeat(final DataOutputStream out) throws IOException

@@ -11,24 +11,19 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Rejects requests that another web site has caused in the operator's browser, and changes without the token.
+ * Rejects requests that another web site has caused in the operator's browser, and the changes of a read-only
+ * console.
  */
 final class AccessRules
 {
     private final Set<String> hostNames = new HashSet<>();
-    private final Secret token;
+    private final boolean areWritesAllowed;
 
     AccessRules(final String bindHost, final List<String> furtherNames, final boolean areWritesAllowed)
     {
         hostNames.add(bindHost.toLowerCase(Locale.ROOT));
         furtherNames.forEach((name) -> hostNames.add(name.toLowerCase(Locale.ROOT)));
-        token = areWritesAllowed ? Secret.random() : null;
-    }
-
-    /** Null if the console is read-only. */
-    Secret token()
-    {
-        return token;
+        this.areWritesAllowed = areWritesAllowed;
     }
 
     void checkHost(final Headers request)
@@ -54,22 +49,17 @@ final class AccessRules
         }
     }
 
-    void checkWrite(final Headers request, final boolean hasLogin)
+    void checkWrite()
     {
-        if (null == token)
+        if (!areWritesAllowed)
         {
             throw denied("the console is read-only", "Start it with --allow-writes.");
         }
-        if (!mayWrite(request, hasLogin))
-        {
-            throw denied("a change needs the token of the console", "Open the link that it printed at its start.");
-        }
     }
 
-    /** @param hasLogin whether the request has passed a login, which replaces the token of the link. */
-    boolean mayWrite(final Headers request, final boolean hasLogin)
+    boolean areWritesAllowed()
     {
-        return null != token && (hasLogin || token.isBearerOf(request));
+        return areWritesAllowed;
     }
 
     private static String host(final Headers request)

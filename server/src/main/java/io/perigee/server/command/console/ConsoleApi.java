@@ -68,7 +68,7 @@ final class ConsoleApi implements AutoCloseable
         }
     }
 
-    String call(final ApiRoute route, final Query query, final boolean mayWrite, final boolean hasLogin)
+    String call(final ApiRoute route, final Query query, final boolean mayWrite)
     {
         final ClusterSample snapshot = sampler.snapshot();
 
@@ -76,7 +76,7 @@ final class ConsoleApi implements AutoCloseable
         {
             case STATUS -> snapshot.addStatus(new JsonText().beginObject())
                 .field("nameServers", client.context().get(ClientContext.NAMESERVERS))
-                .field("mayWrite", mayWrite).field("hasLogin", hasLogin).endObject().toString();
+                .field("mayWrite", mayWrite).endObject().toString();
             case TOPICS -> snapshot.topics().page(query);
             case GROUPS -> snapshot.groups(query.text("topic", null)).page(query);
             case BROKERS -> snapshot.brokers();

@@ -1,13 +1,11 @@
 package io.perigee.server.command.console;
 
-import io.perigee.protocol.ErrorCode;
-import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.Terminal;
 import org.agrona.CloseHelper;
 import picocli.CommandLine.Option;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Options of verbs that serve the console.
@@ -25,12 +23,13 @@ public final class ConsoleOptions
     @Option(
         names = "--allow-writes",
         description = "Let the console create topics, send test messages, reset consumer groups and resend dead " +
-            "letters, for users who have the link that it prints, or a login.")
+            "letters.")
     private boolean areWritesAllowed;
 
     @Option(
         names = "--token-file", paramLabel = "FILE",
-        description = "Login token of a console with credentials; created if missing. Default: a temporary file.")
+        description = "File with the login token, which is then not printed; created if missing. Default: a new " +
+            "token in the link.")
     private Path tokenFile;
 
     public boolean areGiven()
@@ -43,8 +42,8 @@ public final class ConsoleOptions
      *
      * @param portOption  that the user changes if the port is in use.
      * @param hostNames   that browsers may use for the console, besides {@code localhost} and IP addresses.
-     * @param credentials for HTTPS, which always comes with a login; null for neither.
-     * @param log         receives warnings, and the lines of the audit log.
+     * @param credentials for HTTPS; null for plain HTTP.
+     * @param terminal    will get the link, and receives warnings and the lines of the audit log.
      */
     public ConsoleServer listen(
         final String bindHost,
@@ -52,23 +51,22 @@ public final class ConsoleOptions
         final String portOption,
         final List<String> hostNames,
         final Path credentials,
-        final Consumer<String> log)
+        final Terminal terminal)
     {
-        if (null == credentials && null != tokenFile)
-        {
-            throw new CommandException(
-                ErrorCode.COMMAND_INVALID, "a login needs HTTPS, so --token-file needs --credentials");
-        }
-
-        final ConsoleSecurity security = null == credentials ? null : new ConsoleSecurity(credentials, tokenFile, log);
+        // The token of a file outlasts the process, so no output may keep it.
+        final boolean isInLink = null == tokenFile && LinkOutput.tryKeepPrivate(terminal.outFile());
+        final LoginToken token =
+            isInLink && null == credentials ? LoginToken.inLinkOnly() : LoginToken.open(tokenFile, isInLink);
+        ConsoleSecurity security = null;
         try
         {
+            security = null == credentials ? null : new ConsoleSecurity(credentials, terminal.err()::println);
             return new ConsoleServer(bindHost, port, portOption,
-                new AccessRules(bindHost, hostNames, areWritesAllowed), new SbeSchemas(schemaFiles), security);
+                new AccessRules(bindHost, hostNames, areWritesAllowed), new SbeSchemas(schemaFiles), token, security);
         }
         catch (final RuntimeException ex)
         {
-            CloseHelper.close(security);
+            CloseHelper.quietCloseAll(security, token);
             throw ex;
         }
     }

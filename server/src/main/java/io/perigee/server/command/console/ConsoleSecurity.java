@@ -15,21 +15,18 @@ import java.time.Instant;
 import java.util.function.Consumer;
 
 /**
- * What a console with credentials has in addition: a certificate for HTTPS, a login token, and an audit log.
+ * What a console with credentials has in addition: a certificate for HTTPS, and an audit log.
  */
 final class ConsoleSecurity implements AutoCloseable
 {
     private final CredentialsFile credentials;
-    private final TokenFile tokenFile;
     private final CredentialsWatch watch;
     private final AuditLog audit;
 
-    /** @param tokenPath null for a temporary file. */
-    ConsoleSecurity(final Path credentialsPath, final Path tokenPath, final Consumer<String> log)
+    ConsoleSecurity(final Path credentialsPath, final Consumer<String> log)
     {
         final Consumer<String> warnings = (warning) -> log.accept("warning " + warning);
         credentials = new CredentialsFile(credentialsPath, SystemEpochClock.INSTANCE, warnings);
-        tokenFile = TokenFile.open(tokenPath);
         audit = new AuditLog((line) -> log.accept(Instant.ofEpochMilli(System.currentTimeMillis()) + " audit " + line),
             SystemEpochClock.INSTANCE);
         watch = new CredentialsWatch(credentials, log, warnings);
@@ -39,11 +36,6 @@ final class ConsoleSecurity implements AutoCloseable
     LinkSecurity https()
     {
         return new LinkSecurity(credentials);
-    }
-
-    TokenFile tokenFile()
-    {
-        return tokenFile;
     }
 
     /** Record a refusal, or with OK a change. The query is left out: a user may have put the token there. */
@@ -57,6 +49,6 @@ final class ConsoleSecurity implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(watch, audit::flush, tokenFile);
+        CloseHelper.quietCloseAll(watch, audit::flush);
     }
 }

@@ -60,7 +60,8 @@ public final class ConsoleServer implements AutoCloseable
 
     private final AccessRules access;
     private final SbeSchemas schemas;
-    /** Both null without credentials. */
+    private final LoginToken token;
+    /** Null without credentials. */
     private final ConsoleSecurity security;
     private final Logins logins;
     private final InetSocketAddress address;
@@ -77,16 +78,17 @@ public final class ConsoleServer implements AutoCloseable
         final String portOption,
         final AccessRules access,
         final SbeSchemas schemas,
+        final LoginToken token,
         final ConsoleSecurity security)
     {
+        this.token = token;
         this.security = security;
         this.access = access;
         this.schemas = schemas;
         this.address = resolve(bindHost, port, portOption);
         this.listener = HttpListener.listen(address, null == security ? null : security.https(), false,
             "the console cannot listen on", "Choose an address of this host, and a free port with " + portOption + ".");
-        this.logins = null == security ? null :
-            new Logins(security.tokenFile().token(), listener.port(), SystemEpochClock.INSTANCE);
+        this.logins = new Logins(token.token(), listener.port(), null != security, SystemEpochClock.INSTANCE);
         listener.serve(TcpListener.DEFAULT_PROTOCOL, address.getAddress(), this::onConnection);
     }
 
@@ -115,19 +117,19 @@ public final class ConsoleServer implements AutoCloseable
             address.getAddress().isAnyLocalAddress() ? ConsoleOptions.LOOPBACK : address.getHostString();
 
         return (null == security ? "http://" : "https://") + HostPort.text(host, listener.port()) + "/" +
-            (null == access.token() || null != security ? "" : "#token=" + access.token().text());
+            (token.isInLink() ? "#token=" + token.token().text() : "");
     }
 
-    /** Null without a login. */
+    /** Null if only the link has the token. */
     public Path tokenFile()
     {
-        return null == security ? null : security.tokenFile().path();
+        return token.path();
     }
 
     /** The link, and the token file if there is one, for the ready line. */
     public String describe()
     {
-        return link() + (null == security ? "" : "  login token in " + tokenFile());
+        return link() + (null == tokenFile() ? "" : "  login token in " + tokenFile());
     }
 
     @Override
@@ -135,7 +137,7 @@ public final class ConsoleServer implements AutoCloseable
     {
         listener.close();
         answering.forEach(Thread::interrupt);
-        CloseHelper.closeAll(security, this::disconnect);
+        CloseHelper.closeAll(security, token, this::disconnect);
     }
 
     private static InetSocketAddress resolve(final String host, final int port, final String portOption)
@@ -205,6 +207,7 @@ public final class ConsoleServer implements AutoCloseable
         headers.set("Content-Security-Policy", CONTENT_POLICY);
         headers.set("X-Content-Type-Options", "nosniff");
         headers.set("Cross-Origin-Resource-Policy", "same-origin");
+        headers.set("Referrer-Policy", "same-origin");
         headers.set("Cache-Control", "no-store");
         connection.answer(response.status, response.type + "; charset=utf-8", response.body);
     }
@@ -218,7 +221,7 @@ public final class ConsoleServer implements AutoCloseable
             access.checkHost(exchange.request.headers());
             final boolean isRead = "GET".equals(method) || "HEAD".equals(method);
             final ApiRoute route = ApiRoute.of(isRead ? "GET" : method, path);
-            if (null != route && (ApiRoute.Need.LOGIN != route.need || null != logins))
+            if (null != route)
             {
                 return Response.json(HTTP_OK, call(exchange, route));
             }
@@ -253,19 +256,15 @@ public final class ConsoleServer implements AutoCloseable
     private String call(final Exchange exchange, final ApiRoute route)
     {
         final Headers headers = exchange.request.headers();
-        final boolean hasLogin = null != logins;
         access.checkOrigin(headers);
-        if (hasLogin)
-        {
-            logins.check(headers);
-        }
+        logins.check(headers);
         if (ApiRoute.Need.LOGIN == route.need)
         {
             return changeSession(exchange, route);
         }
         if (ApiRoute.Need.WRITE == route.need)
         {
-            access.checkWrite(headers, hasLogin);
+            access.checkWrite();
         }
 
         final ConsoleApi current = api;
@@ -274,7 +273,7 @@ public final class ConsoleServer implements AutoCloseable
             throw new CommandException(ErrorCode.NO_BROKER, "the console has no broker yet", "Wait for its start.");
         }
         final Query query = new Query(exchange.request.query());
-        final String json = current.call(route, query, access.mayWrite(headers, hasLogin), hasLogin);
+        final String json = current.call(route, query, access.areWritesAllowed());
         if (ApiRoute.Need.WRITE == route.need)
         {
             audit(exchange, ErrorCode.OK);

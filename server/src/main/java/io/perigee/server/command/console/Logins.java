@@ -28,13 +28,15 @@ final class Logins
     private final Deque<Session> sessions = new ArrayDeque<>();
     private final Secret token;
     private final String cookiePrefix;
+    private final String cookieAttributes;
     private final EpochClock clock;
 
     /** @param port keeps the cookies of several consoles of a host apart. */
-    Logins(final Secret token, final int port, final EpochClock clock)
+    Logins(final Secret token, final int port, final boolean isHttps, final EpochClock clock)
     {
         this.token = token;
-        this.cookiePrefix = "__Host-perigee-" + port + "=";
+        this.cookiePrefix = (isHttps ? "__Host-" : "") + "perigee-" + port + "=";
+        this.cookieAttributes = "; Path=/" + (isHttps ? "; Secure" : "") + "; HttpOnly; SameSite=Strict";
         this.clock = clock;
     }
 
@@ -83,8 +85,7 @@ final class Logins
 
     private void setCookie(final Headers response, final String value, final Duration age)
     {
-        response.set("Set-Cookie",
-            cookiePrefix + value + "; Max-Age=" + age.toSeconds() + "; Path=/; Secure; HttpOnly; SameSite=Strict");
+        response.set("Set-Cookie", cookiePrefix + value + "; Max-Age=" + age.toSeconds() + cookieAttributes);
     }
 
     /** A request has neither a session nor the token. Unlike a broker's refusal, it leads to the login page. */
@@ -99,8 +100,8 @@ final class Logins
 
         CommandException failure()
         {
-            return new CommandException(
-                ErrorCode.NOT_AUTHORIZED, getMessage(), "Use the token in the file that the console has named.");
+            return new CommandException(ErrorCode.NOT_AUTHORIZED, getMessage(),
+                "Open the link that the console has printed, or send its token as 'Authorization: Bearer TOKEN'.");
         }
     }
 }

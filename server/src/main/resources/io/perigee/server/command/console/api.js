@@ -3,11 +3,13 @@
 const TIMEOUT_MS = 30_000;
 const UNAUTHORIZED = 401;
 
-/** Moves the token of the operator's link out of the address, so that copied links do not contain it. */
-export function takeToken() {
+/** Logs in with the token of the operator's link, and removes it from the address, so that no copied link has it. */
+export async function takeToken() {
   if (location.hash.startsWith('#token=')) {
-    sessionStorage.setItem('token', location.hash.slice('#token='.length).replace(/\W/g, ''));
+    const token = location.hash.slice('#token='.length);
     history.replaceState(null, '', '#/');
+    // After a failure, the next request leads to the login page.
+    await logIn(token).catch(() => {});
   }
 }
 
@@ -17,7 +19,7 @@ function queryText(parameters) {
 }
 
 /** Returns the JSON of a resource, or throws an object with code, message, hint and needsLogin. */
-export async function api(resource, parameters = {}, method = 'GET', token = sessionStorage.getItem('token')) {
+export async function api(resource, parameters = {}, method = 'GET', token = null) {
   const session = localStorage.getItem('session');
   const headers = {...token && {Authorization: 'Bearer ' + token}, ...session && {'Perigee-Session': session}};
   let response;

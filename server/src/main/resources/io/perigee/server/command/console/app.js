@@ -36,9 +36,9 @@ function showStatus(status, errors) {
   const state = !status?.current ? badge('bad', 'no data') :
     status.faults.length > 0 ? badge('warn', format.plural(status.faults.length, 'fault')) : badge('good', 'healthy');
   patch(document.getElementById('status'), h('div',
-    !status?.hasLogin && h('span.wide', status?.mayWrite ? 'may make changes' : 'read-only'),
+    h('span.wide', status?.mayWrite ? 'may make changes' : 'read-only'),
     status?.asOfMs && h('span', `as of ${format.clock(status.asOfMs)} UTC`), state,
-    status?.hasLogin && h('button', 'Log out')));
+    status && h('button', 'Log out')));
   const faults = status?.faults ?? [];
   patch(document.getElementById('faults'), h('div', errors.map(failure), faults.length > 0 && h('p.alert.mild',
     faults.slice(0, MAX_FAULTS).join('\n') + (faults.length > MAX_FAULTS ? '\nMore: see the brokers.' : ''))));
@@ -54,8 +54,8 @@ function showLogin() {
 
 /** Runs until the next visit. A view whose update fails stays, in grey. */
 async function show() {
-  takeToken();
   const own = ++visit;
+  await takeToken();
   const {view, parameters} = route();
   const [render, tab, period] = VIEWS.get(view) ?? VIEWS.get('');
   document.querySelectorAll('nav a').forEach((a) => a.setAttribute('aria-current', a.hash === href(tab)));

@@ -1,4 +1,4 @@
-// The login page of a console with credentials.
+// The login page, for a visitor who has not come by a link with the token.
 
 import {logIn} from './api.js';
 import {card, failure, field, h, note} from './dom.js';
@@ -17,5 +17,6 @@ export function login(onSuccess) {
     });
   });
   return h('div', h('div.login',
-    card('Log in', null, note('The console has printed the name of its token file at its start.'), form), problem));
+    card('Log in', null, note('At its start, the console has printed a link with the token, or its file.'), form),
+    problem));
 }

@@ -73,12 +73,14 @@ class ConsoleBrowserSystemTest
     {
         browser.emulate(1280, 800, "light");
         browser.open(fixture.link().resolve("/").toString());
-        browser.awaitText("#status", "read-only", "healthy");
+        browser.awaitText("main", "Log in");
+        browser.open(fixture.console.link());
+        browser.awaitText("#status", "may make changes", "healthy");
 
         shouldUpdateSortAndSearchLists();
         shouldDecodeBodies();
         shouldShowMarkupAsText();
-        shouldResetOnlyWithTheToken();
+        shouldResetOnlyIfWritesAreAllowed();
         shouldFollowATag();
         shouldResendDeadLetters();
         shouldFollowAndSearchLastValues();
@@ -203,13 +205,18 @@ class ConsoleBrowserSystemTest
         assertEquals("Perigee", browser.run("return document.title").asString());
     }
 
-    private void shouldResetOnlyWithTheToken()
+    private void shouldResetOnlyIfWritesAreAllowed()
     {
-        browser.show("group?name=risk", "no members");
-        browser.click("Reset offsets");
-        browser.type("to", "earliest\n");
-        browser.awaitText("main", "will reread 2 messages and skip 0", "Read-only");
-        assertTrue(browser.run("return document.querySelector('.danger').disabled").asBoolean());
+        try (ConsoleServer readOnly = fixture.openConsole(false))
+        {
+            browser.open(readOnly.link());
+            browser.awaitText("#status", "read-only", "healthy");
+            browser.show("group?name=risk", "no members");
+            browser.click("Reset offsets");
+            browser.type("to", "earliest\n");
+            browser.awaitText("main", "will reread 2 messages and skip 0", "Read-only");
+            assertTrue(browser.run("return document.querySelector('.danger').disabled").asBoolean());
+        }
 
         browser.open(fixture.console.link());
         browser.awaitText("#status", "may make changes");
@@ -347,7 +354,7 @@ class ConsoleBrowserSystemTest
         browser.open("http://rebound.example:" + port + "/api/v1/messages?topic=orders");
         browser.awaitText("body", "does not answer to the host name 'rebound.example'");
 
-        browser.open("http://ops.example:" + port + "/");
+        browser.open("http://ops.example:" + port + "/#" + fixture.link().getFragment());
         browser.awaitText("#status", "healthy");
     }
 

@@ -60,9 +60,22 @@ final class ConsoleFixture implements AutoCloseable
         producer.setCompressMsgBodyOverHowmuch(Integer.MAX_VALUE);
         producer.setSendMsgTimeout((int)TIMEOUT.toMillis());
         producer.start();
-        console = new ConsoleServer("127.0.0.1", 0, "--port",
-            new AccessRules("127.0.0.1", List.of("ops.example"), true), new SbeSchemas(List.of(Orders.SCHEMA)), null);
-        console.connect(new ClientContext().nameServers(server.nameServer()));
+        console = openConsole(true);
+    }
+
+    ConsoleServer openConsole(final boolean areWritesAllowed)
+    {
+        final ConsoleServer opened = new ConsoleServer("127.0.0.1", 0, "--port",
+            new AccessRules("127.0.0.1", List.of("ops.example"), areWritesAllowed),
+            new SbeSchemas(List.of(Orders.SCHEMA)), LoginToken.inLinkOnly(), null);
+        opened.connect(new ClientContext().nameServers(server.nameServer()));
+        return opened;
+    }
+
+    /** The header with the token of the link. */
+    String token()
+    {
+        return "Authorization: Bearer " + link().getFragment().substring("token=".length());
     }
 
     static <T> T await(final Supplier<T> source, final Predicate<T> condition)
@@ -122,7 +135,7 @@ final class ConsoleFixture implements AutoCloseable
 
     JsonNode get(final String resource)
     {
-        final Response response = request("GET /api/v1/" + resource, "Host: localhost");
+        final Response response = request("GET /api/v1/" + resource, "Host: localhost", token());
         assertEquals(200, response.status, response.body);
 
         return JSON.readTree(response.body);

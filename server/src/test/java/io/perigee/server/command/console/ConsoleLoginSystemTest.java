@@ -149,7 +149,7 @@ class ConsoleLoginSystemTest extends SecuredFixture
         final Path token = TestAuthority.write(directory.resolve("token"), TOKEN);
         console = servers.own(new ConsoleServer("127.0.0.1", 0, "--port",
             new AccessRules("127.0.0.1", List.of(), areWritesAllowed), new SbeSchemas(List.of()),
-            new ConsoleSecurity(servers.file(USER, "ops"), token, log::add)));
+            LoginToken.open(token, false), new ConsoleSecurity(servers.file(USER, "ops"), log::add)));
         tls = BadCredentials.none(AUTHORITY);
     }
 

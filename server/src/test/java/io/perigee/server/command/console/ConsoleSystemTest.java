@@ -106,7 +106,7 @@ class ConsoleSystemTest
             assertEquals("[\"b0\"]", row.get("brokers").toString());
 
             final String resource = "disconnect?id=" + row.get("id").asString();
-            assertEquals(403, fixture.request("POST /api/v1/" + resource, HOST).status());
+            assertEquals(401, fixture.request("POST /api/v1/" + resource, HOST).status());
             assertPosted(200, "\"name\":\"screen\"", resource);
             assertPosted(404, "PG-1026", "disconnect?id=0000000000");
             assertPosted(400, "'id' is missing", "disconnect");
@@ -116,10 +116,21 @@ class ConsoleSystemTest
     }
 
     @Test
+    void shouldAnswerNoRouteWithoutTheToken()
+    {
+        for (final ApiRoute route : ApiRoute.values())
+        {
+            final String line = route.method + " " + route.path + "?topic=orders";
+            assertEquals(401, fixture.request(line, HOST).status(), line);
+            assertEquals(401, fixture.request(line, HOST, fixture.token() + "0").status(), line);
+        }
+    }
+
+    @Test
     void shouldCreateTopicsAndSendTestMessagesOnlyWithTheToken()
     {
-        assertEquals(403, fixture.request("POST /api/v1/topic?name=made", HOST).status());
-        assertEquals(403, fixture.request("POST /api/v1/messages?topic=orders&body=x", HOST).status());
+        assertEquals(401, fixture.request("POST /api/v1/topic?name=made", HOST).status());
+        assertEquals(401, fixture.request("POST /api/v1/messages?topic=orders&body=x", HOST).status());
 
         assertPosted(200, "\"created\":true", "topic?name=made&queues=2");
         assertPosted(200, "\"created\":false", "topic?name=made&queues=2");
@@ -237,7 +248,7 @@ class ConsoleSystemTest
     void shouldResetToTheOffsetsOfThePreview()
     {
         fixture.createGroup("risk", "orders", 2);
-        final String token = "Authorization: Bearer " + fixture.link().getFragment().substring("token=".length());
+        final String token = fixture.token();
         try (Admin admin = fixture.client.admin())
         {
             for (final String target : List.of("latest 5", "earliest 0", "3 3", "-1h 0", "99 5"))
@@ -247,8 +258,8 @@ class ConsoleSystemTest
                 final String resource = "reset?group=risk&topic=orders&to=" + target.split(" ")[0];
 
                 assertEquals(expected, fixture.get(resource).at("/result/1/newOffset").asLong(), target);
-                assertEquals(403, fixture.request("POST /api/v1/" + resource, HOST).status());
-                assertEquals(403, fixture.request("POST /api/v1/" + resource, HOST, token + "0").status());
+                assertEquals(401, fixture.request("POST /api/v1/" + resource, HOST).status());
+                assertEquals(401, fixture.request("POST /api/v1/" + resource, HOST, token + "0").status());
                 assertEquals(403, fixture.request(
                     "POST /api/v1/" + resource, HOST, token, "Origin: http://localhost:81").status());
                 assertEquals(before, admin.committedOffset("risk", "orders", 1));
@@ -276,7 +287,7 @@ class ConsoleSystemTest
     {
         for (final String host : List.of("localhost", "LOCALHOST:80", "10.1.2.3:9870", "[::1]:9870", "ops.example"))
         {
-            assertEquals(200, fixture.request("GET /api/v1/status", "Host: " + host).status(), host);
+            assertEquals(200, fixture.request("GET /api/v1/status", "Host: " + host, fixture.token()).status(), host);
         }
         for (final String host : List.of("evil.example", "127.0.0.1.evil.example", "localhost.evil.example:80", ""))
         {
@@ -307,7 +318,7 @@ class ConsoleSystemTest
             "GET /api/v1/reset?group=nobody&topic=orders&to=0", "404 the consumer group does not exist")
             .forEach((line, expected) ->
             {
-                final Response response = fixture.request(line, HOST);
+                final Response response = fixture.request(line, HOST, fixture.token());
                 final String actual =
                     response.status() + " " + ConsoleFixture.JSON.readTree(response.body()).get("message").asString();
                 assertTrue(actual.startsWith(expected), line + ": " + actual);
@@ -335,7 +346,7 @@ class ConsoleSystemTest
                 sockets.get(i).getOutputStream().write("GET".getBytes(UTF_8), 0, i % 2);
             }
 
-            assertEquals(200, fixture.request("GET /api/v1/status", HOST).status());
+            assertEquals(200, fixture.request("GET /api/v1/status", HOST, fixture.token()).status());
         }
         finally
         {
@@ -382,9 +393,7 @@ class ConsoleSystemTest
 
     private static void assertPosted(final int status, final String part, final String resource)
     {
-        final String token = fixture.link().getFragment().substring("token=".length());
-        final ConsoleFixture.Response response =
-            fixture.request("POST /api/v1/" + resource, HOST, "Authorization: Bearer " + token);
+        final ConsoleFixture.Response response = fixture.request("POST /api/v1/" + resource, HOST, fixture.token());
         assertEquals(status, response.status(), response.body());
         assertTrue(response.body().contains(part), response.body());
     }

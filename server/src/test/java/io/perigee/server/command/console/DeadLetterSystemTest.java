@@ -106,11 +106,12 @@ class DeadLetterSystemTest
     {
         final String resend = "/api/v1/resend?group=nobody";
 
-        assertEquals(403, fixture.request("POST " + resend, HOST).status());
-        assertEquals(403, fixture.request("POST " + resend, HOST, token(), "Origin: http://other.example").status());
-        assertEquals(404, fixture.request("GET " + resend, HOST, token()).status());
-        assertEquals(404, fixture.request("POST " + resend, HOST, token()).status());
-        assertEquals(400, fixture.request("POST /api/v1/resend", HOST, token()).status());
+        assertEquals(401, fixture.request("POST " + resend, HOST).status());
+        assertEquals(
+            403, fixture.request("POST " + resend, HOST, fixture.token(), "Origin: http://other.example").status());
+        assertEquals(404, fixture.request("GET " + resend, HOST, fixture.token()).status());
+        assertEquals(404, fixture.request("POST " + resend, HOST, fixture.token()).status());
+        assertEquals(400, fixture.request("POST /api/v1/resend", HOST, fixture.token()).status());
     }
 
     private static DefaultMQPushConsumer consume(final MessageListenerConcurrently listener) throws Exception
@@ -134,14 +135,10 @@ class DeadLetterSystemTest
 
     private static String resend(final String group)
     {
-        final ConsoleFixture.Response response = fixture.request("POST /api/v1/resend?group=" + group, HOST, token());
+        final ConsoleFixture.Response response =
+            fixture.request("POST /api/v1/resend?group=" + group, HOST, fixture.token());
         assertEquals(200, response.status(), response.body());
 
         return JSON.readTree(response.body()).get("result").toString();
-    }
-
-    private static String token()
-    {
-        return "Authorization: Bearer " + fixture.link().getFragment().substring("token=".length());
     }
 }

@@ -22,7 +22,7 @@ class LoginsTest
 {
     private final Secret token = Secret.random();
     private long nowMs;
-    private final Logins logins = new Logins(token, 1, () -> nowMs);
+    private final Logins logins = new Logins(token, 1, true, () -> nowMs);
 
     @Test
     void shouldEndOldSessions()
@@ -38,16 +38,18 @@ class LoginsTest
     void shouldCreateAndCheckTokenFiles(@TempDir final Path directory) throws IOException
     {
         final Path file = directory.resolve("token");
-        final Secret created = TokenFile.open(file).token();
+        final Secret created = LoginToken.open(file, false).token();
         Files.writeString(file, created.text() + "\r\n", StandardCharsets.UTF_16);
-        assertEquals(created, TokenFile.open(file).token());
+        assertEquals(created, LoginToken.open(file, false).token());
 
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
-        assertTrue(assertThrows(CommandException.class, () -> TokenFile.open(file)).hint().contains("chmod"));
+        assertTrue(
+            assertThrows(CommandException.class, () -> LoginToken.open(file, false)).hint().contains("chmod"));
         Files.writeString(file, "short");
-        assertTrue(assertThrows(CommandException.class, () -> TokenFile.open(file)).getMessage().contains("20 to"));
+        assertTrue(
+            assertThrows(CommandException.class, () -> LoginToken.open(file, false)).getMessage().contains("20 to"));
 
-        final TokenFile temporary = TokenFile.open(null);
+        final LoginToken temporary = LoginToken.open(null, false);
         temporary.close();
         assertFalse(Files.exists(temporary.path()));
     }

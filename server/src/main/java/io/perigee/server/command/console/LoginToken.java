@@ -11,18 +11,24 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * The file with the login token, which keeps the token out of command lines, links and logs.
+ * The login token, and the places where the operator finds it. It is never part of a command line or a log.
  *
- * @param path        of the file.
- * @param token       in it.
+ * @param path        of its file; null if only the link has it.
+ * @param token       for the login.
  * @param isTemporary whether the file is deleted at the close.
+ * @param isInLink    whether the printed link has the token.
  */
-record TokenFile(Path path, Secret token, boolean isTemporary) implements AutoCloseable
+record LoginToken(Path path, Secret token, boolean isTemporary, boolean isInLink) implements AutoCloseable
 {
     private static final Pattern TOKEN = Pattern.compile("[!-~]{20,256}");
 
+    static LoginToken inLinkOnly()
+    {
+        return new LoginToken(null, Secret.random(), false, true);
+    }
+
     /** @param given is created if it does not exist; null for a temporary file. */
-    static TokenFile open(final Path given)
+    static LoginToken open(final Path given, final boolean isInLink)
     {
         try
         {
@@ -31,7 +37,7 @@ record TokenFile(Path path, Secret token, boolean isTemporary) implements AutoCl
             {
                 SecretFile.write(path, Secret.random().text() + "\n");
             }
-            return new TokenFile(path, read(path), null == given);
+            return new LoginToken(path, read(path), null == given, isInLink);
         }
         catch (final IOException ex)
         {
