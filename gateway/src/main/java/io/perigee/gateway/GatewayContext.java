@@ -137,6 +137,12 @@ public final class GatewayContext extends Settings<GatewayContext>
         return auditHandler;
     }
 
+    /** @throws IllegalArgumentException if {@link #HOST} has no address. */
+    public InetAddress boundAddress()
+    {
+        return resolve(HOST);
+    }
+
     Ports newPorts()
     {
         final List<String> brokers =

@@ -84,7 +84,7 @@ public final class GatewayProcess implements AutoCloseable
     private void serve(final GatewayContext context, final PerigeeServerContext server)
     {
         final Consumer<String> warnings = (warning) -> log.line("warning " + warning);
-        server.set(AeronServerContext.BIND_HOST, context.get(GatewayContext.HOST));
+        server.set(AeronServerContext.BIND_HOST, context.boundAddress().getHostAddress());
         final ServerSecurity security = own(new ServerSecurity(
             server, Principal.Kind.GATEWAY, log::line, warnings, (line) -> log.line("audit " + line)));
         if (!security.isOff())

@@ -50,6 +50,7 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -251,6 +252,7 @@ public final class PerigeeServer implements AutoCloseable
         launched.add(placement);
         BrokerPlacement.fit(context, CpuBudget.ofProcess(), null != placement, this::warn);
         DataDirectory.check(context.get(JournalContext.DIRECTORY));
+        checkAuditLog();
         final SelectorBlocker selector = new SelectorBlocker();
         launched.add(selector);
         final UdpDatagramTransport datagrams = selector.transport();
@@ -298,6 +300,21 @@ public final class PerigeeServer implements AutoCloseable
         }
         launched.add(this::handOver);
         launched.add(() -> log.line("stopping"));
+    }
+
+    /** Version 0.6 has not marked its log as secured, and only a broker with credentials writes an audit log. */
+    private void checkAuditLog()
+    {
+        final Path directory = context.get(JournalContext.DIRECTORY);
+        if (context.isOpenByDefault() && Files.exists(DataDirectory.logs(directory).resolve(AuditLog.FILE_NAME)))
+        {
+            throw securedDirectory();
+        }
+    }
+
+    private CommandException securedDirectory()
+    {
+        return Exposure.ofSecuredDirectory(context.get(JournalContext.DIRECTORY), context.get(BrokerContext.NAME));
     }
 
     /** Only now does the broker hold the lock of the directory. The logs are closed last. */
@@ -410,6 +427,10 @@ public final class PerigeeServer implements AutoCloseable
             }
             return launcher.broker();
         }
+        catch (final TransportException ex)
+        {
+            throw ErrorCode.DIRECTORY_SECURED == ex.code() ? securedDirectory() : ex;
+        }
     }
 
     /** Over UDP, the links of a slave to its master go through the media driver of this server. */
@@ -450,8 +471,10 @@ public final class PerigeeServer implements AutoCloseable
             .setAll(context)
             .set(BrokerContext.SHOWN_SETTINGS, SettingValue.of(context))
             .set(BrokerContext.INCARNATION, System.currentTimeMillis())
+            .set(BrokerContext.IS_OPEN_BY_DEFAULT, context.isOpenByDefault())
             .journal(new JournalContext()
                 .setAll(context)
+                .set(JournalContext.IS_SECURED, !security.isOff())
                 .set(JournalContext.NEW_LOG_ID, 0 != logId ? logId : new SecureRandom().nextLong(1, Long.MAX_VALUE)))
             .transport(new MuxServerTransport(transport, SystemNanoClock.INSTANCE, log))
             .errorHandler(log)

@@ -67,7 +67,8 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext>
         "perigee.security.credentials", "The server's file from 'access issue'. It is reread when it changes.");
     public static final Setting<String> SECURITY_MODE = text(
         "perigee.security.mode", "", (mode) -> mode.matches("(?i)|off|optional|required"), "off, optional or required",
-        "Use of TLS: off; optional, during a migration; or required. By default required with credentials, else off.");
+        "Use of TLS: off; optional, during a migration; or required, the default with credentials. Without them, a " +
+        "server needs off to listen beyond loopback, or to open a secured data directory.");
     public static final Setting<String> REVOKED = list(
         "perigee.nameserver.revoked", "",
         "Serial numbers of the certificates that a NameServer refuses, separated by commas. An addition to its " +
@@ -132,6 +133,12 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext>
         require(hasCredentials || SecurityMode.OFF == mode, SECURITY_MODE + " is " + given +
             ", but the server has no credentials; name its file with --credentials or " + CREDENTIALS);
         return mode;
+    }
+
+    /** Whether the server has no credentials, although its operator has not chosen the mode off. */
+    public boolean isOpenByDefault()
+    {
+        return SecurityMode.OFF == securityMode() && get(SECURITY_MODE).isEmpty();
     }
 
     /**

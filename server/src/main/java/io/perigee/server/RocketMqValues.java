@@ -138,7 +138,7 @@ final class RocketMqValues
         }
         else if (!has(BIND) && !advertised.matches("|localhost|127\\..*|::1"))
         {
-            put(BIND, WILDCARD, "RocketMQ's default; there is no access control, so use a trusted network");
+            put(BIND, WILDCARD, "RocketMQ's default; it needs --credentials, or --security off");
         }
 
         final String host = "metricsPromExporterHost";

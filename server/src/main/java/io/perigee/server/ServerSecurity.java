@@ -21,6 +21,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -43,7 +44,7 @@ final class ServerSecurity implements MetricsAccess, AutoCloseable
     private final CredentialsWatch watch;
     private volatile Supplier<EncodedPolicy> policy = () -> EncodedPolicy.EMPTY;
 
-    /** @throws RuntimeException if the credentials cannot be used, or are those of another server. */
+    /** @throws RuntimeException if the credentials are missing, cannot be used, or are those of another server. */
     ServerSecurity(
         final PerigeeServerContext context,
         final Principal.Kind kind,
@@ -52,6 +53,10 @@ final class ServerSecurity implements MetricsAccess, AutoCloseable
         final Consumer<String> auditLines)
     {
         mode = context.securityMode();
+        if (context.isOpenByDefault())
+        {
+            requireLoopback(context, kind);
+        }
         revoked = new RevokedSerials(context, notices, warnings);
         audit = new AuditLog(auditLines, SystemEpochClock.INSTANCE);
         credentials = isOff() ? null : context.readCredentials(kind, warnings);
@@ -170,6 +175,22 @@ final class ServerSecurity implements MetricsAccess, AutoCloseable
         audit.add(new AuditEvent(System.currentTimeMillis(),
             null == client ? AuditLog.UNKNOWN : client.principal().toString(), null == client ? "" : client.serial(),
             source, action, reason, code, 1, false));
+    }
+
+    private static void requireLoopback(final PerigeeServerContext context, final Principal.Kind kind)
+    {
+        final String name = switch (kind)
+        {
+            case NAMESERVER -> "n0";
+            case GATEWAY -> "g0";
+            default -> context.get(BrokerContext.NAME);
+        };
+        Exposure.requireLoopback(context.bindAddress(), "the " + kind, kind, name);
+        final InetSocketAddress http = context.httpAddress(0);
+        if (null != http)
+        {
+            Exposure.requireLoopback(http.getAddress(), "the metrics", kind, name);
+        }
     }
 
     private static void warnIfExposed(final PerigeeServerContext context, final Consumer<String> warnings)

@@ -40,12 +40,13 @@ class ServerSecurityTest
     private Path directory;
 
     @Test
-    void shouldWarnOnlyBeyondLoopbackWithoutCredentials()
+    void shouldListenBeyondLoopbackOnlyWithCredentialsOrOnRequest()
     {
         open(new PerigeeServerContext());
         open(context(BROKER).set(AeronServerContext.BIND_HOST, "0.0.0.0"));
         assertEquals(List.of(), warnings);
-        open(new PerigeeServerContext().set(AeronServerContext.BIND_HOST, "0.0.0.0"));
+        assertRefused(new PerigeeServerContext().set(AeronServerContext.BIND_HOST, "0.0.0.0"), "without credentials");
+        open(new PerigeeServerContext().set(AeronServerContext.BIND_HOST, "0.0.0.0").set(SECURITY_MODE, "off"));
         assertTrue(warnings.get(0).contains("0.0.0.0 without access control"), warnings.toString());
     }
 

@@ -11,7 +11,9 @@ import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.SecurityMode;
+import io.perigee.transport.TransportException;
 import org.agrona.DirectBuffer;
 
 import java.nio.ByteBuffer;
@@ -42,16 +44,19 @@ public final class PolicyTable implements ReplicatedTable
      * policy in it applies: an earlier one may already have been replaced. Waits for the disk.
      *
      * @param position of the snapshot that the table was filled from.
+     * @throws TransportException if the log is secured or has a policy, and the broker is open only by default.
      */
     public void enforce(final BrokerContext ctx, final CommitLog log, final long position)
     {
         access = ctx.access();
         access.policy(committed);
+        final boolean isOpenByDefault = ctx.get(BrokerContext.IS_OPEN_BY_DEFAULT);
+        final boolean needsPolicy = isOpenByDefault || SecurityMode.OFF != ctx.securityMode();
         try (LogReader reader = log.newReader())
         {
             final RecordView record = new RecordView();
             reader.seek(position);
-            while (SecurityMode.OFF != ctx.securityMode() && reader.next(log.recoveredPosition()) > 0)
+            while (needsPolicy && reader.next(log.recoveredPosition()) > 0)
             {
                 if (RecordType.POLICY == record.wrap(reader.buffer(), reader.offset()).type())
                 {
@@ -60,6 +65,10 @@ public final class PolicyTable implements ReplicatedTable
                     access.policy(read(record));
                 }
             }
+        }
+        if (isOpenByDefault && (log.identity().isSecured() || access.policy().version() > 0))
+        {
+            throw new TransportException(ErrorCode.DIRECTORY_SECURED, ErrorCode.DIRECTORY_SECURED.sentence());
         }
     }
 

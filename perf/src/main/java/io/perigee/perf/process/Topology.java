@@ -127,6 +127,7 @@ public final class Topology
     {
         final List<String> plain = List.of(command, "--port", Integer.toString(port));
         final List<String> bound = HOST.equals(hosts.apply(id)) ? plain : with(plain, "--bind", hosts.apply(id));
-        return null == credentials ? bound : with(bound, "--credentials", credentials.file(kind).toString());
+        return null == credentials ?
+            with(bound, "--security", "off") : with(bound, "--credentials", credentials.file(kind).toString());
     }
 }

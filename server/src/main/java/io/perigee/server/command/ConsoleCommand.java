@@ -1,5 +1,8 @@
 package io.perigee.server.command;
 
+import io.perigee.platform.address.HostNames;
+import io.perigee.protocol.access.Principal;
+import io.perigee.server.Exposure;
 import io.perigee.server.command.console.ConsoleOptions;
 import io.perigee.server.command.console.ConsoleServer;
 import io.perigee.server.terminal.ExitCode;
@@ -27,6 +30,9 @@ final class ConsoleCommand implements Callable<Integer>
     @Mixin
     private ConsoleOptions options;
 
+    @Mixin
+    private OpenOption open;
+
     @Option(
         names = "--port", paramLabel = "PORT", defaultValue = ConsoleOptions.PORT_DEFAULT,
         description = "TCP port of the page; 0 selects a free one. Default: ${DEFAULT-VALUE}.")
@@ -34,7 +40,7 @@ final class ConsoleCommand implements Callable<Integer>
 
     @Option(
         names = "--bind", paramLabel = "HOST", defaultValue = ConsoleOptions.LOOPBACK,
-        description = "Address to listen on. Without credentials, everybody who reaches it can read all messages. " +
+        description = "Address to listen on. Beyond loopback it needs --credentials, or --security off. " +
             "Default: ${DEFAULT-VALUE}.")
     private String bindHost;
 
@@ -53,12 +59,17 @@ final class ConsoleCommand implements Callable<Integer>
     {
         client.loadSettings();
         final Path credentials = client.credentials();
-        try (ConsoleServer console =
-            options.listen(bindHost, port, "--port", hostNames, credentials, terminal.err()::println))
+        final Path ofHttps = open.isChosen() ? null : credentials;
+        if (null == credentials && !open.isChosen())
+        {
+            Exposure.requireLoopback(
+                HostNames.SYSTEM.await(bindHost, 0).getAddress(), "the console", Principal.Kind.USER, "console");
+        }
+        try (ConsoleServer console = options.listen(bindHost, port, "--port", hostNames, ofHttps, terminal))
         {
             console.connect(ClientOptions.named(ClientOptions.context(client.nameServers(), credentials), "console"));
             final JsonText json = new JsonText().beginObject().field("console", console.link());
-            if (null != credentials)
+            if (null != console.tokenFile())
             {
                 json.field("tokenFile", console.tokenFile().toString());
             }

@@ -70,6 +70,9 @@ final class DemoCommand implements Callable<Integer>
     @Mixin
     private ServerOptions options;
 
+    @Mixin
+    private SecurityOptions security;
+
     @Option(
         names = "--file", paramLabel = "F",
         description = "Text file to publish. Default: the LICENSE of this distribution.")
@@ -145,7 +148,7 @@ final class DemoCommand implements Callable<Integer>
     /** Threads are placed if that is possible, unless the user has chosen. */
     private PerigeeServerContext newContext()
     {
-        final PerigeeServerContext context = options.newContext();
+        final PerigeeServerContext context = security.applyTo(options.newContext());
         if (!options.hasCores())
         {
             try

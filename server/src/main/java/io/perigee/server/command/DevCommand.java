@@ -101,11 +101,11 @@ final class DevCommand implements Callable<Integer>
                 "Run '" + Terminal.COMMAND + " gateway' with its own. See docs/gateway.md.");
         }
 
-        // The console has all rights through shared memory, so that of a secured broker needs a login.
+        // The console has all rights through shared memory, and presents the certificate of a secured broker.
         final Path credentials =
             SecurityMode.OFF == context.securityMode() ? null : Path.of(context.get(PerigeeServerContext.CREDENTIALS));
         try (ConsoleServer console = null == consolePort ? null : consoleOptions.listen(
-            ConsoleOptions.LOOPBACK, consolePort, "--console", List.of(), credentials, terminal.err()::println))
+            ConsoleOptions.LOOPBACK, consolePort, "--console", List.of(), credentials, terminal))
         {
             return ServerOptions.run(context, terminal, this::startGateway, (server) -> onReady(server, console));
         }
@@ -135,6 +135,7 @@ final class DevCommand implements Callable<Integer>
         ServerOptions.apply(
             context, GatewayContext.PORT, null == port || GatewayContext.PORT.isConfigured() ? null : 0);
         final PerigeeServerContext own = new PerigeeServerContext().ignoreProperties()
+            .set(PerigeeServerContext.SECURITY_MODE, server.context().get(PerigeeServerContext.SECURITY_MODE))
             .set(PerigeeServerContext.HTTP_ADDRESS, null == server.httpAddress() ? "off" : "");
         return GatewayProcess.launch(context, own, terminal.err());
     }

@@ -9,6 +9,7 @@ import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.Systemd;
 import io.perigee.server.terminal.Terminal;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.nio.file.Path;
@@ -47,10 +48,8 @@ final class GatewayCommand implements Callable<Integer>
     @Option(names = "--http", paramLabel = "ADDRESS", descriptionKey = "gateway.http")
     private String httpAddress;
 
-    @Option(
-        names = "--credentials", paramLabel = "FILE",
-        description = "The file from 'access issue gateway'. See docs/gateway.md.")
-    private Path credentials;
+    @Mixin
+    private SecurityOptions security;
 
     @Option(
         names = "--secrets", paramLabel = "FILE",
@@ -83,9 +82,8 @@ final class GatewayCommand implements Callable<Integer>
         ServerOptions.apply(context, GatewayContext.ADVERTISED_HOST, advertisedHost);
         ServerOptions.apply(context, GatewayContext.SECRETS, absolute(secrets));
 
-        final PerigeeServerContext server = new PerigeeServerContext();
+        final PerigeeServerContext server = security.applyTo(new PerigeeServerContext());
         ServerOptions.apply(server, PerigeeServerContext.HTTP_ADDRESS, httpAddress);
-        ServerOptions.apply(server, PerigeeServerContext.CREDENTIALS, absolute(credentials));
 
         try (GatewayProcess gateway = GatewayProcess.launch(context, server, terminal.err()))
         {

@@ -10,7 +10,6 @@ import io.perigee.client.internal.lowlatency.relay.Reset;
 import io.perigee.journal.Names;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.ConfigFile;
-import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.metrics.HttpEndpoint;
 import io.perigee.server.metrics.ProcessMetrics;
@@ -21,13 +20,14 @@ import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.Systemd;
 import io.perigee.server.terminal.Terminal;
 import io.perigee.server.terminal.TimeConverter;
+import io.perigee.transport.aeron.AeronClientContext;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +52,6 @@ import java.util.stream.Stream;
         "Example: perigee relay orders,fills --to-nameserver archive:9876"})
 final class RelayCommand implements Callable<Integer>
 {
-    private static final int HTTP_PORT = 9890;
     /** The limits of the brokers decide. Buffers grow only to the length of the messages that arrive. */
     private static final int MAX_MESSAGE_LENGTH = 64 * 1024 * 1024;
     private static final Duration MIN_TAKEOVER = Duration.ofMillis(100);
@@ -104,6 +103,9 @@ final class RelayCommand implements Callable<Integer>
     @Option(names = "--http", paramLabel = "ADDRESS", defaultValue = "off", descriptionKey = "relay.http")
     private String httpAddress;
 
+    @Mixin
+    private OpenOption open;
+
     @Option(
         names = "--reset", paramLabel = "PLACE", converter = ResetConverter.class,
         description = "Move the bookmark and exit: to earliest, latest, current, a time or a bookmark. " +
@@ -129,7 +131,8 @@ final class RelayCommand implements Callable<Integer>
         final String nameServers = ClientOptions.nameServers(nameServer);
         final String targetNameServers = null == targetNameServer ? nameServers : targetNameServer;
 
-        try (PerigeeClient source = connect(nameServers, credentials);
+        try (RelayHttp http = new RelayHttp(null == reset ? httpAddress : "off", httpCredentials(), open);
+            PerigeeClient source = connect(nameServers, credentials);
             PerigeeClient target = connect(targetNameServers, targetCredentials);
             OtherSources otherSources = new OtherSources())
         {
@@ -144,7 +147,7 @@ final class RelayCommand implements Callable<Integer>
             {
                 otherSources.watch(source, setup, new TreeSet<>(List.of(from, isOneCluster ? to : from)));
             }
-            run(setup, from + " at " + nameServers + " to " + to + " at " + targetNameServers, otherSources);
+            run(setup, from + " at " + nameServers + " to " + to + " at " + targetNameServers, otherSources, http);
         }
         return ExitCode.OK;
     }
@@ -172,9 +175,21 @@ final class RelayCommand implements Callable<Integer>
         }
     }
 
-    private void run(final RelaySetup setup, final String route, final OtherSources otherSources)
+    /** Those of the source, or else of the target; null without any. */
+    private Path httpCredentials()
     {
-        try (Relay relay = new Relay(setup, reset); HttpEndpoint http = null == reset ? startHttp() : null)
+        final String ofSetting = new AeronClientContext().get(AeronClientContext.CREDENTIALS);
+        if (null != credentials)
+        {
+            return credentials;
+        }
+        return ofSetting.isEmpty() ? targetCredentials : Path.of(ofSetting);
+    }
+
+    private void run(
+        final RelaySetup setup, final String route, final OtherSources otherSources, final RelayHttp endpoint)
+    {
+        try (Relay relay = new Relay(setup, reset); HttpEndpoint http = endpoint.start(terminal))
         {
             final RelayRun run = new RelayRun(terminal, setup, relay, otherSources);
             if (null != reset)
@@ -196,14 +211,6 @@ final class RelayCommand implements Callable<Integer>
             Systemd.notifyReady(terminal.err());
             run.copy();
         }
-    }
-
-    private HttpEndpoint startHttp()
-    {
-        final InetSocketAddress address =
-            new PerigeeServerContext().set(PerigeeServerContext.HTTP_ADDRESS, httpAddress).httpAddress(HTTP_PORT);
-        return null == address ? null :
-            HttpEndpoint.start(address, (error) -> terminal.err().println("error " + error));
     }
 
     private PerigeeClient connect(final String nameServers, final Path file)

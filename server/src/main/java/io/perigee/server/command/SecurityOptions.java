@@ -19,7 +19,8 @@ final class SecurityOptions
 
     @Option(
         names = "--security", paramLabel = "MODE",
-        description = "off; optional, during a migration; or required. Default: required with credentials, else off.")
+        description = "off; optional, during a migration; or required, the default with credentials. Without them, " +
+            "an address beyond loopback and a secured data directory need off.")
     private SecurityMode mode;
 
     PerigeeServerContext applyTo(final PerigeeServerContext context)

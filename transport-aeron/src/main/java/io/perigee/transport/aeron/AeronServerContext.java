@@ -27,7 +27,7 @@ public final class AeronServerContext extends Settings<AeronServerContext>
 {
     public static final Setting<String> BIND_HOST = text(
         "perigee.transport.bind.host", "127.0.0.1",
-        "Address to listen on. Without credentials, bind to trusted networks only.");
+        "Address to listen on. Beyond loopback it needs credentials, or the security mode off.");
     public static final Setting<String> ADVERTISED_HOST = text(
         "perigee.transport.advertised.host", "",
         "Address of the broker in routes, for clients; that of the bind host if it is not set.");
