@@ -71,7 +71,7 @@ public final class DefaultRequester extends PairedPublisher implements Requester
         publisher.ackHandler(
             (sequence, count, status, queueId, queueOffset, position, recordLengthBytes) -> onAck(count, status));
         this.inboxes = inboxes;
-        this.tag = Replies.tag(context.random().nextLong());
+        this.tag = Replies.tag(context);
         this.timeoutNs = Deadline.nanos(timeout);
         this.ttl = Long.toString(Duration.ofNanos(timeoutNs).toMillis());
         this.startNs = clock.nanoTime();
