@@ -19,6 +19,14 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} is stale or cannot serve. Its /health names the reason."}
+      - alert: PerigeeBrokerAway
+        expr: perigee_nameserver_away_brokers > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            A broker is away, so its readers and the sends for its keys wait. 'perigee cluster' names it. Start it, or
+            run 'perigee cluster remove NAME' if it never returns.
       - alert: PerigeeCredentialsExpire
         expr: perigee_credentials_expiry_time_seconds - time() < 30 * 86400
         labels: {severity: warning}

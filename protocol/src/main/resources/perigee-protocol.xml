@@ -21,6 +21,10 @@
       <type name="length" primitiveType="uint16"/>
       <type name="varData" primitiveType="uint8" length="0" characterEncoding="UTF-8"/>
     </composite>
+    <composite name="page" description="Raw bytes, at most 1,024">
+      <type name="length" primitiveType="uint16"/>
+      <type name="varData" primitiveType="uint8" length="0"/>
+    </composite>
     <composite name="bytes" description="Raw bytes, bounded by the frame">
       <type name="length" primitiveType="uint32" maxValue="1073741824"/>
       <type name="varData" primitiveType="uint8" length="0"/>
@@ -819,7 +823,7 @@
       <field name="bootIdHigh" id="4" type="int64"/>
       <field name="bootIdLow" id="5" type="int64"/>
       <field name="term" id="6" type="int64"/>
-      <field name="brokerId" id="7" type="int32" description="0 is the leader"/>
+      <field name="brokerId" id="7" type="int32" description="0 is the leader; -1: the broker is away, and has no address"/>
       <field name="readQueueCount" id="8" type="int32"/>
       <field name="writeQueueCount" id="9" type="int32"/>
       <field name="permission" id="10" type="int32" description="4 read, 2 write"/>
@@ -852,6 +856,10 @@
     <field name="beatIntervalMs" id="31" type="int32" description="Time between two beats of this broker"/>
     <field name="lastBrokerCount" id="32" type="int32" description="As in the last RegisterReply from this NameServer; 0 before the first"/>
     <field name="lastBeatIntervalMs" id="33" type="int32" description="As in the last RegisterReply from this NameServer; 0 before the first"/>
+    <field name="nameServerId" id="34" type="int64" description="As in the last RegisterReply; the two versions count only for that NameServer"/>
+    <field name="sentVersion" id="35" type="int64" description="Of the broker's placements, up to which earlier registrations have brought them"/>
+    <field name="fetchedVersion" id="36" type="int64" description="Of the NameServer's placements, up to which the broker has them"/>
+    <field name="hasMorePlacements" id="37" type="int32" description="1: another page follows"/>
     <group name="topics" id="11" dimensionType="groupSizeEncoding">
       <field name="topicId" id="12" type="int32"/>
       <field name="readQueueCount" id="13" type="int32"/>
@@ -862,6 +870,7 @@
     <data name="brokerName" id="17" type="text"/>
     <data name="host" id="18" type="text"/>
     <data name="driverDirectory" id="19" type="text"/>
+    <data name="placements" id="38" type="page" description="From the broker's log"/>
   </sbe:message>
 
   <sbe:message name="BrokerUnregister" id="63">
@@ -878,6 +887,10 @@
     <field name="brokerCount" id="4" type="int32" description="Brokers that the NameServer has or awaits"/>
     <field name="beatIntervalMs" id="5" type="int32" description="The longest of these brokers"/>
     <field name="reachedLimit" id="6" type="int64" description="Number of the limit &lt;&lt; 32 | its value; 0 for none"/>
+    <field name="nameServerId" id="7" type="int64" description="Differs for each process"/>
+    <field name="fetchedVersion" id="8" type="int64" description="Of the NameServer's placements, up to which the broker has them with this page"/>
+    <field name="hasMorePlacements" id="9" type="int32" description="1: another page follows"/>
+    <data name="placements" id="10" type="page" description="For the log of a master"/>
   </sbe:message>
 
   <sbe:message name="IdentityQuery" id="65" description="A NameServer checks that a registered broker is alive">

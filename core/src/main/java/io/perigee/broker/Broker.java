@@ -242,7 +242,7 @@ public final class Broker implements AutoCloseable
      */
     public BrokerTopics topics()
     {
-        return new BrokerTopics(tables.topics);
+        return new BrokerTopics(tables);
     }
 
     /** The policy in force; {@link EncodedPolicy#EMPTY} without one. */

@@ -2,6 +2,7 @@ package io.perigee.broker;
 
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicTable;
+import io.perigee.nameserver.PlacementStore;
 import io.perigee.nameserver.RegisteredTopic;
 import io.perigee.nameserver.RegisteredTopics;
 
@@ -13,10 +14,18 @@ import java.util.List;
 public final class BrokerTopics implements RegisteredTopics
 {
     private final TopicTable topics;
+    private final PlacementStore placements;
 
-    BrokerTopics(final TopicTable topics)
+    BrokerTopics(final Tables tables)
     {
-        this.topics = topics;
+        topics = tables.topics;
+        placements = tables.placements.store();
+    }
+
+    @Override
+    public PlacementStore placements()
+    {
+        return placements;
     }
 
     @Override

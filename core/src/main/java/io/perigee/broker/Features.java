@@ -12,6 +12,7 @@ import io.perigee.broker.group.GroupCoordinator;
 import io.perigee.broker.group.StepOffsets;
 import io.perigee.broker.lastvalue.LastValuesRequest;
 import io.perigee.broker.member.MemberRequest;
+import io.perigee.broker.placement.PlacementCoordinator;
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.RequestTable;
 import io.perigee.broker.request.SendKind;
@@ -83,7 +84,8 @@ final class Features
         final OldRetryDrain drain = new OldRetryDrain(ctx, writer, tables.topics, tables.oldRetries, loader);
         Stream.of(drain, timers, transactions).forEach(writer.waiting()::add);
         connections = new ConnectionTable(tables.groups, ctx.epochClock());
-        all = List.of(groups, topics, retries, drain, searches, timers, transactions, connections);
+        all = List.of(groups, topics, retries, drain, searches, timers, transactions, connections,
+            new PlacementCoordinator(writer, tables.placements));
     }
 
     SendKind.All sendKinds()

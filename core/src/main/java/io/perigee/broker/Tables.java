@@ -9,6 +9,7 @@ import io.perigee.broker.lastvalue.LastValueTable;
 import io.perigee.broker.member.MembersTable;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.RecordVersions;
+import io.perigee.broker.placement.PlacementTable;
 import io.perigee.broker.producer.ProducerTable;
 import io.perigee.broker.retry.OldRetryTable;
 import io.perigee.broker.timer.TimerTable;
@@ -22,6 +23,7 @@ final class Tables
     final ClockTable clock = new ClockTable();
     final MembersTable members = new MembersTable();
     final PolicyTable policy = new PolicyTable();
+    final PlacementTable placements = new PlacementTable();
     final ProducerTable producers;
     final TopicTable topics;
     final GroupTable groups;
@@ -49,7 +51,7 @@ final class Tables
         timers = new TimerTable(topics, segmentLength);
         transactions = new TransactionTable(topics);
         all = new Metadata(versions, clock, members, topics, groups, producers, oldRetries, timers, transactions,
-            isServed ? lastValues : new LastValueTable(), policy);
+            isServed ? lastValues : new LastValueTable(), policy, placements);
     }
 
     /** The rows that take heap, or will at their commit. The sequencer only. */
@@ -57,7 +59,8 @@ final class Tables
     {
         return switch (table)
         {
-            case TOPIC -> topics.count() + topics.created().count() + topics.deletedCount();
+            case TOPIC -> topics.count() + topics.created().count() + topics.deletedCount() +
+                placements.store().committed().count();
             case QUEUE -> topics.queueCount() + topics.created().queueCount();
             case GROUP -> groups.count() + groups.created().count();
             case OFFSET -> Math.max(groups.offsetCount(), groups.startCount());

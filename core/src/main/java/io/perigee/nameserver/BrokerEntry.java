@@ -6,6 +6,7 @@ import io.perigee.transport.DatagramPeer;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /**
  * One registered broker: where it is and which topics it serves. A new version keeps the registered topics, and the
@@ -29,6 +30,9 @@ final class BrokerEntry
     private boolean hasAnswered;
     private boolean isChanged;
     private boolean isLoaded;
+    private boolean hasAllTopics;
+    private boolean hasSentPlacements;
+    private long trackedVersion;
     private int beatIntervalMs;
     private long firstBeatNs;
     private long lastBeatNs;
@@ -48,7 +52,12 @@ final class BrokerEntry
     /** The name for log files, without control characters: a datagram must not be able to forge log lines. */
     String printableName()
     {
-        return brokerName.replaceAll("\\p{C}", "?");
+        return printable(brokerName);
+    }
+
+    static String printable(final String name)
+    {
+        return name.replaceAll("\\p{C}", "?");
     }
 
     int brokerId()
@@ -140,6 +149,35 @@ final class BrokerEntry
     void onPage(final int brokerTopicCount)
     {
         isLoaded |= topics.size() >= brokerTopicCount;
+        hasAllTopics = topics.size() == brokerTopicCount;
+    }
+
+    /** Whether the registered process has sent all the placements in its log. */
+    boolean hasSentPlacements()
+    {
+        return hasSentPlacements;
+    }
+
+    void onAllPlacements()
+    {
+        hasSentPlacements = true;
+    }
+
+    /** Whether its topics, if it is a master, are exactly those of its broker. A former leader may lag. */
+    boolean isAuthoritative()
+    {
+        return hasAnswered && hasAllTopics && hasSentPlacements && (leaderTerm < 0 || leaderTerm == term);
+    }
+
+    /** The version of the {@link PlacementTracker} that has last seen this entry. */
+    long trackedVersion()
+    {
+        return trackedVersion;
+    }
+
+    void trackedVersion(final long version)
+    {
+        trackedVersion = version;
     }
 
     long firstBeatNs()
@@ -194,6 +232,8 @@ final class BrokerEntry
         if (isFirstBeat(newIncarnation))
         {
             isLoaded = false;
+            hasAllTopics = false;
+            hasSentPlacements = false;
             firstBeatNs = nowNs;
             topics.clear();
             topicsVersion = 0;
@@ -262,6 +302,11 @@ final class BrokerEntry
         final boolean wasChanged = isChanged;
         isChanged = false;
         return wasChanged;
+    }
+
+    void forEachTopic(final BiConsumer<String, TopicRoute> action)
+    {
+        topics.forEach(action);
     }
 
     TopicRoute topic(final String topicName)

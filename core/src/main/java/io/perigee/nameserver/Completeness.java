@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether a route may lack brokers: after the start of the NameServer, while a broker sends its topics, and
- * while a topic is created at one broker after the other. Each of these ends after a bounded time.
+ * Decides whether a route may lack brokers: after the start of the NameServer, while brokers send their topics and
+ * placements, and while a topic is created at one broker after the other.
+ * Each of these ends after a bounded time.
  * <p>
  * A NameServer stores nothing, so the brokers carry the size of its table over a restart: each reply contains the
  * number of brokers and their longest beat interval, and each beat repeats them.
@@ -79,7 +80,8 @@ final class Completeness
         final boolean isNewCluster = hasNewBroker && !hasOldBroker;
         final long warmUpNs = WARM_UP_NS + (hasNewBroker || hasOldBroker ? 0 : handshakeNs);
         return nowNs - startNs < warmUpNs && !isNewCluster || isAwaitingBrokers(nowNs) ||
-            !topicName.isEmpty() && (isLoading(topicName, nowNs) || isBeingCreated(topicName, nowNs));
+            isAwaitingPlacements(nowNs) || !topicName.isEmpty() &&
+            (isLoading(topicName, nowNs) || isBeingCreated(topicName, nowNs));
     }
 
     /** Brokers that are registered or awaited. */
@@ -104,6 +106,14 @@ final class Completeness
     {
         return table.brokerCount() < awaitedCount && nowNs - startNs <
             Math.min(TimeUnit.MILLISECONDS.toNanos(awaitedIntervalMs) + BEAT_DELAY_NS + handshakeNs, brokerTimeoutNs);
+    }
+
+    /** Only the placements name the brokers that were away when this NameServer started. */
+    private boolean isAwaitingPlacements(final long nowNs)
+    {
+        return table.entries().stream()
+            .anyMatch((entry) -> !entry.hasSentPlacements() && nowNs - entry.firstBeatNs() < LOADING_NS) &&
+            table.entries().stream().noneMatch((entry) -> nowNs - entry.firstBeatNs() >= LOADING_NS);
     }
 
     private boolean isLoading(final String topicName, final long nowNs)

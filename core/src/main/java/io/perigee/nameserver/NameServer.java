@@ -23,10 +23,15 @@ import org.agrona.concurrent.NanoClock;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 import static io.perigee.nameserver.NameServerContext.BROKER_TIMEOUT;
 import static io.perigee.nameserver.NameServerContext.MAX_BROKERS;
@@ -35,8 +40,8 @@ import static io.perigee.nameserver.NameServerContext.SCAN_INTERVAL;
 
 /**
  * Stores the routes of all topics and answers queries for them. Brokers register, send heartbeats and unregister;
- * silent ones are removed. Nothing is on disk: after a restart the heartbeats of the brokers restore the routes,
- * which are marked as partial until then.
+ * silent ones are removed, and routes then name them as away. Nothing is on disk: after a restart the heartbeats of the
+ * brokers restore the routes and the {@link Placements}, and routes are marked as partial until then.
  * <p>
  * Single-threaded. Invalid datagrams are counted, and answered with an error if they are requests of this protocol; no
  * datagram ends the agent.
@@ -59,6 +64,8 @@ public final class NameServer implements Agent
     private final ReplyEncoder reply = new ReplyEncoder();
     private final BrokerTable table;
     private final Completeness completeness;
+    private final PlacementTracker placements;
+    private final long id;
     private final RegistrationRules rules;
     private final Predicate<String> revocation;
     private final boolean hasTls;
@@ -72,6 +79,7 @@ public final class NameServer implements Agent
     private final long scanIntervalNs;
     private final long brokerLimit;
     private final long topicLimit;
+    private Set<String> awayNames = Set.of();
     private long nextScanNs;
     private long nextRevocationNs;
     private long nextRefusalWarningNs;
@@ -104,6 +112,9 @@ public final class NameServer implements Agent
         final long startNs = nanoClock.nanoTime();
         table = new BrokerTable(context.get(MAX_BROKERS), context.get(MAX_TOPICS), startNs);
         completeness = new Completeness(table, startNs, brokerTimeoutNs, hasTls);
+        // Ended placements are cleared out once they outnumber the others.
+        placements = new PlacementTracker(table, 3L * context.get(MAX_TOPICS) + context.get(MAX_BROKERS));
+        id = random.nextLong() ^ startNs | 1;
         rules = new RegistrationRules(context, table);
         nextRevocationNs = startNs;
         lastCycleNs = startNs;
@@ -128,6 +139,7 @@ public final class NameServer implements Agent
             final int removed = table.removeIf((entry) -> entry.isSilent(nowNs, brokerTimeoutNs));
             counters.onExpired(removed);
             counters.onTableChanged(table);
+            reportAway();
             workCount += removed;
         }
         if (hasTls && nowNs - nextRevocationNs >= 0)
@@ -157,6 +169,18 @@ public final class NameServer implements Agent
     static String text(final InetSocketAddress sender)
     {
         return HostPort.text(sender.getHostString(), sender.getPort());
+    }
+
+    /** Once for each absence. */
+    private void reportAway()
+    {
+        final Set<String> before = awayNames;
+        awayNames = placements.away("", Map.of()).stream().map(Placement::brokerName)
+            .collect(Collectors.toCollection(TreeSet::new));
+        counters.onAway(awayNames.size());
+        awayNames.stream().filter((name) -> !before.contains(name)).map(BrokerEntry::printable).forEach((name) ->
+            warningHandler.accept(ErrorCode.BROKER_AWAY.label() + ": broker " + name + " is away, so its readers " +
+            "and the sends for its keys wait. " + ErrorCode.BROKER_AWAY.hint().replace("NAME", name)));
     }
 
     private boolean isRevoked(final BrokerEntry entry)
@@ -196,7 +220,7 @@ public final class NameServer implements Agent
         counters.onQuery();
         final int scope = routeQuery.scope();
         final boolean isPartial = completeness.isPartial(RouteScope.NAMED_MASTER == scope ? "" : topicName, nowNs);
-        send(sender, reply.route(correlationId, topicName, scope, firstBroker, table, isPartial));
+        send(sender, reply.route(correlationId, topicName, scope, firstBroker, table, placements, isPartial));
     }
 
     private void onRegister(final InetSocketAddress sender, final DirectBuffer buffer, final int offset)
@@ -210,13 +234,16 @@ public final class NameServer implements Agent
         final String brokerName = brokerRegister.brokerName();
         final String host = brokerRegister.host();
         final String driverDirectory = brokerRegister.driverDirectory();
+        final byte[] placementBytes = new byte[brokerRegister.placementsLength()];
+        brokerRegister.getPlacements(placementBytes, 0, placementBytes.length);
+        final List<Placement> stored = Placement.decode(placementBytes);
         final BrokerAddress address = new BrokerAddress(
             brokerRegister.bootIdHigh(), brokerRegister.bootIdLow(), driverDirectory,
             host, brokerRegister.requestPort(), brokerRegister.controlPort());
 
         final long correlationId = brokerRegister.correlationId();
         if (brokerName.isEmpty() || host.isEmpty() || ReplyEncoder.isTooLong(brokerName, address) ||
-            !ClusterName.isValid(cluster()))
+            !ClusterName.isValid(cluster()) || null == stored)
         {
             counters.onInvalidDatagram();
             send(sender, reply.unregistered(correlationId, ErrorCode.REQUEST_INVALID));
@@ -254,14 +281,33 @@ public final class NameServer implements Agent
         brokerRegister.sbeRewind();
         topics = brokerRegister.topics();
         final ErrorCode status = register(entry, sender, address, topics);
-        counters.onTableChanged(table);
         final long reachedLimit = ErrorCode.LIMIT_REACHED == status ? topicLimit : Limit.NONE;
-        send(sender, reply.registered(correlationId, status, reachedLimit, entry.topicCount(),
-            completeness.brokerCount(nowNs), completeness.beatIntervalMs(nowNs)));
+        final int length = reply.registered(correlationId, status, reachedLimit, entry.topicCount(),
+            completeness.brokerCount(nowNs), completeness.beatIntervalMs(nowNs));
+        send(sender, ErrorCode.OK == status ? exchangePlacements(entry, stored) : length);
+        counters.onTableChanged(table);
         if (!entry.hasAnswered())
         {
             checkIdentity(entry);
         }
+    }
+
+    /** Take the placements of a registration, and return the length of the reply with those that a master lacks. */
+    private int exchangePlacements(final BrokerEntry entry, final List<Placement> stored)
+    {
+        final boolean isContinued = id == brokerRegister.nameServerId();
+        placements.onStored(stored);
+        if ((isContinued || 0 == brokerRegister.sentVersion()) && 0 == brokerRegister.hasMorePlacements())
+        {
+            entry.onAllPlacements();
+        }
+        placements.onBeat(entry);
+
+        final Placements all = placements.placements();
+        final long fetchedVersion = isContinued ? brokerRegister.fetchedVersion() : 0;
+        final boolean canStore = 0 == entry.brokerId() || entry.leaderTerm() == entry.term();
+        final Placements.Page page = all.pageAfter(fetchedVersion, canStore ? FrameGuard.MAX_TEXT_LENGTH_BYTES : 0);
+        return reply.withPlacements(id, page, canStore && page.version() < all.version());
     }
 
     /** Plain datagrams must neither keep a broker that requires TLS from its name, nor report it as replaced. */
@@ -444,10 +490,9 @@ public final class NameServer implements Agent
             return;
         }
 
-        if (FrameGuard.hasLayoutOf(BrokerRegisterDecoder.TEMPLATE_ID, buffer, offset, length))
+        if (BrokerRegisterDecoder.TEMPLATE_ID == header.wrap(buffer, offset).templateId())
         {
-            brokerRegister.wrapAndApplyHeader(buffer, offset, header);
-            send(sender, reply.unregistered(brokerRegister.correlationId(), ErrorCode.VERSION_UNSUPPORTED));
+            send(sender, reply.unregistered(correlationId(buffer, offset, length), ErrorCode.VERSION_UNSUPPORTED));
         }
         else
         {
@@ -477,11 +522,15 @@ public final class NameServer implements Agent
         header.wrap(buffer, offset);
         if (RouteQueryDecoder.SCHEMA_ID == header.schemaId() && ReplyEncoder.isRequest(header.templateId()))
         {
-            final int questionLength = MessageHeaderDecoder.ENCODED_LENGTH + Long.BYTES;
-            final long correlationId = length < questionLength ?
-                0 : buffer.getLong(offset + MessageHeaderDecoder.ENCODED_LENGTH, ByteOrder.LITTLE_ENDIAN);
-            send(sender, reply.error(correlationId, status));
+            send(sender, reply.error(correlationId(buffer, offset, length), status));
         }
+    }
+
+    /** The first field of each request; 0 if the datagram is too short for it. */
+    private static long correlationId(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return length < MessageHeaderDecoder.ENCODED_LENGTH + Long.BYTES ?
+            0 : buffer.getLong(offset + MessageHeaderDecoder.ENCODED_LENGTH, ByteOrder.LITTLE_ENDIAN);
     }
 
     private void send(final InetSocketAddress target, final int length)

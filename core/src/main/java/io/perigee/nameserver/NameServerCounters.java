@@ -21,6 +21,7 @@ public final class NameServerCounters
     private final AtomicLong unsentReplies = new AtomicLong();
     private final AtomicLong expiredBrokers = new AtomicLong();
     private final AtomicLong brokers = new AtomicLong();
+    private final AtomicLong awayBrokers = new AtomicLong();
     private final AtomicLong plainBrokers = new AtomicLong();
     private final AtomicLong topics = new AtomicLong();
     private final AtomicCounter visibleQueries;
@@ -122,6 +123,12 @@ public final class NameServerCounters
         return plainBrokers.get();
     }
 
+    /** Brokers of the cluster that had no registered replica at the last scan. */
+    public long awayBrokers()
+    {
+        return awayBrokers.get();
+    }
+
     void onQuery()
     {
         increment(queries);
@@ -142,6 +149,11 @@ public final class NameServerCounters
     void onUnsentReply()
     {
         increment(unsentReplies);
+    }
+
+    void onAway(final int count)
+    {
+        awayBrokers.lazySet(count);
     }
 
     void onExpired(final int count)

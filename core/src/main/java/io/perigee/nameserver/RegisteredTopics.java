@@ -29,4 +29,7 @@ public interface RegisteredTopics
      * @return the topics in the order of their creation: a deleted one comes before a new one of the same name.
      */
     List<RegisteredTopic> changedSince(long version);
+
+    /** Which brokers of the cluster have which topics, as this broker stores it. */
+    PlacementStore placements();
 }

@@ -39,7 +39,7 @@ import static io.perigee.nameserver.ReplyEncoder.textLength;
  * A broker's registration with one NameServer. One datagram is in flight at a time, and is repeated until the reply
  * arrives. Topics that have changed are sent in a round of pages, one after the other; later changes wait for the next
  * round. The reply to the last page, and to every heartbeat, contains the number of topics that the NameServer has; if
- * that is not the right one (after a restart), all are sent again.
+ * that is not the right one (after a restart), all are sent again. Placements fill the rest of each datagram.
  */
 final class Registration implements AutoCloseable
 {
@@ -68,6 +68,7 @@ final class Registration implements AutoCloseable
     private final DatagramPort port;
     private final ErrorHandler errorHandler;
     private final int frameLengthWithoutTopics;
+    private final PlacementExchange placements;
     /** The topics that the NameServer may have, by name. The broker keeps no list of deleted ones. */
     private final Map<String, RegisteredTopic> sent = new TreeMap<>();
 
@@ -99,13 +100,15 @@ final class Registration implements AutoCloseable
     {
         this.context = context;
         this.topics = context.topics();
+        this.placements = new PlacementExchange(topics.placements());
         this.nameServer = nameServer;
         this.port = port;
         this.errorHandler = context.errorHandler();
         final BrokerAddress address = context.address();
         this.frameLengthWithoutTopics = MessageHeaderEncoder.ENCODED_LENGTH + BrokerRegisterEncoder.BLOCK_LENGTH +
             BrokerRegisterEncoder.TopicsEncoder.sbeHeaderSize() + textLength(context.brokerName()) +
-            textLength(address.host()) + textLength(address.driverDirectory());
+            textLength(address.host()) + textLength(address.driverDirectory()) +
+            BrokerRegisterEncoder.placementsHeaderLength();
     }
 
     int perform(final long nowNs)
@@ -132,7 +135,7 @@ final class Registration implements AutoCloseable
             beginRound(version, term, nowNs);
         }
 
-        if (nowNs - sendAtNs >= 0)
+        if (nowNs - sendAtNs >= 0 || !isAwaitingReply && isRegistered && placements.isDue())
         {
             if (!isAwaitingReply)
             {
@@ -211,6 +214,10 @@ final class Registration implements AutoCloseable
     {
         isRegistered = false;
         isAwaitingReply = false;
+        if (term != roundTerm || context.leaderTerm().getAsLong() != roundLeaderTerm)
+        {
+            placements.onNewTerm();
+        }
         roundVersion = version;
         roundTerm = term;
         roundLeaderTerm = context.leaderTerm().getAsLong();
@@ -275,6 +282,8 @@ final class Registration implements AutoCloseable
             .brokerName(context.brokerName())
             .host(address.host())
             .driverDirectory(address.driverDirectory());
+        placements.encode(register, Math.min(FrameGuard.MAX_TEXT_LENGTH_BYTES,
+            ReplyEncoder.PAGE_LENGTH - register.limit() - BrokerRegisterEncoder.placementsHeaderLength()));
 
         frameLength = MessageHeaderEncoder.ENCODED_LENGTH + register.encodedLength();
     }
@@ -365,6 +374,7 @@ final class Registration implements AutoCloseable
         }
 
         lastRefusal = ErrorCode.OK;
+        placements.onReply(reply);
         for (int i = acknowledgedChanges; i < Math.min(pageEnd, deletions.size()); i++)
         {
             sent.remove(deletions.get(i).name(), deletions.get(i));

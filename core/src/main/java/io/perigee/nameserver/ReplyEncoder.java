@@ -7,6 +7,7 @@ import io.perigee.protocol.ErrorReplyEncoder;
 import io.perigee.protocol.IdentityQueryEncoder;
 import io.perigee.protocol.Limit;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.Permission;
 import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.RegisterReplyEncoder;
 import io.perigee.protocol.RouteQueryDecoder;
@@ -27,7 +28,7 @@ import java.util.function.Predicate;
 /**
  * Writes a NameServer's replies and queries into one buffer, each from offset 0.
  * <p>
- * A route that does not fit a datagram is sent in pages, leaders first.
+ * A route that does not fit a datagram is sent in pages, leaders first, and the brokers that are away last.
  */
 final class ReplyEncoder
 {
@@ -48,7 +49,9 @@ final class ReplyEncoder
     private final IdentityQueryEncoder identityQuery = new IdentityQueryEncoder();
     private final ErrorReplyEncoder errorReply = new ErrorReplyEncoder();
     private final List<BrokerEntry> named = new ArrayList<>();
+    private final List<Placement> namedAway = new ArrayList<>();
     private int brokerCount;
+    private int pageLength;
 
     DirectBuffer buffer()
     {
@@ -64,8 +67,13 @@ final class ReplyEncoder
 
     static boolean isTooLong(final String brokerName, final BrokerAddress address)
     {
-        return encodedLength(brokerName) > MAX_NAME_LENGTH || encodedLength(address.host()) > MAX_TEXT_LENGTH ||
+        return !fitsName(brokerName) || encodedLength(address.host()) > MAX_TEXT_LENGTH ||
             encodedLength(address.driverDirectory()) > MAX_TEXT_LENGTH;
+    }
+
+    static boolean fitsName(final String name)
+    {
+        return encodedLength(name) <= MAX_NAME_LENGTH;
     }
 
     int route(
@@ -74,6 +82,7 @@ final class ReplyEncoder
         final int scope,
         final int firstBroker,
         final BrokerTable table,
+        final PlacementTracker placements,
         final boolean isPartial)
     {
         final String topicName = RouteScope.NAMED_MASTER == scope ? "" : name;
@@ -81,16 +90,17 @@ final class ReplyEncoder
         final Predicate<BrokerEntry> isInScope = (entry) -> entry == masters.get(entry.brokerName()) ?
             RouteScope.NAMED_MASTER != scope || name.equals(entry.brokerName()) :
             RouteScope.REPLICAS == scope && 0 != entry.brokerId();
-        final ErrorCode status = select(topicName, isInScope, firstBroker, table);
+        final List<Placement> away = RouteScope.NAMED_MASTER == scope ? List.of() : placements.away(topicName, masters);
+        final ErrorCode status = select(topicName, isInScope, firstBroker, table, away);
         routeReply.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(correlationId)
             .status(status.status())
             .firstBroker(firstBroker)
-            .tableVersion(table.version())
+            .tableVersion(placements.version())
             .brokerCount(brokerCount)
             .partial(isPartial ? 1 : 0);
 
-        final RouteReplyEncoder.BrokersEncoder brokers = routeReply.brokersCount(named.size());
+        final RouteReplyEncoder.BrokersEncoder brokers = routeReply.brokersCount(named.size() + namedAway.size());
         for (int i = 0; i < named.size(); i++)
         {
             final BrokerEntry entry = named.get(i);
@@ -112,7 +122,10 @@ final class ReplyEncoder
                 .host(address.host())
                 .driverDirectory(address.driverDirectory());
         }
+        namedAway.forEach((placement) ->
+            putAway(brokers.next(), placement, placements.clusterOf(placement.brokerName())));
         named.clear();
+        namedAway.clear();
 
         return MessageHeaderEncoder.ENCODED_LENGTH + routeReply.encodedLength();
     }
@@ -139,6 +152,19 @@ final class ReplyEncoder
             .brokerCount(tableSize)
             .beatIntervalMs(beatIntervalMs);
 
+        return withPlacements(0, new Placements.Page(List.of(), 0), false);
+    }
+
+    /** Put placements into the reply of {@link #registered}, and return its new length. */
+    int withPlacements(final long nameServerId, final Placements.Page page, final boolean hasMore)
+    {
+        final byte[] bytes = Placement.encode(page.placements());
+        registerReply.wrapAndApplyHeader(buffer, 0, header)
+            .nameServerId(nameServerId)
+            .fetchedVersion(page.version())
+            .hasMorePlacements(hasMore ? 1 : 0)
+            .putPlacements(bytes, 0, bytes.length);
+
         return MessageHeaderEncoder.ENCODED_LENGTH + registerReply.encodedLength();
     }
 
@@ -161,24 +187,40 @@ final class ReplyEncoder
         return MessageHeaderEncoder.ENCODED_LENGTH + errorReply.encodedLength();
     }
 
-    private ErrorCode select(
-        final String topicName, final Predicate<BrokerEntry> isInScope, final int firstBroker, final BrokerTable table)
+    private static void putAway(
+        final RouteReplyEncoder.BrokersEncoder broker, final Placement placement, final String cluster)
     {
-        int length = ROUTE_HEADER_LENGTH;
+        final boolean isOfTopic = !placement.isMembership();
+        broker.bootIdHigh(0).bootIdLow(0).term(0).brokerId(RouteScope.AWAY).memberId(0)
+            .readQueueCount(isOfTopic ? placement.readQueueCount() : 0)
+            .writeQueueCount(isOfTopic ? placement.writeQueueCount() : 0)
+            .permission(isOfTopic ? Permission.READ_WRITE : Permission.NONE)
+            .requestPort(0).controlPort(0).cluster(cluster)
+            .brokerName(placement.brokerName()).host("").driverDirectory("");
+    }
+
+    private ErrorCode select(
+        final String topicName,
+        final Predicate<BrokerEntry> isInScope,
+        final int firstBroker,
+        final BrokerTable table,
+        final List<Placement> away)
+    {
+        pageLength = ROUTE_HEADER_LENGTH;
         brokerCount = 0;
         for (final BrokerEntry entry : table.brokers())
         {
-            if (isInScope.test(entry) && (topicName.isEmpty() || null != entry.topic(topicName)))
+            if (isInScope.test(entry) && (topicName.isEmpty() || null != entry.topic(topicName)) &&
+                count(firstBroker, entry.brokerName(), entry.address().host(), entry.address().driverDirectory()))
             {
-                if (brokerCount >= firstBroker && length <= PAGE_LENGTH)
-                {
-                    length += routeLength(entry);
-                    if (length <= (brokerCount == firstBroker ? DatagramPort.MAX_DATAGRAM_LENGTH : PAGE_LENGTH))
-                    {
-                        named.add(entry);
-                    }
-                }
-                brokerCount++;
+                named.add(entry);
+            }
+        }
+        for (final Placement placement : away)
+        {
+            if (count(firstBroker, placement.brokerName(), "", ""))
+            {
+                namedAway.add(placement);
             }
         }
 
@@ -192,10 +234,18 @@ final class ReplyEncoder
         return isMasterMissing ? ErrorCode.NO_BROKER : ErrorCode.TOPIC_NOT_FOUND;
     }
 
-    private static int routeLength(final BrokerEntry entry)
+    /** Count the next broker of the route, and return whether it belongs to the page. */
+    private boolean count(final int firstBroker, final String name, final String host, final String directory)
     {
-        return RouteReplyEncoder.BrokersEncoder.sbeBlockLength() + textLength(entry.brokerName()) +
-            textLength(entry.address().host()) + textLength(entry.address().driverDirectory());
+        final int index = brokerCount++;
+        if (index < firstBroker || pageLength > PAGE_LENGTH)
+        {
+            return false;
+        }
+
+        pageLength += RouteReplyEncoder.BrokersEncoder.sbeBlockLength() + textLength(name) + textLength(host) +
+            textLength(directory);
+        return pageLength <= (index == firstBroker ? DatagramPort.MAX_DATAGRAM_LENGTH : PAGE_LENGTH);
     }
 
     /** Length of a text in a frame, with its header. */

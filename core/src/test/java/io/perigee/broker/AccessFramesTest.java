@@ -2,7 +2,9 @@ package io.perigee.broker;
 
 import io.perigee.broker.session.FrameRight;
 import io.perigee.broker.state.BrokerCounters;
+import io.perigee.nameserver.Placement;
 import io.perigee.protocol.AccessQueryEncoder;
+import io.perigee.protocol.BrokerRemoveEncoder;
 import io.perigee.protocol.ClientDisconnectEncoder;
 import io.perigee.protocol.ClientQueryEncoder;
 import io.perigee.protocol.CreditEncoder;
@@ -47,6 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
@@ -214,6 +217,7 @@ class AccessFramesTest extends AccessFixture
         timer = delayed.field("position");
         dueMs = delayed.field("queueOffset");
         transaction = new TestTransactions(fixture, "risk").open("m");
+        fixture.broker().topics().placements().fetched().add(List.of(new Placement("b1", "", 0, 1, 1, 1, "test")));
         expect(OK, ADMIN, (admin) -> admin.joinGroup("risk")).link().close();
     }
 
@@ -318,6 +322,8 @@ class AccessFramesTest extends AccessFixture
             new Case("ReplicaRequest", "monitor", ONLY, (t, c) -> c.send(c.begin(new ReplicaRequestEncoder()))),
             new Case("MemberRequest", "monitor", ONLY, (t, c) -> c.send(c.begin(new MemberRequestEncoder()))),
             new Case("BrokerAlter", "admin", ONLY, (t, c) -> c.alterBroker(4)),
+            new Case("BrokerRemove", "admin", ONLY, (t, c) ->
+                c.send(c.begin(new BrokerRemoveEncoder()).brokerName("b1"))),
             new Case("ReplicaRequest with a change", "admin", ONLY, (t, c) ->
                 c.send(c.begin(new ReplicaRequestEncoder()).action(2).requiredSlaves(1))),
             new Case("MemberRequest with a change", "admin", ONLY, (t, c) ->

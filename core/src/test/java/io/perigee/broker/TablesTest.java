@@ -149,7 +149,7 @@ class TablesTest
             topic(tables.topics.lastId() + 1, name, 1);
             assertEquals(ErrorCode.OK, tables.topics.byName(name).queue(0).writeStatus());
         }
-        new BrokerTopics(tables.topics).changedSince(0)
+        new BrokerTopics(tables).changedSince(0)
             .forEach((topic) -> assertEquals(Permission.READ_WRITE, topic.permission()));
     }
 

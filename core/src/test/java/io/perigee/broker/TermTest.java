@@ -4,6 +4,7 @@ import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.BrokerAlterDecoder;
+import io.perigee.protocol.BrokerRemoveDecoder;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FrameGuard;
@@ -178,7 +179,7 @@ class TermTest
         GroupQueryDecoder.class, GroupPollDecoder.class, GroupStartDecoder.class, LeaseRequestDecoder.class,
         OffsetCommitDecoder.class, OffsetQueryDecoder.class, OffsetResetDecoder.class, SendBackDecoder.class,
         MessageQueryDecoder.class, LatencyQueryDecoder.class, ReplicaRequestDecoder.class, MemberRequestDecoder.class,
-        SettingsQueryDecoder.class})
+        SettingsQueryDecoder.class, BrokerRemoveDecoder.class})
     void shouldAnswerEachRequestOfAnEndedTerm(final Class<?> frame) throws ReflectiveOperationException
     {
         try (BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC))

@@ -13,6 +13,7 @@ final class FakeTopics implements RegisteredTopics
     private final List<RegisteredTopic> topics = new ArrayList<>();
     private final List<Integer> versions = new ArrayList<>();
     private final Set<String> names = new TreeSet<>();
+    private final PlacementStore placements = new PlacementStore();
     private int version;
 
     FakeTopics add(final String name)
@@ -44,6 +45,23 @@ final class FakeTopics implements RegisteredTopics
     {
         change(topicId, 0, 0, 0);
         names.remove(topics.get(topicId - 1).name());
+    }
+
+    /** Do what the sequencer does, and return the number of pages. */
+    int storePlacements()
+    {
+        final int count = placements.fetched().size();
+        while (!placements.fetched().isEmpty())
+        {
+            placements.fetched().remove().forEach(placements.committed()::merge);
+        }
+        return count;
+    }
+
+    @Override
+    public PlacementStore placements()
+    {
+        return placements;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.perigee.nameserver;
 import io.perigee.protocol.BrokerRegisterEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.RouteScope;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -99,7 +100,7 @@ class NameServerTest extends NameServerFixture
     {
         final BrokerRegisterEncoder register = new BrokerRegisterEncoder();
         register.wrapAndApplyHeader(asker.buffer(), 0, new MessageHeaderEncoder()).cluster("a\nb").topicsCount(0);
-        register.brokerName("b0").host("h").driverDirectory("");
+        register.brokerName("b0").host("h").driverDirectory("").putPlacements(new byte[0], 0, 0);
         asker.sendRaw(register.limit());
         nameServer.doWork();
 
@@ -293,7 +294,8 @@ class NameServerTest extends NameServerFixture
         }
 
         assertEquals(ErrorCode.OK, ask("orders"));
-        assertEquals(List.of("b1"), asker.brokers().stream().map(RouteAsker.Broker::name).toList());
+        assertEquals(List.of("b1 0", "b0 " + RouteScope.AWAY),
+            asker.brokers().stream().map((broker) -> broker.name() + " " + broker.id()).toList());
         assertEquals(1, counters.expiredBrokers());
         assertEquals(1, counters.brokers());
         assertEquals(1, counters.topics());

@@ -161,7 +161,7 @@ class RegistrationRulesTest extends NameServerFixture
             .wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder())
             .incarnation(INCARNATION).term(1).brokerId(brokerId).lineage(7).epoch(epoch).leaderTerm(-1).cluster("prod");
         register.topicsCount(0);
-        return register.brokerName("b0").host("fake").driverDirectory("").limit();
+        return register.brokerName("b0").host("fake").driverDirectory("").putPlacements(new byte[0], 0, 0).limit();
     }
 
     private int unregister(final int brokerId)

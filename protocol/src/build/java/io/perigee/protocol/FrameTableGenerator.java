@@ -63,7 +63,7 @@ public final class FrameTableGenerator
 
     private static boolean areTexts(final List<Element> data)
     {
-        return data.stream().allMatch((field) -> "text".equals(field.getAttribute("type")));
+        return data.stream().allMatch((field) -> !"bytes".equals(field.getAttribute("type")));
     }
 
     private static List<Element> children(final Element parent, final String tag)

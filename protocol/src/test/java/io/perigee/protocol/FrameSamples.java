@@ -261,9 +261,10 @@ final class FrameSamples
         add(route, new RouteReplyDecoder());
         final BrokerRegisterEncoder register = begin(new BrokerRegisterEncoder());
         register.topicsCount(2).next().topicName("one").next().topicName("two");
-        add(register.brokerName("a").host("h").driverDirectory("d"), new BrokerRegisterDecoder());
+        add(register.brokerName("a").host("h").driverDirectory("d").putPlacements(new byte[0], 0, 0),
+            new BrokerRegisterDecoder());
         add(begin(new BrokerUnregisterEncoder()).brokerName("a"), new BrokerUnregisterDecoder());
-        add(begin(new RegisterReplyEncoder()), new RegisterReplyDecoder());
+        add(begin(new RegisterReplyEncoder()).putPlacements(new byte[0], 0, 0), new RegisterReplyDecoder());
         add(begin(new IdentityQueryEncoder()), new IdentityQueryDecoder());
         add(begin(new IdentityReplyEncoder()), new IdentityReplyDecoder());
     }

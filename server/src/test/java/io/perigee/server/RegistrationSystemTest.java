@@ -105,7 +105,7 @@ class RegistrationSystemTest
             .logId(0);
         register.topicsCount(1).next()
             .topicId(1).readQueueCount(1).writeQueueCount(1).permission(6).topicName("demo");
-        register.brokerName("b0").host("127.0.0.1").driverDirectory("");
+        register.brokerName("b0").host("127.0.0.1").driverDirectory("").putPlacements(new byte[0], 0, 0);
         assertTrue(stranger.send(
             nameServer, buffer, 0, MessageHeaderEncoder.ENCODED_LENGTH + register.encodedLength()));
     }

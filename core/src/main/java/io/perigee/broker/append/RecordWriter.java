@@ -433,7 +433,7 @@ public final class RecordWriter
         return switch (type)
         {
             case RecordType.OFFSETS, RecordType.LEASES, RecordType.MEMBERS -> true;
-            case RecordType.TOPIC_DELETE, RecordType.TOPIC_ALTER, RecordType.LAST_VALUES -> true;
+            case RecordType.TOPIC_DELETE, RecordType.TOPIC_ALTER, RecordType.LAST_VALUES, RecordType.PLACEMENTS -> true;
             case RecordType.GROUP_DELETE, RecordType.BROKER_ALTER, RecordType.POLICY, RecordType.TIMER_MARK -> true;
             default -> false;
         };

@@ -8,7 +8,7 @@ import io.perigee.settings.Setting;
  */
 public enum RowCost
 {
-    /** Also a deleted one, while snapshots list it. */
+    /** Also a deleted one, while snapshots list it, and each placement of a topic at a broker. */
     TOPIC(BrokerContext.MAX_TOPICS, 1000),
     /** With its consume queue. */
     QUEUE(BrokerContext.MAX_QUEUES, 1000),

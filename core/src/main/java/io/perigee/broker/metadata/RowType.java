@@ -27,6 +27,7 @@ public final class RowType
     public static final int LAST_TOPIC_ID = 24;
     public static final int LATER_TOPIC = 25;
     public static final int LAST_GROUP_ID = 26;
+    public static final int PLACEMENT = 27;
 
     private RowType()
     {

@@ -151,6 +151,6 @@ final class MasterLookup implements SourceLookup
 
     private boolean matches(final int id)
     {
-        return OTHER_SLAVES == brokerId ? 0 != id && ownId != id : brokerId == id;
+        return OTHER_SLAVES == brokerId ? id > 0 && ownId != id : brokerId == id;
     }
 }

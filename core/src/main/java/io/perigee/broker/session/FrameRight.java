@@ -3,6 +3,7 @@ package io.perigee.broker.session;
 import io.perigee.protocol.AccessQueryDecoder;
 import io.perigee.protocol.AuthorizeDecoder;
 import io.perigee.protocol.BrokerAlterDecoder;
+import io.perigee.protocol.BrokerRemoveDecoder;
 import io.perigee.protocol.ClientDisconnectDecoder;
 import io.perigee.protocol.ClientQueryDecoder;
 import io.perigee.protocol.ClientRowsDecoder;
@@ -85,7 +86,8 @@ public enum FrameRight
     WINDOW(WindowRequestDecoder.TEMPLATE_ID, DirectReportDecoder.TEMPLATE_ID),
     /** The sequencer checks the right that the kind of the request declares. */
     OF_KIND(TopicCreateDecoder.TEMPLATE_ID, TopicDescribeDecoder.TEMPLATE_ID, TopicAlterDecoder.TEMPLATE_ID,
-        TopicDeleteDecoder.TEMPLATE_ID, BrokerAlterDecoder.TEMPLATE_ID, LastValuesRequestDecoder.TEMPLATE_ID,
+        TopicDeleteDecoder.TEMPLATE_ID, BrokerAlterDecoder.TEMPLATE_ID, BrokerRemoveDecoder.TEMPLATE_ID,
+        LastValuesRequestDecoder.TEMPLATE_ID,
         GroupJoinDecoder.TEMPLATE_ID, GroupPollDecoder.TEMPLATE_ID, GroupDescribeDecoder.TEMPLATE_ID,
         GroupQueryDecoder.TEMPLATE_ID, GroupStartDecoder.TEMPLATE_ID, GroupDeleteDecoder.TEMPLATE_ID,
         LeaseRequestDecoder.TEMPLATE_ID, OffsetCommitDecoder.TEMPLATE_ID, OffsetQueryDecoder.TEMPLATE_ID,

@@ -27,7 +27,8 @@ public final class RecordFormat
         .next(RecordType.VERSION).next(RecordType.BATCH)
         .next(RecordType.TIMER, RecordType.TIMER_COPY, RecordType.TIMER_MARK,
         RecordType.HALF, RecordType.TRANSACTION_END, RecordType.LAST_VALUES)
-        .next(RecordType.POLICY, RecordType.TIMER_USAGE).next(RecordType.PACKED_BATCH);
+        .next(RecordType.POLICY, RecordType.TIMER_USAGE).next(RecordType.PACKED_BATCH)
+        .next(RecordType.PLACEMENTS);
 
     private static final int TYPE_LIMIT = 256;
     private static final int UNKNOWN = Integer.MAX_VALUE;

@@ -55,6 +55,8 @@ public final class RecordType
     public static final int TIMER_USAGE = 25;
     /** A batch record whose entries share fields and properties: {@link BatchPacker}. */
     public static final int PACKED_BATCH = 26;
+    /** Which brokers of the cluster have which topics. */
+    public static final int PLACEMENTS = 27;
 
     private RecordType()
     {

@@ -145,6 +145,8 @@ public final class PerigeeCommand implements Runnable
             .ifPresent((journal) -> journal.addSubcommand(new JournalIndexCommand(terminal)));
         Optional.ofNullable(commandLine.getSubcommands().get("access"))
             .ifPresent((access) -> access.addSubcommand(new AccessIssueCommand(terminal)));
+        Optional.ofNullable(commandLine.getSubcommands().get("cluster"))
+            .ifPresent((cluster) -> cluster.addSubcommand(new ClusterRemoveCommand(terminal)));
         commandLine.getCommandSpec().addMethodSubcommands();
         commandLine.addSubcommand(new CommandLine.HelpCommand());
         final String name = Terminal.COMMAND;

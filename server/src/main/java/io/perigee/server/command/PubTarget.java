@@ -56,16 +56,16 @@ final class PubTarget
         return connect(name);
     }
 
-    /** The first broker that accepts messages; any, which then gives the reason, if none does. */
+    /** The first broker of the topic, in whatever state, so that a queue number always means the same queue. */
     TargetQueues firstBroker()
     {
-        return connect(writable().stream().map(BrokerInfo::name).findFirst().orElse(""));
+        return connect(withQueues().stream().map(BrokerInfo::name).findFirst().orElse(""));
     }
 
-    /** All brokers that accept messages. Returns when one of them is connected. */
+    /** All brokers of the topic, in whatever state, so that no key moves. Returns when one of them is connected. */
     TargetQueues allBrokers()
     {
-        final List<BrokerInfo> brokers = writable();
+        final List<BrokerInfo> brokers = withQueues();
         if (brokers.size() < 2)
         {
             return firstBroker();
@@ -75,7 +75,9 @@ final class PubTarget
         final TargetQueues queues = new TargetQueues(true);
         for (int i = 0; i < brokers.size(); i++)
         {
-            queues.add(brokers.get(i).name(), publishers.get(i), brokers.get(i).writeQueueCount());
+            final BrokerInfo broker = brokers.get(i);
+            queues.add(broker.name(), publishers.get(i), broker.writeQueueCount(),
+                broker.isMaster() && Permission.isWritable(broker.permission()));
         }
         final IdleStrategy idleStrategy = new BackoffIdleStrategy();
         final long startNs = System.nanoTime();
@@ -85,7 +87,8 @@ final class PubTarget
                 publishers.stream().map(Publisher::fault).allMatch(Failures::isRefusal))
             {
                 final ErrorCode fault = publishers.get(0).fault();
-                final String detail = Failures.isRefusal(fault) ? publishers.get(0).topic().explanation(fault) : topic;
+                final String detail = Failures.isRefusal(fault) ? publishers.get(0).topic().explanation(fault) :
+                    ErrorCode.BROKER_AWAY == fault ? brokers.get(0).name() : topic;
                 queues.close();
                 throw TopicErrors.explain(
                     new PerigeeException(ErrorCode.OK == fault ? ErrorCode.BROKER_UNREACHABLE : fault, detail),
@@ -96,10 +99,9 @@ final class PubTarget
         return queues;
     }
 
-    private List<BrokerInfo> writable()
+    private List<BrokerInfo> withQueues()
     {
-        return route.stream()
-            .filter((broker) -> broker.writeQueueCount() > 0 && Permission.isWritable(broker.permission())).toList();
+        return route.stream().filter((broker) -> broker.writeQueueCount() > 0).toList();
     }
 
     private TargetQueues connect(final String name)
@@ -115,7 +117,7 @@ final class PubTarget
             throw TopicErrors.explain(ex, perigee, topic);
         }
         final TargetQueues queues = new TargetQueues(route.size() > 1);
-        queues.add(publisher.broker().name(), publisher, Math.max(1, publisher.topic().queueCount()));
+        queues.add(publisher.broker().name(), publisher, Math.max(1, publisher.topic().queueCount()), true);
         return queues;
     }
 

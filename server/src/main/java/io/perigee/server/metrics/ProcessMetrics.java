@@ -65,6 +65,8 @@ public final class ProcessMetrics
     private static void writeNameServer(final MetricsWriter out, final NameServerCounters counters)
     {
         out.metric("perigee_nameserver_brokers", "Registered brokers.").series().value(counters.brokers());
+        out.metric("perigee_nameserver_away_brokers", "Brokers of the cluster without a registered replica.").series()
+            .value(counters.awayBrokers());
         out.metric("perigee_nameserver_plain_brokers", "Brokers that are registered without TLS.").series()
             .value(counters.plainBrokers());
         out.metric("perigee_nameserver_topics", "Topics with a route.").series().value(counters.topics());

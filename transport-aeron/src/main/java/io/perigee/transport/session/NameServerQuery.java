@@ -27,8 +27,9 @@ import java.util.stream.Collectors;
 /**
  * Queries the NameServers for a route, one after the other, until one of them has it: the next one after a short
  * silence, or at once when nothing listens at the last one's port or it has no route; late answers still count. All
- * pages of a route come from one NameServer and one version of its table. A partial route counts only if no
- * NameServer has a complete one. One query at a time; stepped by its owner.
+ * pages of a route come from one NameServer and one version of its table. A route with a broker that is away
+ * counts only if no NameServer has one with fewer, and a partial route only if none has a complete one.
+ * One query at a time; stepped by its owner.
  *
  * @param <B> the owner's description of a broker.
  */
@@ -61,8 +62,12 @@ public final class NameServerQuery<B>
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final RouteReplyDecoder replyDecoder = new RouteReplyDecoder();
     private final List<B> brokers = new ArrayList<>();
-    /** The longest partial route so far. */
-    private List<B> partialRoute = List.of();
+    /** The best route so far that is partial, or has a broker that is away. */
+    private List<B> fallback = List.of();
+    private boolean isFallbackPartial;
+    private int fallbackPresentCount;
+    /** Those among the brokers that are not away. */
+    private int presentCount;
     private String topicName = "";
     private int next;
     private Server current;
@@ -134,7 +139,7 @@ public final class NameServerQuery<B>
         nextSendNs = nowNs;
         isPending = true;
         isPartial = false;
-        partialRoute = List.of();
+        fallback = List.of();
         denial = ErrorCode.OK;
         silence = ErrorCode.NAMESERVER_UNREACHABLE;
         result = ErrorCode.OK;
@@ -290,13 +295,15 @@ public final class NameServerQuery<B>
         {
             final int brokerCount = replyDecoder.brokerCount();
             final int countBefore = brokers.size();
+            presentCount = 0 == countBefore ? 0 : presentCount;
             for (final RouteReplyDecoder.BrokersDecoder broker : replyDecoder.brokers())
             {
+                presentCount += RouteScope.AWAY == broker.brokerId() ? 0 : 1;
                 brokers.add(decode(broker));
             }
-            if (brokers.size() >= brokerCount && isPartialReply)
+            if (brokers.size() >= brokerCount && (isPartialReply || presentCount < brokers.size()))
             {
-                partialRoute = brokers.size() > partialRoute.size() ? List.copyOf(brokers) : partialRoute;
+                keepFallback(isPartialReply);
                 onDenial(ErrorCode.ROUTE_INCOMPLETE);
             }
             else if (brokers.size() >= brokerCount)
@@ -304,6 +311,17 @@ public final class NameServerQuery<B>
                 finish(brokers.isEmpty() ? ErrorCode.NO_BROKER : ErrorCode.OK);
             }
             isPageDue = brokers.size() > countBefore;
+        }
+    }
+
+    private void keepFallback(final boolean isPartialReply)
+    {
+        if (fallback.isEmpty() ||
+            (isPartialReply == isFallbackPartial ? presentCount > fallbackPresentCount : isFallbackPartial))
+        {
+            fallback = List.copyOf(brokers);
+            isFallbackPartial = isPartialReply;
+            fallbackPresentCount = presentCount;
         }
     }
 
@@ -356,13 +374,13 @@ public final class NameServerQuery<B>
             broker.driverDirectory(), host, broker.requestPort(), broker.controlPort()));
     }
 
-    /** No NameServer has a complete route. */
+    /** No NameServer has a complete route without a broker that is away. */
     private void giveUp()
     {
-        isPartial = !partialRoute.isEmpty();
+        isPartial = !fallback.isEmpty() && isFallbackPartial;
         brokers.clear();
-        brokers.addAll(partialRoute);
-        finish(isPartial ? ErrorCode.OK : ErrorCode.OK == denial ? silence : denial);
+        brokers.addAll(fallback);
+        finish(!fallback.isEmpty() ? ErrorCode.OK : ErrorCode.OK == denial ? silence : denial);
     }
 
     private void finish(final ErrorCode code)

@@ -3,30 +3,26 @@ package io.perigee.client.internal.shared;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.GroupAssignment.Queue;
 import io.perigee.client.KeyQueues;
-import io.perigee.protocol.Permission;
 import org.agrona.DirectBuffer;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The queues of a topic at all brokers that accept its messages, and the one among them that a key belongs to. Each
- * sender places its keys here, so that none maps them to the queues of its own broker only. Immutable.
+ * The queues of a topic at all its brokers, and the one among them that a key belongs to. Each sender places its keys
+ * here, so that none maps them to the queues of its own broker only. Brokers that are away or drained count too, so
+ * that no key moves. Immutable.
  */
 public final class KeyRoute
 {
     private final List<Queue> queues = new ArrayList<>();
 
     /**
-     * If no broker accepts messages, all count, so that the refusal is that of a broker.
-     *
      * @param brokers a complete route, sorted by name.
      */
     public KeyRoute(final String topic, final List<BrokerInfo> brokers)
     {
-        final List<BrokerInfo> writable =
-            brokers.stream().filter((broker) -> Permission.isWritable(broker.permission())).toList();
-        for (final BrokerInfo broker : writable.isEmpty() ? brokers : writable)
+        for (final BrokerInfo broker : brokers)
         {
             for (int queueId = 0; queueId < broker.writeQueueCount(); queueId++)
             {

@@ -11,8 +11,8 @@ import java.util.List;
  * Follows the routes of topics: at which brokers they are. It asks the NameServers for a new topic at once, for one
  * without a route soon again, and for all others every {@link ClientContext#ROUTE_INTERVAL}. Belongs to one thread.
  * <p>
- * Routes are complete unless they are reported as partial, and sorted by the names of the brokers. A broker stays in a
- * route until complete answers have lacked it for that interval, so that its restart changes nothing.
+ * Routes are complete unless they are reported as partial, and sorted by the names of the brokers. A broker that stops
+ * stays in the routes of its topics, as {@linkplain BrokerInfo#isAway() away}.
  */
 public interface TopicRoutes extends AutoCloseable
 {
@@ -58,13 +58,6 @@ public interface TopicRoutes extends AutoCloseable
      * Ask soon for a topic that is followed, because its route may have changed.
      */
     default void refresh(final String topic)
-    {
-    }
-
-    /**
-     * A broker has answered that it does not have a topic: it leaves the route with the first answer that lacks it.
-     */
-    default void forget(final String topic, final String brokerName)
     {
     }
 

@@ -1,20 +1,20 @@
 package io.perigee.server.command.admin;
 
 import io.perigee.client.Admin;
-import io.perigee.client.KeyQueues;
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
-import io.perigee.client.TopicInfo;
+import io.perigee.client.internal.shared.KeyRoute;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -46,9 +46,9 @@ public record TestMessage(String topic, String key, String tag, String body)
     }
 
     /** Send it, and return its place as JSON. */
-    public String send(final PerigeeClient client, final BrokerAdmins brokers)
+    public String send(final PerigeeClient client)
     {
-        final Queue queue = queue(brokers);
+        final Queue queue = queue(client);
         final UnsafeBuffer keys = new UnsafeBuffer(key.getBytes(UTF_8));
         final UnsafeBuffer bytes = new UnsafeBuffer(body.getBytes(UTF_8));
         final OutgoingMessage message = new OutgoingMessage().queueId(queue.queueId)
@@ -67,25 +67,20 @@ public record TestMessage(String topic, String key, String tag, String body)
         }
     }
 
-    private Queue queue(final BrokerAdmins brokers)
+    /** A key keeps its queue in any state of the brokers. If none accepts messages, the first gives the reason. */
+    private Queue queue(final PerigeeClient client)
     {
-        final Map<String, Integer> counts = brokers.request(this::writableQueues);
-        final List<Queue> queues = counts.keySet().stream()
-            .flatMap((broker) -> IntStream.range(0, counts.get(broker)).mapToObj((id) -> new Queue(broker, id)))
-            .toList();
-        if (!key.isEmpty() && brokers.silent().size() + brokers.errors().size() > 0)
+        try (Admin admin = client.admin())
         {
-            throw new CommandException(ErrorCode.BROKER_UNREACHABLE,
-                "the queue of a key is not known while a broker of the topic fails", "Try again, or send no key.");
+            final List<BrokerInfo> route =
+                admin.brokers(topic).stream().sorted(Comparator.comparing(BrokerInfo::name)).toList();
+            if (key.isEmpty())
+            {
+                return new Queue(route.stream().filter((it) -> it.isMaster() && Permission.isWritable(it.permission()))
+                    .findFirst().orElse(route.get(0)).name(), 0);
+            }
+            return KeyRoute.select(key, route.stream().flatMap((broker) ->
+                IntStream.range(0, broker.writeQueueCount()).mapToObj((id) -> new Queue(broker.name(), id))).toList());
         }
-        // If no broker accepts messages, the refusal of the first one names the reason.
-        return queues.isEmpty() ? new Queue(counts.keySet().iterator().next(), 0) :
-            queues.get(key.isEmpty() ? 0 : KeyQueues.indexOf(key, queues.size()));
-    }
-
-    private int writableQueues(final Admin admin)
-    {
-        final TopicInfo info = admin.describeTopic(topic);
-        return Permission.isWritable(info.permission()) && !admin.isBrokerDrained() ? info.writeQueueCount() : 0;
     }
 }

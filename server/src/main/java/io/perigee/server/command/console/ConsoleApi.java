@@ -150,7 +150,7 @@ final class ConsoleApi implements AutoCloseable
             throw Query.invalid(flaw);
         });
 
-        return request(1, message.topic(), (brokers) -> message.send(client, brokers));
+        return request(1, message.topic(), (brokers) -> message.send(client));
     }
 
     /** A typed message lacks the properties of a retry, a dead letter or a gateway's setting. */

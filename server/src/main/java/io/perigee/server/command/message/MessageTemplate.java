@@ -10,7 +10,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Creates the messages of a command, in which its options win over the input. A message that was read from a queue
@@ -29,7 +28,6 @@ public final class MessageTemplate
     private final Integer queueId;
     private int delayKind = Delay.NONE;
     private long delay;
-    private long turn = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
 
     /**
      * All but the headers may be null.
@@ -82,7 +80,7 @@ public final class MessageTemplate
         }
         if (0 == keys.length)
         {
-            return Math.floorMod(turn++, queues.count());
+            return queues.nextIndex();
         }
 
         return KeyQueues.indexOf(new String(keys, StandardCharsets.UTF_8), queues.count());

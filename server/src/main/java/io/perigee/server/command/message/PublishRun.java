@@ -140,6 +140,12 @@ public final class PublishRun
             {
                 return;
             }
+            if (ErrorCode.BROKER_AWAY == publisher.fault() && 0 == publisher.topic().queueCount())
+            {
+                fail(ErrorCode.BROKER_AWAY, "message " + offered + " is for broker " + broker.name() +
+                    ", which is away", 1);
+                return;
+            }
             if (isUnreachable(publisher))
             {
                 queues.poll();

@@ -4,6 +4,7 @@ import io.perigee.client.Publisher;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The queues that a command publishes to, numbered through all their brokers.
@@ -17,14 +18,16 @@ public final class TargetQueues implements AutoCloseable
      * @param publisher  to the broker.
      * @param firstIndex number of its queue 0.
      * @param queueCount at the broker.
+     * @param accepts    whether it is present and takes messages.
      */
-    record Broker(String name, Publisher publisher, int firstIndex, int queueCount)
+    record Broker(String name, Publisher publisher, int firstIndex, int queueCount, boolean accepts)
     {
     }
 
     private final List<Broker> brokers = new ArrayList<>();
     private final boolean areSeveralBrokers;
     private int count;
+    private int turn = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
 
     /**
      * @param areSeveralBrokers whether more than one broker has the topic, published to or not.
@@ -35,9 +38,9 @@ public final class TargetQueues implements AutoCloseable
     }
 
     /** Add the queues of a broker, in the order of the names. Its publisher is closed with this. */
-    public void add(final String name, final Publisher publisher, final int queueCount)
+    public void add(final String name, final Publisher publisher, final int queueCount, final boolean accepts)
     {
-        brokers.add(new Broker(name, publisher, count, queueCount));
+        brokers.add(new Broker(name, publisher, count, queueCount, accepts));
         count += queueCount;
     }
 
@@ -87,6 +90,20 @@ public final class TargetQueues implements AutoCloseable
             i--;
         }
         return brokers.get(i);
+    }
+
+    /** The queue for a message that may go anywhere: the next one of a broker that accepts messages, if any does. */
+    int nextIndex()
+    {
+        for (int i = 0; i < count; i++)
+        {
+            turn = (turn + 1) % count;
+            if (brokerOf(turn).accepts)
+            {
+                break;
+            }
+        }
+        return turn;
     }
 
     /** The queue for the copy of another topic's queue: at the broker of the same name, if there is one. */

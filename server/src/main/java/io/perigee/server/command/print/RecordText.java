@@ -109,6 +109,7 @@ public final class RecordText
             case RecordType.TOPIC_ALTER -> "topic change";
             case RecordType.TOPIC_DELETE -> "topic deletion";
             case RecordType.BROKER_ALTER -> "broker change";
+            case RecordType.PLACEMENTS -> "placements";
             case RecordType.LAST_VALUES -> "last values";
             case RecordType.GROUP -> "group";
             case RecordType.GROUP_DELETE -> "group deletion";

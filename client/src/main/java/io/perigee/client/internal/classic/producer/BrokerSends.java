@@ -132,10 +132,6 @@ final class BrokerSends extends SendQueue<SendOperation>
     /** End an attempt whose message is not stored, or not known to be. */
     private void retryOrFail(final SendOperation send, final ErrorCode code)
     {
-        if (ErrorCode.TOPIC_NOT_FOUND == code)
-        {
-            topicRoutes.forget(send.route().topic(), broker.name());
-        }
         if (SendFailure.changesRoute(code))
         {
             topicRoutes.refresh(send.route().topic());

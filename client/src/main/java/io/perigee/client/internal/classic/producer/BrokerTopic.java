@@ -24,6 +24,7 @@ final class BrokerTopic
     private final PublishedTopic topic;
     private int queueCount;
     private boolean isWritable;
+    private boolean isAway;
 
     BrokerTopic(final TargetBroker broker, final String topic)
     {
@@ -45,6 +46,7 @@ final class BrokerTopic
     void onRoute(final BrokerInfo info)
     {
         queueCount = info.writeQueueCount();
+        isAway = info.isAway();
         isWritable = Permission.isWritable(info.permission());
         if (isMissing() || topic.isResolved() && (topic.queueCount() != queueCount || topic.isWritable() != isWritable))
         {
@@ -52,14 +54,10 @@ final class BrokerTopic
         }
     }
 
-    /**
-     * Queues to send to. If no broker accepts messages, all count, so that a send fails with the reason.
-     *
-     * @param isAnyWritable whether a broker of the topic accepts messages.
-     */
-    int queueCount(final boolean isAnyWritable)
+    /** Its queues count while it is away or accepts no messages, so that no key moves. */
+    int queueCount()
     {
-        return isAnyWritable && !isWritable ? 0 : queueCount;
+        return queueCount;
     }
 
     /** Whether the broker has answered that it does not have the topic. */
@@ -84,13 +82,13 @@ final class BrokerTopic
     boolean isConnecting()
     {
         return !isReady() && ErrorCode.OK == topic.fault() && !isRefused() &&
-            (broker.isConnected() || broker.isNew());
+            (broker.isConnected() || broker.isNew() && !isAway);
     }
 
     /** Whether a message that is added now can be sent soon, and stored. */
     boolean isAccepting()
     {
-        return queueCount(true) > 0 && rank(0, null) > NOT_READY;
+        return isWritable && rank(0, null) > NOT_READY;
     }
 
     /**
@@ -102,7 +100,8 @@ final class BrokerTopic
     int rank(final int queueId, final TargetBroker refuser)
     {
         final boolean isReady = isReady();
-        if (isReady ? !topic.isWritable() || queueId >= topic.queueCount() : isMissing() || isRefused())
+        if (isReady ? !topic.isWritable() || queueId >= topic.queueCount() : isMissing() || isRefused() ||
+            !isWritable)
         {
             return REFUSING;
         }

@@ -105,7 +105,7 @@ final class ProducerRoute implements ProducerCommand
     {
         for (final BrokerInfo broker : lastBrokers)
         {
-            if (broker.name().equals(brokerName))
+            if (broker.name().equals(brokerName) && !broker.isAway())
             {
                 return HostPort.text(broker.address().host(), broker.address().requestPort());
             }
@@ -116,8 +116,9 @@ final class ProducerRoute implements ProducerCommand
     /** Names the brokers of the last route, for messages. Called by any thread. */
     String brokers()
     {
-        return "the broker of " + topic + lastBrokers.stream().map(BrokerInfo::address)
-            .map((address) -> ", advertised at " + HostPort.text(address.host(), address.requestPort()))
+        return "the broker of " + topic + lastBrokers.stream()
+            .map((broker) -> broker.isAway() ? ", " + broker.name() + " is away" :
+            ", advertised at " + HostPort.text(broker.address().host(), broker.address().requestPort()))
             .collect(Collectors.joining());
     }
 
@@ -388,12 +389,11 @@ final class ProducerRoute implements ProducerCommand
     private void replace(final List<BrokerTopic> newTargets, final boolean isComplete, final ErrorCode fault)
     {
         targets = newTargets;
-        final boolean isAnyWritable = targets.stream().anyMatch((target) -> target.queueCount(true) > 0);
         final List<MessageQueue> queues = new ArrayList<>();
         queueTargets.clear();
         for (final BrokerTopic target : targets)
         {
-            for (int i = 0; i < target.queueCount(isAnyWritable); i++)
+            for (int i = 0; i < target.queueCount(); i++)
             {
                 queueTargets.add(target);
                 queues.add(new MessageQueue(topic, target.broker().name(), i));

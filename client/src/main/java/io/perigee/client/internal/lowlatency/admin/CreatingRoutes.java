@@ -81,12 +81,6 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
     }
 
     @Override
-    public void forget(final String topic, final String brokerName)
-    {
-        routes.forget(topic, brokerName);
-    }
-
-    @Override
     public String explanation(final String topic)
     {
         final Creation creation = creations.get(topic);
@@ -248,7 +242,7 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
         @Override
         public void onRoute(final String all, final List<BrokerInfo> brokers, final ErrorCode code)
         {
-            for (final BrokerInfo broker : brokers)
+            for (final BrokerInfo broker : brokers.stream().filter((each) -> !each.isAway()).toList())
             {
                 final Admin admin = admins.apply(broker.name());
                 open.add(admin);

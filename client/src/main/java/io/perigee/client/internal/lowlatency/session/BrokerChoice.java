@@ -208,7 +208,13 @@ final class BrokerChoice
 
     private void onNoCandidate(final long nowNs)
     {
-        if (!isQueryForAll)
+        final BrokerInfo away = query.brokers().stream().filter(BrokerInfo::isAway)
+            .filter((other) -> brokerName.isEmpty() || brokerName.equals(other.name())).findFirst().orElse(null);
+        if (null != away && !query.isPartial() && (isQueryForAll || brokerName.isEmpty()))
+        {
+            fail(ErrorCode.BROKER_AWAY, away.name());
+        }
+        else if (!isQueryForAll)
         {
             // The topic may be deleted at this broker only, which still has others.
             query("", nowNs);
@@ -262,7 +268,7 @@ final class BrokerChoice
         final boolean needsLeader = 0 != candidate.memberId() && minBrokerId <= MASTER && topic.isEmpty();
 
         final boolean isAvoided = 0 != avoidedId && (avoidedId == id || candidate.isMaster());
-        return !isAvoided && id >= minBrokerId && id <= (needsLeader ? MASTER : maxBrokerId);
+        return !isAvoided && !candidate.isAway() && id >= minBrokerId && id <= (needsLeader ? MASTER : maxBrokerId);
     }
 
     private void choose(final List<BrokerInfo> candidates)

@@ -11,6 +11,7 @@ import io.perigee.transport.session.NameServerQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -118,13 +119,15 @@ public final class BrokerQuery
         return queries.stream().anyMatch((query) -> !query.isPending() && result == query.result());
     }
 
-    /** Each broker as the answer with its highest term describes it. */
+    /** Each broker as the answer with its highest term describes it. It is away only if no answer has a replica. */
     private List<BrokerInfo> found()
     {
         final Map<String, BrokerInfo> found = new TreeMap<>();
         queries.stream().filter((query) -> !query.isPending()).flatMap((query) -> query.brokers().stream()).forEach(
             (broker) -> found.merge(broker.name() + '/' + broker.replicaId(), broker,
                 (first, second) -> second.term() > first.term() ? second : first));
-        return List.copyOf(found.values());
+        final Set<String> present =
+            found.values().stream().filter((it) -> !it.isAway()).map(BrokerInfo::name).collect(Collectors.toSet());
+        return found.values().stream().filter((it) -> !it.isAway() || !present.contains(it.name())).toList();
     }
 }

@@ -408,7 +408,7 @@ public final class Connection
     {
         final boolean isAtLeader = State.CONNECTED == state && broker.isMaster();
         final boolean needsNewer = isAtLeader && session.isOpen() || State.PAUSING == state && nowNs - pauseEndNs < 0 &&
-            ErrorCode.NO_BROKER != fault && ErrorCode.NOT_LEADER != fault;
+            ErrorCode.NO_BROKER != fault && ErrorCode.BROKER_AWAY != fault && ErrorCode.NOT_LEADER != fault;
         final Standbys.Standby leader =
             standbys.poll(nowNs, isAtLeader ? broker.memberId() : 0, leaderTerm + (needsNewer ? 1 : 0));
         if (null == leader)

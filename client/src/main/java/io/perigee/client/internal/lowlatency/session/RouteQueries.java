@@ -109,17 +109,6 @@ public final class RouteQueries implements TopicRoutes
     }
 
     @Override
-    public void forget(final String topic, final String brokerName)
-    {
-        final Route route = routes.get(topic);
-        if (null != route)
-        {
-            route.brokers.remove(brokerName);
-            route.lackingSinceNs.remove(brokerName);
-        }
-    }
-
-    @Override
     public int poll()
     {
         final long nowNs = clock.nanoTime();
@@ -156,33 +145,27 @@ public final class RouteQueries implements TopicRoutes
         }
         else
         {
-            // The first route of a new topic may lack brokers.
-            route.pauseNs = ErrorCode.OK == code ?
+            // The first route of a new topic may lack brokers, and a broker that has just left is often back soon.
+            final boolean hasLeft = query.brokers().stream().anyMatch((broker) ->
+                broker.isAway() && !route.brokers.getOrDefault(broker.name(), broker).isAway());
+            route.pauseNs = ErrorCode.OK == code && !hasLeft ?
                 Math.min(intervalNs, Math.max(RETRY_NS, route.pauseNs * 5 / 4)) : RETRY_NS;
         }
         route.isPartial = isPartial;
         route.answeredNs = elapsedNs;
         schedule(route, elapsedNs + (route.isStale ? MIN_PAUSE_NS : route.pauseNs));
 
-        BrokerInfo.onePerName(query.brokers()).forEach(route::add);
+        if (!isPartial && (ErrorCode.OK == code || ErrorCode.TOPIC_NOT_FOUND == code))
+        {
+            route.brokers.clear();
+        }
+        BrokerInfo.onePerName(query.brokers()).forEach((broker) -> route.brokers.put(broker.name(), broker));
         if (isPartial)
         {
             listener.onPartialRoute(route.topic, List.copyOf(route.brokers.values()));
             return;
         }
-        if (ErrorCode.OK == code || ErrorCode.TOPIC_NOT_FOUND == code)
-        {
-            route.brokers.keySet().removeIf((name) -> isGone(route, name, query.brokers(), elapsedNs));
-            route.lackingSinceNs.keySet().retainAll(route.brokers.keySet());
-        }
         listener.onRoute(route.topic, ErrorCode.OK == code ? List.copyOf(route.brokers.values()) : List.of(), code);
-    }
-
-    private boolean isGone(
-        final Route route, final String brokerName, final List<BrokerInfo> answer, final long elapsedNs)
-    {
-        return answer.stream().noneMatch((broker) -> brokerName.equals(broker.name())) &&
-            elapsedNs - route.lackingSinceNs.computeIfAbsent(brokerName, (name) -> elapsedNs) >= intervalNs;
     }
 
     private void schedule(final Route route, final long dueNs)
@@ -246,7 +229,6 @@ public final class RouteQueries implements TopicRoutes
     private static final class Route
     {
         private final Map<String, BrokerInfo> brokers = new TreeMap<>();
-        private final Map<String, Long> lackingSinceNs = new HashMap<>();
         private final String topic;
         private final long number;
         /** The lookup that queries it now; null while it is in the schedule. */
@@ -263,12 +245,6 @@ public final class RouteQueries implements TopicRoutes
             this.topic = topic;
             this.number = number;
             this.pauseNs = pauseNs;
-        }
-
-        private void add(final BrokerInfo broker)
-        {
-            brokers.put(broker.name(), broker);
-            lackingSinceNs.remove(broker.name());
         }
     }
 }

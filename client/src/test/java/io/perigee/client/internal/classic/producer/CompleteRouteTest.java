@@ -132,14 +132,14 @@ class CompleteRouteTest
     }
 
     @Test
-    void shouldLeaveOutABrokerThatIsNotWritable()
+    void shouldKeepTheQueuesOfABrokerThatIsNotWritable()
     {
         pass(100);
         final BrokerInfo b0 = publishers.get("b0").broker();
         agent.onRoute(TOPIC, List.of(new BrokerInfo("b0", "c", 0, 1, 4, 4, 4, b0.address(), 0),
             publishers.get("b1").broker()), ErrorCode.OK);
 
-        assertEquals(List.of("b1"), brokers());
+        assertEquals(List.of("b0", "b1"), brokers());
     }
 
     @Test

@@ -61,23 +61,10 @@ class PartialRoutesTest implements TopicRoutes.Listener
     }
 
     @Test
-    void shouldKeepABrokerUntilSuccessiveRoutesLackIt()
+    void shouldDropABrokerThatACompleteRouteLacks()
     {
         pass(100);
         servers.brokerCount = 2;
-        assertEquals(List.of("OK [b0, b1, b2]"), pass(31_000));
-        servers.brokerCount = 3;
-        assertEquals(List.of("OK [b0, b1, b2]"), pass(30_000));
-        servers.brokerCount = 2;
-        assertEquals(List.of("OK [b0, b1, b2]", "OK [b0, b1]"), pass(61_000));
-    }
-
-    @Test
-    void shouldDropABrokerAtOnceThatDeniesTheTopic()
-    {
-        pass(100);
-        servers.brokerCount = 2;
-        routes.forget("orders", "b2");
         routes.refresh("orders");
 
         assertEquals(List.of("OK [b0, b1]"), pass(100));
