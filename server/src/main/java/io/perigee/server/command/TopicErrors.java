@@ -52,7 +52,8 @@ final class TopicErrors
 
     private static String similarTopic(final PerigeeClient client, final String topic)
     {
-        try (Admin admin = client.admin().timeout(LIST_TIMEOUT))
+        try (Admin any = client.admin().timeout(LIST_TIMEOUT);
+            Admin admin = client.admin(any.brokers().get(0).name()).timeout(LIST_TIMEOUT))
         {
             return SimilarNames.closest(topic, admin.listTopics().stream().map(TopicInfo::name).toList());
         }

@@ -450,7 +450,7 @@ class SubscriberTest extends SubscriberFixture
     void shouldTryAnotherBroker()
     {
         List.of(broker, new Server(1)).forEach((each) -> each.isSilent = true);
-        subscriber = client().addSubscriber(new Subscription().topic("orders"));
+        subscriber = client().addSubscriber(new Subscription().topic("without-a-route"));
         final Set<String> tried = new HashSet<>();
         passMs(20_000, () ->
         {

@@ -26,6 +26,7 @@ import io.perigee.client.internal.lowlatency.session.PendingCall;
 import io.perigee.client.internal.lowlatency.session.RequestProxy;
 import io.perigee.client.internal.lowlatency.session.Result;
 import io.perigee.client.internal.lowlatency.session.Retry;
+import io.perigee.client.internal.lowlatency.session.SoleBroker;
 import io.perigee.client.internal.shared.CallGuard;
 import io.perigee.client.internal.shared.Guard;
 import io.perigee.client.internal.shared.NameChecks;
@@ -71,6 +72,7 @@ public final class DefaultAdmin implements Admin
     private final CallSession session;
     private final BlockingCalls calls;
     private final MessageSearches searches;
+    private final boolean isNamed;
 
     /**
      * @param brokerName  to ask; empty for any.
@@ -83,19 +85,22 @@ public final class DefaultAdmin implements Admin
         final Function<Subscription, Subscriber> subscribers)
     {
         this(context, new CallSession(context, brokerName, brokerId, () -> {}, DefaultAdmin::onSessionEnded),
-            new MessageSearches(context, brokerName, subscribers), new CallGuard(context.monitor()), Guard.NONE);
+            new MessageSearches(context, brokerName, subscribers), !brokerName.isEmpty(),
+            new CallGuard(context.monitor()), Guard.NONE);
     }
 
     private DefaultAdmin(
         final ClientContext context,
         final CallSession session,
         final MessageSearches searches,
+        final boolean isNamed,
         final CallGuard use,
         final Guard guard)
     {
         this.context = context;
         this.session = session;
         this.searches = searches;
+        this.isNamed = isNamed;
         this.connection = session.connection();
         this.calls = new BlockingCalls(context, session, use, guard);
     }
@@ -103,7 +108,7 @@ public final class DefaultAdmin implements Admin
     @Override
     public Admin share(final Guard guard)
     {
-        return new DefaultAdmin(context, session, searches, calls.use, guard);
+        return new DefaultAdmin(context, session, searches, isNamed, calls.use, guard);
     }
 
     @Override
@@ -127,8 +132,14 @@ public final class DefaultAdmin implements Admin
     public TopicInfo alterTopic(
         final String topic, final int readQueueCount, final int writeQueueCount, final int permission)
     {
-        return calls.get(TopicCalls.alter(topic, readQueueCount, writeQueueCount, permission), topic,
-            connection.needs(Right.MANAGE, topic));
+        return alter(topic, TopicCalls.alter(topic, readQueueCount, writeQueueCount, permission));
+    }
+
+    @Override
+    public TopicInfo forceAlterTopic(
+        final String topic, final int readQueueCount, final int writeQueueCount, final int permission)
+    {
+        return alter(topic, TopicCalls.alter(topic, readQueueCount, writeQueueCount, permission, true));
     }
 
     @Override
@@ -151,6 +162,7 @@ public final class DefaultAdmin implements Admin
     @Override
     public StoredMessage lastValue(final String topic, final String key)
     {
+        checkWhole(topic);
         final List<RecordList.Row> rows = searches.records(calls, RecordSearch.LAST_VALUE, topic, key, 0).rows();
         return rows.isEmpty() ? null : rows.get(0).message();
     }
@@ -158,18 +170,21 @@ public final class DefaultAdmin implements Admin
     @Override
     public RecordList listLastValues(final String topic, final String keyPart)
     {
+        checkWhole(topic);
         return searches.records(calls, RecordSearch.LAST_VALUES, topic, keyPart, 0);
     }
 
     @Override
     public RecordList listDelayed(final String topic, final String keyPart, final long fromTimestampMs)
     {
+        checkWhole(topic);
         return searches.records(calls, RecordSearch.DELAYED, topic, keyPart, fromTimestampMs);
     }
 
     @Override
     public void deleteTopic(final String topic)
     {
+        checkWhole(topic);
         delete(TopicCalls.delete(topic), topic, ErrorCode.TOPIC_NOT_FOUND);
     }
 
@@ -206,30 +221,35 @@ public final class DefaultAdmin implements Admin
     @Override
     public List<TopicInfo> listTopics()
     {
+        checkWhole("");
         return TopicCalls.list(calls);
     }
 
     @Override
     public QueueOffsets queueOffsets(final String topic, final int queueId)
     {
+        checkWhole(topic);
         return read(QueueCalls.range(topic, describeTopic(topic).topicId(), queueId), topic, queueId);
     }
 
     @Override
     public List<Group> listGroups()
     {
+        checkWhole("");
         return GroupCalls.list(calls);
     }
 
     @Override
     public Group describeGroup(final String group)
     {
+        checkWhole("");
         return GroupCalls.describe(calls, group);
     }
 
     @Override
     public void deleteGroup(final String group)
     {
+        checkWhole("");
         final Deadline leaving = new Deadline(context, Math.min(LEAVING_NS, Deadline.nanos(calls.timeout)));
         while (true)
         {
@@ -267,6 +287,7 @@ public final class DefaultAdmin implements Admin
     @Override
     public long committedOffset(final String group, final String topic, final int queueId)
     {
+        checkWhole(topic);
         final int topicId = describeTopic(topic).topicId();
         final int groupId = calls.get(GroupCalls.id(group), group, connection.needs(Right.GROUPS, group));
         return read(QueueCalls.committed(topicId, queueId, groupId), topic, queueId)
@@ -288,24 +309,28 @@ public final class DefaultAdmin implements Admin
     @Override
     public void resetQueues(final String group, final String topic, final SortedMap<Integer, Long> queueOffsets)
     {
+        checkWhole(topic);
         reset(group, describeTopic(topic), queueOffsets);
     }
 
     @Override
     public List<TransactionInfo> listTransactions(final String group, final int maxCount)
     {
+        checkWhole("");
         return TransactionCalls.list(calls, group, maxCount);
     }
 
     @Override
     public StoredMessage halfMessage(final long transactionId)
     {
+        checkWhole("");
         return TransactionCalls.read(calls, transactionId);
     }
 
     @Override
     public void endTransaction(final long transactionId, final boolean isCommit)
     {
+        checkWhole("");
         TransactionCalls.end(calls, transactionId, isCommit);
     }
 
@@ -356,6 +381,7 @@ public final class DefaultAdmin implements Admin
     @Override
     public List<ClientInfo> listClients(final String topic)
     {
+        checkWhole(topic);
         return calls.get(ClientCalls.list(topic.isEmpty() ? "" : NameChecks.checkTopic(topic)), "", NEEDS_MONITOR);
     }
 
@@ -374,6 +400,7 @@ public final class DefaultAdmin implements Admin
     @Override
     public AccessStatus applyPolicy(final Policy policy)
     {
+        checkWhole("");
         return calls.await(calls.start(AccessCalls.apply(policy.encode(), 0), Retry.FAILOVER, POLICY_PAUSE_NS))
             .ifDenied(NEEDS_ADMIN).get().access();
     }
@@ -405,6 +432,7 @@ public final class DefaultAdmin implements Admin
         final long beginTimestampMs,
         final long endTimestampMs)
     {
+        checkWhole(topic);
         if (maxCount < 1)
         {
             throw new PerigeeException(ErrorCode.REQUEST_INVALID, "the number of messages must be 1 or more");
@@ -420,6 +448,7 @@ public final class DefaultAdmin implements Admin
     @Override
     public FoundMessages queryByUniqueId(final String topic, final String uniqueId)
     {
+        checkWhole(topic);
         final int topicId = describeTopic(topic).topicId();
         final Call<QueueCalls.Found> search = QueueCalls.byKey(
             RequestProxy.SEARCH_UNIQUE_ID, topicId, uniqueId, MAX_FOUND, Long.MIN_VALUE, Long.MAX_VALUE);
@@ -437,12 +466,14 @@ public final class DefaultAdmin implements Admin
     @Override
     public StoredMessage messageAt(final long position)
     {
+        checkWhole("");
         return searches.admit(calls, () -> searches.at(calls, position));
     }
 
     @Override
     public MessageLocation searchOffset(final String topic, final int queueId, final long timestampMs)
     {
+        checkWhole(topic);
         final Call<QueueCalls.Found> search = QueueCalls.byTime(describeTopic(topic).topicId(), queueId, timestampMs);
         return searches.admit(calls, () -> read(search, topic, queueId)).first();
     }
@@ -508,14 +539,49 @@ public final class DefaultAdmin implements Admin
         calls.close();
     }
 
+    /**
+     * Refuse a call that would cover only a part, unless the program has chosen its broker.
+     *
+     * @param topic of the call; empty if it concerns all brokers.
+     */
+    private void checkWhole(final String topic)
+    {
+        if (isNamed)
+        {
+            return;
+        }
+
+        final String name = topic.isEmpty() ? "" : NameChecks.checkTopic(topic);
+        calls.pollUntil(connection.session()::isOpen);
+        final String broker = connection.broker().name();
+        try (SoleBroker sole = new SoleBroker(context, List.of(name)))
+        {
+            // NameServers that are down or have just started must not stop the administration of a lone broker.
+            final Deadline patience = new Deadline(context, Deadline.nanos(calls.timeout) / 2);
+            calls.pollUntil(() -> sole.poll() || patience.isOver());
+            if (sole.hasOtherThan(broker))
+            {
+                throw new PerigeeException(ErrorCode.BROKER_NOT_NAMED, sole.explain(broker));
+            }
+        }
+    }
+
+    private TopicInfo alter(final String topic, final Call<TopicInfo> change)
+    {
+        checkWhole(topic);
+        return calls.get(change, topic, connection.needs(Right.MANAGE, topic));
+    }
+
     private LastValueInfo lastValues(final String topic, final int maxKeys, final int maxLengthBytes)
     {
+        checkWhole(topic);
         return calls.get(TopicCalls.lastValues(topic, maxKeys, maxLengthBytes), topic,
             connection.needs(UNCHANGED == maxKeys ? Right.READ : Right.MANAGE, topic));
     }
 
     private void resetAllQueues(final String group, final String topic, final IntToLongFunction offsetOfQueue)
     {
+        checkWhole(topic);
         final TopicInfo info = describeTopic(topic);
         final SortedMap<Integer, Long> queueOffsets = new TreeMap<>();
         for (int queueId = 0; queueId < info.queueCount(); queueId++)
@@ -545,6 +611,7 @@ public final class DefaultAdmin implements Admin
 
     private int alterBroker(final int permission)
     {
+        checkWhole("");
         return calls.get(
             ReplicaCalls.permission(permission), "", UNCHANGED == permission ? NEEDS_MONITOR : NEEDS_ADMIN);
     }

@@ -14,7 +14,6 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.lowlatency.session.Deadline;
 import io.perigee.client.internal.lowlatency.subscribe.QueueSubscriber;
-import io.perigee.client.internal.lowlatency.subscribe.SoleBroker;
 import io.perigee.client.internal.lowlatency.subscribe.queue.StepInput;
 import io.perigee.client.internal.shared.CompressedRecords;
 import io.perigee.client.internal.shared.FaultReporter;
@@ -45,8 +44,6 @@ public final class DefaultProcessor implements Processor, StepSubscriber
     private final MessageHandler onMessage = this::onMessage;
     /** Null between polls. */
     private StepHandler handler;
-    /** Null once the routes are checked, or if the subscription names its broker. */
-    private SoleBroker soleBroker;
     private long nextCommitNs;
     /** The input that has ended this poll; null if none has. */
     private FailedInput failed;
@@ -76,7 +73,6 @@ public final class DefaultProcessor implements Processor, StepSubscriber
         this.listener = listener;
         this.commitIntervalNs = context.get(ClientContext.COMMIT_INTERVAL);
         this.nextCommitNs = context.nanoClock().nanoTime();
-        this.soleBroker = subscription.broker().isEmpty() ? new SoleBroker(context, subscription.topics()) : null;
         commits.failures().listener(this::onWaiting);
     }
 
@@ -125,10 +121,6 @@ public final class DefaultProcessor implements Processor, StepSubscriber
             commits.send();
         }
         commitPositions();
-        if (null != soleBroker && soleBroker.poll() && null != broker())
-        {
-            warnOfOtherBrokers();
-        }
         throwRefusal();
 
         return count;
@@ -236,7 +228,6 @@ public final class DefaultProcessor implements Processor, StepSubscriber
     public void close()
     {
         subscriber.close();
-        closeRoutes();
     }
 
     @Override
@@ -372,26 +363,6 @@ public final class DefaultProcessor implements Processor, StepSubscriber
     {
         return thrown instanceof PerigeeException known && ErrorCode.MESSAGE_UNDECODABLE == known.code() ?
             known : new PerigeeException(ErrorCode.HANDLER_FAILED, thrown.toString(), thrown);
-    }
-
-    private void warnOfOtherBrokers()
-    {
-        if (soleBroker.brokers().size() > 1)
-        {
-            subscriber.guard().reporter().warn("its inputs are at the brokers " + soleBroker.brokers() +
-                ", and it reads only those at " + broker().name() + ". Add a processor for each broker, with " +
-                "Subscription.broker(name). (" + ErrorCode.BROKER_NOT_NAMED.label() + ")");
-        }
-        closeRoutes();
-    }
-
-    private void closeRoutes()
-    {
-        if (null != soleBroker)
-        {
-            soleBroker.close();
-            soleBroker = null;
-        }
     }
 
     /** An input topic can have had the same fault, which would hide this one. */

@@ -4,8 +4,10 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
 import io.perigee.client.ServiceInstance;
 import io.perigee.client.internal.lowlatency.session.Deadline;
+import io.perigee.client.internal.lowlatency.session.SoleBroker;
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.client.internal.shared.CallGuard;
+import io.perigee.client.internal.shared.CounterTable;
 import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
@@ -41,6 +43,9 @@ public final class DefaultServiceInstance implements ServiceInstance
     private final ServiceSetup setup;
     private final CallGuard guard;
     private final Function<String, Publisher> publishers;
+    /** Null if the inputs name their broker. The subscribers of a replica name the one that the start has found. */
+    private final SoleBroker soleBroker;
+    private final CounterTable.Levels levels;
     private ServicePublisher publisher;
     /** Either this or the replica is null. */
     private Startup startup;
@@ -53,6 +58,7 @@ public final class DefaultServiceInstance implements ServiceInstance
     private Presence presence;
     private PerigeeException failure;
     private long healthyNs;
+    private long nextRoutePollNs;
     /** Whether inputs wait after a slow call, and when they will have waited as long as it took. */
     private boolean isYielding;
     private long yieldEndNs;
@@ -71,6 +77,8 @@ public final class DefaultServiceInstance implements ServiceInstance
         guard.reporter(FaultReporter.of(setup.context(), "service '" + setup.names().service() + "'")
             .sample(this::fault, this::faultDetail));
         startup = Startup.first(setup, this::publisherAt);
+        soleBroker = SoleBroker.of(setup.context(), setup.inputs());
+        levels = setup.context().monitor().counters().addLevels();
     }
 
     @Override
@@ -139,6 +147,10 @@ public final class DefaultServiceInstance implements ServiceInstance
         if (ErrorCode.OK != fault || null == publisher)
         {
             return fault;
+        }
+        if (leavesInputsOut())
+        {
+            return ErrorCode.BROKER_NOT_NAMED;
         }
         if (ErrorCode.OK != publisher.fault() || null == snapshots)
         {
@@ -217,6 +229,10 @@ public final class DefaultServiceInstance implements ServiceInstance
         {
             return replica.faultDetail();
         }
+        if (leavesInputsOut())
+        {
+            return soleBroker.explain(replica.broker);
+        }
 
         final List<String> parts = new ArrayList<>();
         final OutputBuffer outputs = replica.state().outputs();
@@ -239,6 +255,25 @@ public final class DefaultServiceInstance implements ServiceInstance
         return String.join("; ", parts);
     }
 
+    private boolean leavesInputsOut()
+    {
+        return null != soleBroker && null != replica && soleBroker.hasOtherThan(replica.broker);
+    }
+
+    private void checkSoleBroker(final long nowNs, final int workCount)
+    {
+        if (null != soleBroker && workCount > 0)
+        {
+            soleBroker.onBusy();
+        }
+        if (null != soleBroker && nowNs - nextRoutePollNs >= 0)
+        {
+            nextRoutePollNs = nowNs + SLICE_NS;
+            soleBroker.poll(nowNs);
+            levels.isStale(leavesInputsOut());
+        }
+    }
+
     private int start(final long nowNs)
     {
         final int workCount = (null == publisher ? 0 : publisher.poll()) + startup.poll(nowNs);
@@ -253,6 +288,7 @@ public final class DefaultServiceInstance implements ServiceInstance
             startup.close();
             startup = null;
             healthyNs = nowNs;
+            nextRoutePollNs = nowNs;
             publisherAt(replica.broker);
         }
         return workCount;
@@ -264,6 +300,7 @@ public final class DefaultServiceInstance implements ServiceInstance
         isYielding = isYielding && mustYield(startNs);
         // Outputs leave before anything else is polled.
         int workCount = isYielding ? replica.pollInputs(0) : pollInputs(startNs);
+        checkSoleBroker(startNs, workCount);
         final long nowNs = isYielding ? setup.context().nanoClock().nanoTime() : startNs;
         workCount += null == sender ? 0 : sender.send(nowNs);
         workCount += publisher.poll() + replica.pollProgress();
@@ -388,7 +425,7 @@ public final class DefaultServiceInstance implements ServiceInstance
         if (!isClosed)
         {
             isClosed = true;
-            CloseHelper.closeAll(startup, replica, presence, publisher, guard::close);
+            CloseHelper.closeAll(startup, replica, presence, publisher, soleBroker, levels::close, guard::close);
         }
     }
 

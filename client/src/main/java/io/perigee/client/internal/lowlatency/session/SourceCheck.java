@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
  * <li>It is connected, but not even a keep-alive has arrived for {@link #SILENCE_NS}.
  * <li>It has not been connected for that long, and its connection has a fault or gets no answer.
  * <li>It {@linkplain #needsMaster() needs the master}, and is connected to a slave.
+ * <li>It names no broker, and its topics have gained one besides its {@link SoleBroker}.
  * </ul>
  * It stays stale through reconnects, until it hears a current replica.
  */
@@ -31,6 +32,8 @@ public final class SourceCheck
     private ErrorCode fault = ErrorCode.OK;
     private String explanation = "";
     private Staleness staleness = Staleness.NONE;
+    /** Null if the reader names its broker. */
+    private SoleBroker soleBroker;
     private boolean needsMaster;
     private boolean wasConnected;
     private long checkNs;
@@ -47,6 +50,13 @@ public final class SourceCheck
     public SourceCheck needsMaster()
     {
         needsMaster = true;
+        return this;
+    }
+
+    /** @param sole that the owner polls; null if the reader names its broker. */
+    public SourceCheck soleBroker(final SoleBroker sole)
+    {
+        soleBroker = sole;
         return this;
     }
 
@@ -123,7 +133,14 @@ public final class SourceCheck
 
     private void onCurrentReplica(final BrokerInfo replica)
     {
-        if (!needsMaster || replica.isMaster())
+        if (null != soleBroker && soleBroker.hasOtherThan(replica.name()))
+        {
+            if (ErrorCode.BROKER_NOT_NAMED != fault)
+            {
+                report(ErrorCode.BROKER_NOT_NAMED, soleBroker.explain(replica.name()));
+            }
+        }
+        else if (!needsMaster || replica.isMaster())
         {
             report(ErrorCode.OK, "");
         }

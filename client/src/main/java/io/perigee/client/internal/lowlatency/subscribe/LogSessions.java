@@ -2,7 +2,6 @@ package io.perigee.client.internal.lowlatency.subscribe;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
-import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.lowlatency.session.Answer;
@@ -15,7 +14,6 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 import io.perigee.transport.session.SessionHandshake;
 
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,32 +29,17 @@ final class LogSessions extends SessionPair
     final LogProgress progress;
     final LogStream delivery;
 
-    /** Null if the subscription names its broker, and after the check. */
-    private SoleBroker soleBroker;
+    /** Whether the session is known to be with the only broker of the topics, or with the named one. */
+    private boolean isAtItsBroker;
     private long pauseEndNs;
     private boolean isDescribed;
-    private boolean wasConnected;
-    private PerigeeException stop;
-    private String stopDetail;
 
     LogSessions(final ClientContext context, final Subscription subscription)
     {
         super(context, subscription, Connection.ANY_REPLICA);
         progress = new LogProgress(subscription.bookmark());
         delivery = new LogStream(context, subscription, topics, progress, this::onRefusal);
-        soleBroker = subscription.broker().isEmpty() ? new SoleBroker(context, subscription.topics()) : null;
-    }
-
-    @Override
-    int poll(final MessageHandler messageHandler, final int messageLimit)
-    {
-        final int delivered = null == stop ? super.poll(messageHandler, messageLimit) : 0;
-        if (null != stop)
-        {
-            close();
-            throw stop;
-        }
-        return delivered;
+        isAtItsBroker = null == soleBroker;
     }
 
     @Override
@@ -67,30 +50,20 @@ final class LogSessions extends SessionPair
 
     ErrorCode fault()
     {
-        if (null != stop)
+        if (ErrorCode.OK != stopCode())
         {
-            return stop.code();
+            return stopCode();
         }
         return isOnlyStale() ? source.fault() : connection.fault();
     }
 
     String faultDetail()
     {
-        if (null != stop)
+        if (ErrorCode.OK != stopCode())
         {
-            return stopDetail;
+            return stopDetail();
         }
         return isOnlyStale() ? source.explanation() : connection.explanation();
-    }
-
-    @Override
-    void close()
-    {
-        if (!connection.isClosed())
-        {
-            endBrokerCheck();
-            super.close();
-        }
     }
 
     @Override
@@ -110,12 +83,6 @@ final class LogSessions extends SessionPair
     boolean isReading()
     {
         return delivery.isConfirmed() && delivery.session().isOpen();
-    }
-
-    @Override
-    void onConnected()
-    {
-        wasConnected = true;
     }
 
     @Override
@@ -152,7 +119,7 @@ final class LogSessions extends SessionPair
         {
             describe();
         }
-        if (null != soleBroker)
+        if (!isAtItsBroker)
         {
             checkBroker();
         }
@@ -166,7 +133,8 @@ final class LogSessions extends SessionPair
 
     private void pollStart()
     {
-        if (isDescribed && null == soleBroker && null == stop && session.isOpen() && delivery.session().isOpen())
+        if (isDescribed && isAtItsBroker && ErrorCode.OK == stopCode() && session.isOpen() &&
+            delivery.session().isOpen())
         {
             final SessionHandshake lane = delivery.session().handshake();
             if (lane.logId() == session.handshake().logId() && lane.term() == session.handshake().term())
@@ -183,32 +151,17 @@ final class LogSessions extends SessionPair
 
     private void checkBroker()
     {
-        final boolean isComplete = soleBroker.poll();
-        final Set<String> brokers = soleBroker.brokers();
-        if (brokers.size() > 1)
+        if (soleBroker.hasAllRoutes() && session.isOpen())
         {
-            stop(ErrorCode.BROKER_NOT_NAMED, String.join(", ", brokers));
-        }
-        else if (isComplete && session.isOpen() && !brokers.contains(connection.broker().name()))
-        {
-            session.end(ErrorCode.TOPIC_CHANGED, "the topics are at " + brokers);
-        }
-        else if (isComplete && session.isOpen())
-        {
-            endBrokerCheck();
+            isAtItsBroker = !soleBroker.hasOtherThan(connection.broker().name());
+            if (!isAtItsBroker)
+            {
+                session.end(ErrorCode.TOPIC_CHANGED, "the topics are at " + soleBroker.brokers());
+            }
         }
         else if (isDescribed)
         {
             connection.fault(soleBroker.fault(), "");
-        }
-    }
-
-    private void endBrokerCheck()
-    {
-        if (null != soleBroker)
-        {
-            soleBroker.close();
-            soleBroker = null;
         }
     }
 
@@ -238,7 +191,7 @@ final class LogSessions extends SessionPair
                 pause(status, topic.name());
             }
         }
-        else if (null != soleBroker && !isSameLog && ErrorCode.OK != answer.status())
+        else if (!isAtItsBroker && !isSameLog && ErrorCode.OK != answer.status())
         {
             // Without a route, this may be another broker than that of the bookmark.
             pause(answer.status(), topic.name());
@@ -260,7 +213,7 @@ final class LogSessions extends SessionPair
         }
 
         final int topicId = answer.topic().topicId();
-        return wasConnected ? topicId != topic.topicId() : topicId > progress.lastTopicId();
+        return wasConnected() ? topicId != topic.topicId() : topicId > progress.lastTopicId();
     }
 
     private void onRefusal(final ErrorCode code, final String detail)
@@ -308,11 +261,7 @@ final class LogSessions extends SessionPair
 
     private void stop(final ErrorCode code, final String detail)
     {
-        if (null == stop)
-        {
-            stopDetail = !progress.isKnown() ? detail :
-                detail + (detail.isEmpty() ? "" : "; ") + "stopped at " + progress.bookmark();
-            stop = new PerigeeException(code, stopDetail);
-        }
+        stopForGood(code, !progress.isKnown() ? detail :
+            detail + (detail.isEmpty() ? "" : "; ") + "stopped at " + progress.bookmark());
     }
 }

@@ -161,6 +161,10 @@ public final class QueueSubscriber extends PolledSubscriber
     @Override
     public String faultDetail()
     {
+        if (ErrorCode.OK != sessions.stopCode())
+        {
+            return sessions.stopDetail();
+        }
         if (ErrorCode.OK == ownFault() && ErrorCode.OK != sessions.source.fault())
         {
             return sessions.source.explanation();
@@ -450,6 +454,11 @@ public final class QueueSubscriber extends PolledSubscriber
 
     private ErrorCode ownFault()
     {
+        if (ErrorCode.OK != sessions.stopCode())
+        {
+            return sessions.stopCode();
+        }
+
         return hasSessionFault() ? connection.fault() : sessions.refusals.fault();
     }
 

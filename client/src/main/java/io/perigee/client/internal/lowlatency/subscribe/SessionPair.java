@@ -2,12 +2,14 @@ package io.perigee.client.internal.lowlatency.subscribe;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.lowlatency.session.Answer;
 import io.perigee.client.internal.lowlatency.session.BoundCalls;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.ConnectionHandler;
+import io.perigee.client.internal.lowlatency.session.SoleBroker;
 import io.perigee.client.internal.lowlatency.session.SourceCheck;
 import io.perigee.client.internal.lowlatency.subscribe.delivery.PullStream;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
@@ -25,7 +27,8 @@ import java.util.stream.Stream;
 /**
  * The two sessions of a subscriber, which start and end together: one for requests, and one for messages.
  * <ol>
- * <li>The request session opens, and the broker describes the topics.
+ * <li>The request session opens, and the broker describes the topics. A subscriber that names no broker first checks
+ * that they have a {@link SoleBroker}, and otherwise stops for good.
  * <li>A subclass opens the delivery session and supplies the start: the offsets of queues, or a bookmark.
  * <li>The subscriber is connected while it reads. The end of either session ends both, and the next pair continues
  * after the last message that was handed out.
@@ -47,6 +50,8 @@ abstract class SessionPair implements ConnectionHandler
     final Connection connection;
     final BrokerSession session;
     final SourceCheck source;
+    /** Null if the subscription names its broker. */
+    final SoleBroker soleBroker;
     final NanoClock clock;
     /** The time of the last call of {@link #pollRequests()}. */
     long requestPollNs;
@@ -56,6 +61,11 @@ abstract class SessionPair implements ConnectionHandler
     private final BoundCalls<TopicSubscription> describing;
     /** The fault of the source that the listener has got last. */
     private ErrorCode reportedFault = ErrorCode.OK;
+    /** Why the subscriber has stopped for good; null while it runs. */
+    private PerigeeException stop;
+    private String stopDetail;
+    private boolean areRoutesKnown;
+    private boolean wasConnected;
     private boolean isConnected;
     private boolean hasCaughtUp;
     private long reportNs;
@@ -75,7 +85,9 @@ abstract class SessionPair implements ConnectionHandler
         describing = connection.calls().bind(this::onDescription);
         requestPollNs = clock.nanoTime();
         sampleNs = requestPollNs;
-        source = new SourceCheck(connection, requestPollNs);
+        soleBroker = SoleBroker.of(context, subscription);
+        areRoutesKnown = null == soleBroker;
+        source = new SourceCheck(connection, requestPollNs).soleBroker(soleBroker);
         if (!subscription.hasGroup())
         {
             connection.leaveStaleReplicas();
@@ -98,11 +110,6 @@ abstract class SessionPair implements ConnectionHandler
     /** Whether the start is complete, and the delivery session is open. */
     abstract boolean isReading();
 
-    /** The subscriber has started to read. The listener is called next. */
-    void onConnected()
-    {
-    }
-
     /**
      * Called once a second while the subscriber is connected, so that the broker can list its lag.
      *
@@ -119,10 +126,49 @@ abstract class SessionPair implements ConnectionHandler
     /** Returns the number of messages that were handed out. */
     int poll(final MessageHandler messageHandler, final int messageLimit)
     {
+        final int delivered = null == stop ? pollRunning(messageHandler, messageLimit) : 0;
+        if (null != stop)
+        {
+            close();
+            throw stop;
+        }
+
+        return delivered;
+    }
+
+    /** Each poll throws the first such error from now on. */
+    final void stopForGood(final ErrorCode code, final String detail)
+    {
+        if (null == stop)
+        {
+            stopDetail = detail;
+            stop = new PerigeeException(code, detail);
+        }
+    }
+
+    /** OK unless the subscriber has stopped for good. */
+    final ErrorCode stopCode()
+    {
+        return null == stop ? ErrorCode.OK : stop.code();
+    }
+
+    final String stopDetail()
+    {
+        return stopDetail;
+    }
+
+    final boolean wasConnected()
+    {
+        return wasConnected;
+    }
+
+    private int pollRunning(final MessageHandler messageHandler, final int messageLimit)
+    {
         final long nowNs = clock.nanoTime();
         if (!isConnected || hasUrgentRequests() || nowNs - requestPollNs >= REQUEST_POLL_INTERVAL_NS)
         {
             requestPollNs = nowNs;
+            checkSoleBroker(nowNs);
             pollRequests();
             checkSource(nowNs);
             if (nowNs - sampleNs >= SAMPLE_INTERVAL_NS && counters.isWatched())
@@ -143,6 +189,10 @@ abstract class SessionPair implements ConnectionHandler
         if (isConnected != isReading())
         {
             onReadingChanged(nowNs);
+        }
+        if (delivered > 0 && null != soleBroker)
+        {
+            soleBroker.onBusy();
         }
         hasCaughtUp |= 0 == delivered && !delivery().invoker().isAtLimit();
         if (isConnected && nowNs - reportNs >= REPORT_INTERVAL_NS)
@@ -186,7 +236,8 @@ abstract class SessionPair implements ConnectionHandler
         for (final TopicSubscription topic : topics.topics())
         {
             hasAll &= topic.isDescribed();
-            if (!topic.isDescribed() && !describing.contains(topic) && describing.size() < maxUnanswered)
+            if (!topic.isDescribed() && areRoutesKnown && null == stop && !describing.contains(topic) &&
+                describing.size() < maxUnanswered)
             {
                 describe(topic);
             }
@@ -211,9 +262,16 @@ abstract class SessionPair implements ConnectionHandler
 
     void close()
     {
-        levels.close();
-        connection.close();
-        end(ErrorCode.SHUTTING_DOWN);
+        if (!connection.isClosed())
+        {
+            if (null != soleBroker)
+            {
+                soleBroker.close();
+            }
+            levels.close();
+            connection.close();
+            end(ErrorCode.SHUTTING_DOWN);
+        }
     }
 
     @Override
@@ -235,6 +293,24 @@ abstract class SessionPair implements ConnectionHandler
     public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
     {
         return connection.calls().onFrame(templateId, buffer, offset);
+    }
+
+    private void checkSoleBroker(final long nowNs)
+    {
+        if (null == soleBroker)
+        {
+            return;
+        }
+
+        areRoutesKnown = soleBroker.poll(nowNs);
+        if (!wasConnected && soleBroker.brokers().size() > 1)
+        {
+            stopForGood(ErrorCode.BROKER_NOT_NAMED, "the topics are at " + String.join(", ", soleBroker.brokers()));
+        }
+        else if (!areRoutesKnown && session.isOpen())
+        {
+            connection.fault(soleBroker.fault(), "");
+        }
     }
 
     private void checkSource(final long nowNs)
@@ -270,7 +346,7 @@ abstract class SessionPair implements ConnectionHandler
         if (isConnected)
         {
             reportNs = requestPollNs;
-            onConnected();
+            wasConnected = true;
             explainSessionEnd(delivery().session());
             connection.clearFailures();
             source.onConnected(delivery().session(), nowNs);
