@@ -385,8 +385,18 @@ class TestClient
     void alterTopic(
         final String name, final int readQueueCount, final int writeQueueCount, final int permission)
     {
+        alterTopic(name, readQueueCount, writeQueueCount, permission, false);
+    }
+
+    void alterTopic(
+        final String name,
+        final int readQueueCount,
+        final int writeQueueCount,
+        final int permission,
+        final boolean isForced)
+    {
         final TopicAlterEncoder alter = new TopicAlterEncoder().wrapAndApplyHeader(buffer, 0, header)
-            .sessionId(sessionId).sequence(nextSequence++)
+            .sessionId(sessionId).sequence(nextSequence++).isForced(isForced ? 1 : 0)
             .readQueueCount(readQueueCount).writeQueueCount(writeQueueCount).permission(permission).topicName(name);
         deliver(alter.encodedLength());
     }

@@ -94,11 +94,21 @@ class TopicChangeTest
         final TestClient consumer = TestClient.connected(fixture, Lane.DELIVERY);
         consumer.pullQueue(1, 1);
         assertEquals(RecordsDecoder.TEMPLATE_ID, consumer.templateId(consumer.reply()));
-        client.alterTopic("orders", 1, 1, AS_BEFORE);
+        client.alterTopic("orders", 1, 1, AS_BEFORE, true);
         assertEquals(ErrorCode.OK, topicStatus());
         fixture.pass(2 * INTERVAL_NS);
         assertEquals(ErrorCode.QUEUE_NOT_FOUND, pullEnd(consumer));
         client.send(1, 1, "too late");
+        assertEquals(ErrorCode.QUEUE_NOT_FOUND.status(), client.ackStatus());
+    }
+
+    @Test
+    void shouldStoreNoMessageInQueueWhoseRemovalIsNotCommittedYet()
+    {
+        client.alterTopic("orders", 1, 1, AS_BEFORE);
+        client.send(1, 1, "no consumer would read it");
+
+        assertEquals(ErrorCode.OK, topicStatus());
         assertEquals(ErrorCode.QUEUE_NOT_FOUND.status(), client.ackStatus());
     }
 
@@ -214,7 +224,7 @@ class TopicChangeTest
         client.authorize("Secret");
         client.deleteTopic("orders");
         assertEquals(ErrorCode.NOT_AUTHORIZED, topicStatus());
-        client.alterTopic("orders", 1, 1, AS_BEFORE);
+        client.alterTopic("orders", 1, 1, AS_BEFORE, true);
         assertEquals(ErrorCode.NOT_AUTHORIZED, topicStatus());
         client.alterBroker(Permission.READ);
         assertEquals(ErrorCode.NOT_AUTHORIZED, topicStatus());

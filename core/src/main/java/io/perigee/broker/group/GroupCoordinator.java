@@ -10,6 +10,7 @@ import io.perigee.broker.request.Request;
 import io.perigee.broker.request.RequestTable;
 import io.perigee.broker.topic.Lease;
 import io.perigee.broker.topic.TopicCoordinator;
+import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
@@ -17,6 +18,7 @@ import io.perigee.protocol.Limit;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
 
 import static io.perigee.broker.config.BrokerContext.MAX_OFFSETS;
 import static io.perigee.broker.config.BrokerContext.OFFSETS_INTERVAL;
@@ -129,6 +131,14 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
     public boolean hasRoomForQueues(final Request request, final int topicId, final int queueCount)
     {
         return queueCount <= 0 || hasRoomForOffsets(request, queueCount * groups.countIn(topicId));
+    }
+
+    @Override
+    public long lowestOffset(final TopicQueue queue)
+    {
+        return IntStream.of(groups.readersOf(queue.topicId()))
+            .mapToObj((groupId) -> groups.byId(groupId).offset(queue.topicId(), queue.queueId()))
+            .mapToLong((offset) -> null == offset ? 0 : offset.currentOffset()).min().orElse(0);
     }
 
     @Override

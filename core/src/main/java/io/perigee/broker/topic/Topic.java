@@ -116,7 +116,10 @@ public final class Topic implements IdMap.Value
     /** The queue for a message that has waited: its own, unless producers no longer send to that. */
     public TopicQueue queueForWaiting(final int queueId)
     {
-        return queues[queueId < writeQueueCount ? queueId : queueId % Math.min(readQueueCount, writeQueueCount)];
+        final TopicQueue queue =
+            queues[queueId < writeQueueCount ? queueId : queueId % Math.min(readQueueCount, writeQueueCount)];
+
+        return ErrorCode.QUEUE_NOT_FOUND == queue.writeStatus() ? queues[0] : queue;
     }
 
     /** The consume queues of all queues that the topic has ever had. */
@@ -132,6 +135,13 @@ public final class Topic implements IdMap.Value
         {
             queue.allow(ErrorCode.TOPIC_NOT_FOUND, ErrorCode.TOPIC_NOT_FOUND);
         }
+    }
+
+    /** A record that removes these queues is appended. No message may follow it before it is committed. */
+    void stopSendsFrom(final int firstQueueId)
+    {
+        Stream.of(queues).skip(firstQueueId)
+            .forEach((queue) -> queue.allow(queue.readStatus(), ErrorCode.QUEUE_NOT_FOUND));
     }
 
     /** Let the queues know what clients may do with them. */

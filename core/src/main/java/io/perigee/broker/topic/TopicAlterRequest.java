@@ -8,7 +8,12 @@ import io.perigee.protocol.Permission;
 import io.perigee.protocol.TopicAlterDecoder;
 import org.agrona.DirectBuffer;
 
-/** Changes the numbers of queues or the permission of a topic. */
+import java.util.stream.IntStream;
+
+/**
+ * Changes the numbers of queues or the permission of a topic. Unless it is forced, it must hide no message from
+ * consumers. Delayed messages and open transactions need no check, because they move to a queue that remains.
+ */
 final class TopicAlterRequest extends TopicRequest
 {
     private final TopicAlterDecoder frame = new TopicAlterDecoder();
@@ -17,6 +22,7 @@ final class TopicAlterRequest extends TopicRequest
     private int writeQueueCount;
     /** Less than 0 if it is not changed. */
     private int permission;
+    private boolean isForced;
 
     TopicAlterRequest(final TopicCoordinator coordinator)
     {
@@ -30,6 +36,7 @@ final class TopicAlterRequest extends TopicRequest
         readQueueCount = frame.readQueueCount();
         writeQueueCount = frame.writeQueueCount();
         permission = frame.permission();
+        isForced = 0 != frame.isForced();
         name = frame.topicName();
 
         return RequestKind.TOPIC_ALTER;
@@ -40,7 +47,7 @@ final class TopicAlterRequest extends TopicRequest
     {
         return (0 == readQueueCount ? "" : "read queues " + readQueueCount + " ") +
             (0 == writeQueueCount ? "" : "write queues " + writeQueueCount + " ") +
-            (permission < 0 ? "" : "permission " + permission);
+            (isForced ? "forced " : "") + (permission < 0 ? "" : "permission " + permission);
     }
 
     @Override
@@ -64,11 +71,48 @@ final class TopicAlterRequest extends TopicRequest
         {
             return finish(ErrorCode.REQUEST_INVALID);
         }
-        final boolean isSame = readCount == topic.readQueueCount() && writeCount == topic.writeQueueCount() &&
-            newPermission == topic.permission();
+        final boolean hasSameQueues = readCount == topic.readQueueCount() && writeCount == topic.writeQueueCount();
+        if (!isForced && !hasSameQueues && hidesMessages(topic, readCount, writeCount))
+        {
+            return true;
+        }
 
-        return isSame || !hasRoom(topic, Math.max(readCount, writeCount)) || change(RecordType.TOPIC_ALTER,
+        final boolean isSame = hasSameQueues && newPermission == topic.permission();
+
+        return isSame || !hasRoom(topic, Math.max(readCount, writeCount)) ||
+            append(topic, readCount, writeCount, newPermission);
+    }
+
+    private boolean append(final Topic topic, final int readCount, final int writeCount, final int newPermission)
+    {
+        final boolean isDone = change(RecordType.TOPIC_ALTER,
             TopicRecords.putTopicAlter(coordinator.scratch, 0, readCount, writeCount, newPermission), "altered");
+        if (endPosition > 0)
+        {
+            topic.stopSendsFrom(Math.max(readCount, writeCount));
+        }
+
+        return isDone;
+    }
+
+    /** Refuses the request if it does. */
+    private boolean hidesMessages(final Topic topic, final int readCount, final int writeCount)
+    {
+        if (writeCount > readCount)
+        {
+            return finish(ErrorCode.QUEUES_UNREADABLE);
+        }
+
+        return IntStream.range(readCount, topic.readQueueCount()).mapToObj(topic::queue).anyMatch(this::isNeeded) &&
+            finish(ErrorCode.QUEUES_UNREAD);
+    }
+
+    /** Last values outlast their messages, and only delivery has their queues, so any former message counts. */
+    private boolean isNeeded(final TopicQueue queue)
+    {
+        return coordinator.keepsLastValues.test(topicId) ? queue.nextAppendOffset > 0 :
+            queue.nextAppendOffset >
+            Math.max(coordinator.readers.lowestOffset(queue), queue.consumeQueue().minOffset());
     }
 
     private boolean hasRoom(final Topic topic, final int queueCount)

@@ -35,6 +35,9 @@ public final class TopicCoordinator implements Feature
         /** Refuse the request unless each group of a topic can get an offset in so many new queues. */
         boolean hasRoomForQueues(Request request, int topicId, int queueCount);
 
+        /** The offset of the group that has read least of a queue; 0 if its topic has no group. */
+        long lowestOffset(TopicQueue queue);
+
         /** A record that alters or deletes a topic is appended. */
         void onTopicChange(int topicId, String reason);
     }

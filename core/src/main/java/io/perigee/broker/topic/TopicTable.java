@@ -331,6 +331,10 @@ public final class TopicTable implements ReplicatedTable
         {
             created.remove(TopicRecords.name(record));
         }
+        else if (RecordType.TOPIC_ALTER == record.type() && null != byId(record.topicId()))
+        {
+            byId(record.topicId()).allow(permission());
+        }
         cursor.wrap(record.buffer(), record.offset(), position);
         while (cursor.next())
         {

@@ -50,7 +50,7 @@ class RefusedQueueTest extends SubscriberCluster
         final Node node = new Node("b1");
         final Member member = new Member(() -> new Subscription().topic(TOPIC).queue(0).queue(1)).connect(node);
         final Subscriber subscriber = member.subscribers.get(0);
-        node.administer((admin) -> admin.alterTopic(TOPIC, 1, 2, -1));
+        node.administer((admin) -> admin.forceAlterTopic(TOPIC, 1, 2, -1));
         final List<String> sent = node.send("new");
         passMs(5_000);
 

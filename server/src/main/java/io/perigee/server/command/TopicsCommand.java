@@ -99,7 +99,9 @@ final class TopicsCommand implements Callable<Integer>
         final int writeQueues,
         @Option(
             names = "--permission", paramLabel = "P", converter = PermissionText.Converter.class,
-            description = "What clients may do: rw, r (read), w (write) or none.") final Integer permission)
+            description = "What clients may do: rw, r (read), w (write) or none.") final Integer permission,
+        @Option(names = "--force", description = "Also if that hides unread messages or last values from consumers.")
+        final boolean isForced)
     {
         final int readQueueCount = 0 == readQueues ? queues : readQueues;
         final int writeQueueCount = 0 == writeQueues ? queues : writeQueues;
@@ -109,7 +111,14 @@ final class TopicsCommand implements Callable<Integer>
             final Map<String, Boolean> movesKeys = brokers.request((admin) ->
             {
                 final boolean isMoving = 0 != writeQueueCount && movesLastValues(admin, name, writeQueueCount);
-                admin.alterTopic(name, readQueueCount, writeQueueCount, newPermission);
+                if (isForced)
+                {
+                    admin.forceAlterTopic(name, readQueueCount, writeQueueCount, newPermission);
+                }
+                else
+                {
+                    admin.alterTopic(name, readQueueCount, writeQueueCount, newPermission);
+                }
                 return isMoving;
             });
             if (movesKeys.containsValue(true))

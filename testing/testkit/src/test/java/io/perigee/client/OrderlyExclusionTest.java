@@ -86,7 +86,7 @@ class OrderlyExclusionTest extends ConsumerFixture
     {
         duringASlowCall(() ->
         {
-            admin((admin) -> admin.alterTopic("orders", 1, 1, Admin.UNCHANGED));
+            admin((admin) -> admin.forceAlterTopic("orders", 1, 1, Admin.UNCHANGED));
             join();
             passSeconds(2);
             admin((admin) -> admin.alterTopic("orders", 2, 2, Admin.UNCHANGED));

@@ -181,7 +181,7 @@ class RecreatedTopicTest extends ConsumerFixture
         cluster.advance(Duration.ofSeconds(6));
 
         admin((admin) -> admin.alterTopic("orders", 2, 1, Admin.UNCHANGED));
-        admin((admin) -> admin.alterTopic("orders", 1, 1, Admin.UNCHANGED));
+        admin((admin) -> admin.forceAlterTopic("orders", 1, 1, Admin.UNCHANGED));
         cluster.advance(Duration.ofSeconds(6));
         consumer.setPullInterval(0);
         admin((admin) -> admin.alterTopic("orders", 2, 2, Admin.UNCHANGED));

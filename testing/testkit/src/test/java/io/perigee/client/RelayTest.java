@@ -582,7 +582,7 @@ class RelayTest extends ClientFixture
     {
         broker.admin().createTopic("fills", 6);
         broker.store("fills", message("a"), message("b").queueId(5), message("c"));
-        broker.admin().alterTopic("fills", 2, 2, Admin.UNCHANGED);
+        broker.admin().forceAlterTopic("fills", 2, 2, Admin.UNCHANGED);
         final Relay relay = start("orders", "fills");
         broker.admin().alterTopic("orders", 8, 8, Admin.UNCHANGED);
         broker.store(6, "d");
@@ -606,7 +606,7 @@ class RelayTest extends ClientFixture
         broker.store("prices", value(keys.get(0), "first").queueId(3));
         keys.subList(1, 121).forEach((key) -> broker.store("prices", value(key, key).queueId(1)));
         broker.store("prices", value(keys.get(121), "last"));
-        broker.admin().alterTopic("prices", 1, 1, Admin.UNCHANGED);
+        broker.admin().forceAlterTopic("prices", 1, 1, Admin.UNCHANGED);
         if (areExpired)
         {
             expire();

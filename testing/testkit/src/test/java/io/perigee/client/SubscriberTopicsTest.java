@@ -49,7 +49,7 @@ class SubscriberTopicsTest extends SubscriberFixture
         broker.store(3, "a");
         pollMs(10);
         broker.admin().alterTopic("orders", 4, 3, Admin.UNCHANGED);
-        broker.admin().alterTopic("orders", 3, 3, Admin.UNCHANGED);
+        broker.admin().forceAlterTopic("orders", 3, 3, Admin.UNCHANGED);
         reconnect();
         broker.admin().alterTopic("orders", 4, 4, Admin.UNCHANGED);
         broker.store(3, "b");

@@ -151,7 +151,7 @@ public final class BrokerImport
 
     private void alter(final String name, final ImportedMetadata.Queues queues)
     {
-        admin.alterTopic(name, queues.readCount(), queues.writeCount(), queues.permission());
+        admin.forceAlterTopic(name, queues.readCount(), queues.writeCount(), queues.permission());
     }
 
     private boolean isUnused(final String name, final ImportedMetadata.Queues queues)

@@ -71,10 +71,20 @@ public final class TopicCalls
     public static Call<TopicInfo> alter(
         final String topic, final int readQueueCount, final int writeQueueCount, final int permission)
     {
+        return alter(topic, readQueueCount, writeQueueCount, permission, false);
+    }
+
+    static Call<TopicInfo> alter(
+        final String topic,
+        final int readQueueCount,
+        final int writeQueueCount,
+        final int permission,
+        final boolean isForced)
+    {
         final String name = NameChecks.checkTopic(topic);
         return Call.of((out) -> out.write(out.frame(new TopicAlterEncoder()::wrapAndApplyHeader)
             .readQueueCount(readQueueCount).writeQueueCount(writeQueueCount).permission(permission)
-            .topicName(out.namespace().qualify(name)).encodedLength()), TopicCalls::decode);
+            .isForced(isForced ? 1 : 0).topicName(out.namespace().qualify(name)).encodedLength()), TopicCalls::decode);
     }
 
     static Call<?> delete(final String topic)
