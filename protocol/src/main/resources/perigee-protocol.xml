@@ -255,6 +255,7 @@
     <field name="readQueueCount" id="3" type="int32" description="0: as before"/>
     <field name="writeQueueCount" id="4" type="int32" description="0: as before"/>
     <field name="permission" id="5" type="int32" description="4 read, 2 write; -1: as before"/>
+    <field name="isForced" id="7" type="int32" description="1: also if the change hides messages from consumers"/>
     <data name="topicName" id="6" type="text"/>
   </sbe:message>
 

@@ -22,6 +22,10 @@ import java.util.SortedMap;
  * {@link ClientContext#ADMIN_TOKEN}. Most methods wait for the answer, and throw a {@link PerigeeException} if none
  * arrives or it is an error. Methods whose names start with {@code request} do not wait: call {@link #poll()} until the
  * request is done. Only one thread may use an instance.
+ * <p>
+ * An admin that names no broker throws BROKER_NOT_NAMED instead of answering or changing a part: for a topic that
+ * another broker has, and for lists, groups, transactions and policies if there are several brokers. It still creates
+ * and describes topics, and lists the brokers.
  */
 public interface Admin extends AutoCloseable
 {
@@ -192,8 +196,13 @@ public interface Admin extends AutoCloseable
      * @param readQueueCount  queues that consumers read; 0 to leave the number as it is.
      * @param writeQueueCount queues that producers send to; 0 to leave the number as it is.
      * @param permission      bits of {@link Permission}; {@link #UNCHANGED} to leave it as it is.
+     * @throws PerigeeException with QUEUES_UNREAD if a queue to remove has last values, or messages that a group has
+     *                          not read or no group has; with QUEUES_UNREADABLE for more write queues than read queues.
      */
     TopicInfo alterTopic(String topic, int readQueueCount, int writeQueueCount, int permission);
+
+    /** Change a topic like {@link #alterTopic}, also if that hides messages from consumers. */
+    TopicInfo forceAlterTopic(String topic, int readQueueCount, int writeQueueCount, int permission);
 
     /**
      * Make a topic keep the last message of each key from now on, even after retention would delete it, or change the

@@ -152,6 +152,13 @@ public enum ErrorCode
     BROKER_AWAY(1052, "the broker is away",
         "Start it. If it never returns, run 'perigee cluster remove NAME', which moves its keys to other queues."),
 
+    /** Fewer read queues would hide messages or last values. */
+    QUEUES_UNREAD(1053, "the queues to remove have unread messages or last values",
+        "Lower --write-queues first, and let each group read the rest. To hide the messages, add --force."),
+    /** A topic would have more write queues than read queues. */
+    QUEUES_UNREADABLE(1054, "producers would send to queues that consumers do not read",
+        "Give the topic at least as many read queues as write queues, or add --force."),
+
     /** The delay is longer than the limit. */
     DELAY_TOO_LONG(1030, "the message is delayed by more than 40 days",
         "Use a shorter delay. For an absolute time, also check the clock of the broker."),
@@ -328,8 +335,8 @@ public enum ErrorCode
     TOPIC_DELETED(2115, "a topic was deleted, or is newer than the topics of the bookmark",
         "Start without the bookmark. To accept the topics as they are, replace its last number with 0."),
     /** Each broker has a log of its own. */
-    BROKER_NOT_NAMED(2116, "the topics are at several brokers, which have no common order",
-        "Name one broker with Subscription.broker or --broker."),
+    BROKER_NOT_NAMED(2116, "there are several brokers, and a client without a broker's name reaches only one",
+        "Open one for each broker, and name it with Subscription.broker, admin(name) or --broker."),
     /** The broker keeps the transaction, and goes on checking it. */
     TRANSACTION_OVERDUE(2130, "a transaction stays open, because no producer has decided it",
         "Start a producer that can decide it, or run 'perigee transactions commit --group GROUP' or its rollback."),

@@ -35,7 +35,7 @@ final class AdminChange extends Fault
     static Fault removeQueues(final Scene scene)
     {
         return new AdminChange(
-            scene, (admin, topic) -> admin.alterTopic(topic, 1, 1, Admin.UNCHANGED), ErrorCode.QUEUE_NOT_FOUND);
+            scene, (admin, topic) -> admin.forceAlterTopic(topic, 1, 1, Admin.UNCHANGED), ErrorCode.QUEUE_NOT_FOUND);
     }
 
     static Fault closeTopic(final Scene scene)

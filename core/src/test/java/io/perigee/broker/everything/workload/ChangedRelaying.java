@@ -24,7 +24,7 @@ final class ChangedRelaying extends TopicRelaying
         (admin) -> admin.keepLastValues(TOPIC, KEYS / 2, 512),
         (admin) -> admin.keepLastValues(TOPIC, KEYS, 128),
         (admin) -> admin.keepLastValues(TOPIC, 0, 0),
-        (admin) -> admin.alterTopic(TOPIC, 1, 1, Admin.UNCHANGED));
+        (admin) -> admin.forceAlterTopic(TOPIC, 1, 1, Admin.UNCHANGED));
 
     private ChangedRelaying(final World world, final String source)
     {

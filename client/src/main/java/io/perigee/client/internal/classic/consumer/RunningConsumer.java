@@ -1,6 +1,7 @@
 package io.perigee.client.internal.classic.consumer;
 
 import io.perigee.client.Admin;
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
@@ -235,9 +236,12 @@ public final class RunningConsumer implements Agent, AutoCloseable
         runner.pollingTurn().leave();
         final Subscription checked = new Subscription().topic(topic).queue(0).fromLatest();
         expression.addTo(checked);
-        try (Subscriber probe = client.addSubscriber(checked))
+        final Duration timeout = Duration.ofMillis(settings.getMqClientApiTimeout());
+        try (Admin routes = client.admin().timeout(timeout);
+            Subscriber probe = client.addSubscriber(
+                checked.broker(routes.replicas(topic).stream().map(BrokerInfo::name).findFirst().orElse(""))))
         {
-            probe.awaitConnected(Duration.ofMillis(settings.getMqClientApiTimeout()));
+            probe.awaitConnected(timeout);
         }
         catch (final PerigeeException ex)
         {
