@@ -261,9 +261,7 @@ public final class PerigeeClient implements AutoCloseable
      */
     public Responder addResponder(final Subscription subscription)
     {
-        final PolledSubscriber subscriber = newSubscriber(
-            subscription.copy().decompress(subscription.decompressesOr(!subscription.returnsCredit())),
-            reporter("responder", subscription));
+        final PolledSubscriber subscriber = newSubscriber(subscription, reporter("responder", subscription));
         final FaultReporter ofReplies = reporter("responder", subscription);
         return new DefaultResponder(context, subscriber, subscriber.guard(), subscriber::stopPoll,
             (broker) -> newPublisher(Replies.TOPIC, broker, Replies.QUEUE_ID, true).reporter(ofReplies),

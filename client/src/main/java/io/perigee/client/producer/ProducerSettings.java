@@ -218,9 +218,8 @@ abstract class ProducerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the length at which bodies start to be compressed. By default no body is compressed, unlike in RocketMQ. The
-     * push and pull consumers and the methods of {@code MQAdmin} decompress bodies, but a low-latency
-     * {@code Subscriber} gets them as they are stored unless its subscription requests decompression. Batches are not
+     * Set the length at which bodies start to be compressed. By default no body is compressed, unlike in RocketMQ. All
+     * consumers and subscribers decompress bodies by default. Batches are not
      * compressed, and neither are bodies that would not become shorter.
      *
      * @param compressMsgBodyOverHowmuch bytes.

@@ -26,12 +26,19 @@ class UndecodableBodyTest extends ClientFixture
     {
         final List<String> seen = new ArrayList<>();
         final Subscriber subscriber =
-            client().addSubscriber(new Subscription().topic("orders").inLogOrder().decompress(true));
+            client().addSubscriber(new Subscription().topic("orders").inLogOrder());
 
         passMs(500, () ->
             subscriber.poll((it) -> seen.add(body(it) + " " + it.property(MessageConst.PROPERTY_COMPRESSED)), 9));
 
         assertEquals(List.of("junk ZLIB:99", "next null"), seen);
+    }
+
+    @Test
+    void shouldThrowAtACompressedBodyWhoseCreditTheHandlerReturns()
+    {
+        final Subscriber subscriber = client().addSubscriber(new Subscription().topic("orders").returnsCredit(true));
+        assertCode(ErrorCode.CONFIGURATION_INVALID, () -> passMs(500, () -> subscriber.poll((it) -> {}, 9)));
     }
 
     @Test

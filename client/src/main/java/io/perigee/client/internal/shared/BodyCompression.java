@@ -27,6 +27,8 @@ public final class BodyCompression
 {
     /** Longest body that any broker accepts. */
     public static final int MAX_LENGTH = 64 * 1024 * 1024;
+    /** A longer stream is measured first, so that one without an end takes no memory. */
+    private static final int MAX_UNMEASURED_LENGTH = 1024 * 1024;
     private static final char SEPARATOR = ':';
     private static final String STREAM = "stream";
 
@@ -88,7 +90,7 @@ public final class BodyCompression
             final CompressionType type = CompressionType.valueOf(mark.substring(0, separator));
             if (streamMark(type).equals(mark))
             {
-                return restoreStream(new ByteArrayInputStream(compressed), type, maxLength);
+                return restoreStream(compressed, type, maxLength);
             }
             final int length = Integer.parseInt(mark.substring(separator + 1));
             if (length < 1 || length > maxLength)
@@ -186,22 +188,44 @@ public final class BodyCompression
         }
     }
 
-    private static byte[] restoreStream(final InputStream compressed, final CompressionType type, final int maxLength)
+    private static byte[] restoreStream(final byte[] compressed, final CompressionType type, final int maxLength)
         throws IOException
     {
+        long length;
+        try (InputStream stream = open(new ByteArrayInputStream(compressed), type))
+        {
+            final byte[] start = stream.readNBytes(Math.min(maxLength, MAX_UNMEASURED_LENGTH) + 1);
+            if (start.length <= Math.min(maxLength, MAX_UNMEASURED_LENGTH))
+            {
+                return start;
+            }
+            length = start.length;
+            for (int count = 0; count >= 0 && length <= maxLength; count = stream.read(start))
+            {
+                length += count;
+            }
+        }
+        if (length > maxLength)
+        {
+            return null;
+        }
+        try (InputStream stream = open(new ByteArrayInputStream(compressed), type))
+        {
+            final byte[] body = new byte[(int)length];
+            return length == stream.readNBytes(body, 0, body.length) ? body : null;
+        }
+    }
+
+    private static InputStream open(final InputStream compressed, final CompressionType type) throws IOException
+    {
         // The casts keep the verifier from loading a library that may be missing.
-        final InputStream stream = switch (type)
+        return switch (type)
         {
             case LZ4 -> InputStream.class.cast(new LZ4FrameInputStream(
                 compressed, lz4().safeDecompressor(), XXHashFactory.safeInstance().hash32()));
             case ZSTD -> InputStream.class.cast(new ZstdInputStreamNoFinalizer(compressed));
             case ZLIB -> new InflaterInputStream(compressed);
         };
-        try (stream)
-        {
-            final byte[] body = stream.readNBytes(maxLength);
-            return stream.read() < 0 ? body : null;
-        }
     }
 
     private static int inflate(final byte[] compressed, final byte[] body) throws DataFormatException

@@ -37,16 +37,24 @@ public final class CompressedRecords
      */
     public static RecordView restore(final RecordView record)
     {
-        return isCompressed(record) ? restoreCopy(record) : record;
+        try
+        {
+            return isCompressed(record) ? restoreCopy(record) : record;
+        }
+        catch (final OutOfMemoryError ex)
+        {
+            throw new PerigeeException(ErrorCode.MESSAGE_UNDECODABLE, "the heap has no room to decompress offset " +
+                record.queueOffset() + " of queue " + record.queueId(), ex);
+        }
     }
 
     /**
      * As {@link #restore}, for a reader that cannot wait at one message: a body that does not fit its mark stays as it
      * is, with the mark, and is logged once.
      *
-     * @param needsLibrary whether to throw if the library is missing, because other processes may restore the body.
+     * @param mayWait whether to throw if the library or the heap is lacking, because another process may have them.
      */
-    public static RecordView restoreOrKeep(final RecordView record, final CallGuard guard, final boolean needsLibrary)
+    public static RecordView restoreOrKeep(final RecordView record, final CallGuard guard, final boolean mayWait)
     {
         try
         {
@@ -54,7 +62,8 @@ public final class CompressedRecords
         }
         catch (final PerigeeException ex)
         {
-            if (needsLibrary && BodyCompression.lacksLibrary(record.property(MessageConst.PROPERTY_COMPRESSED)))
+            if (mayWait && (ex.getCause() instanceof OutOfMemoryError ||
+                BodyCompression.lacksLibrary(record.property(MessageConst.PROPERTY_COMPRESSED))))
             {
                 throw ex;
             }

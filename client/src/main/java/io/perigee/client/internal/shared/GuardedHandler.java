@@ -1,37 +1,28 @@
 package io.perigee.client.internal.shared;
 
-import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
 import io.perigee.journal.record.RecordView;
-
-import java.util.function.IntFunction;
+import io.perigee.protocol.ErrorCode;
 
 /**
- * Calls the application's handler: names each message to the {@link CallGuard}, and restores a compressed body or warns
- * of it. Consecutive messages of one queue can share {@link #beginRun} and {@link #endRun}.
+ * Calls the application's handler: names each message to the {@link CallGuard}, and restores a compressed body.
+ * Consecutive messages of one queue can share {@link #beginRun} and {@link #endRun}.
  */
 public final class GuardedHandler implements MessageHandler
 {
     private final CallGuard guard;
-    private final IntFunction<String> topics;
     private final boolean decompresses;
-    /** Whether a compressed body would surprise the application. */
-    private boolean warnsOfCompression;
+    /** The handler must return the credit of the stored length, so it cannot get a restored body. */
+    private final boolean returnsCredit;
     private MessageHandler handler;
 
-    /** @param topics the name of a topic id. */
-    public GuardedHandler(
-        final ClientContext context,
-        final Subscription subscription,
-        final CallGuard guard,
-        final IntFunction<String> topics)
+    public GuardedHandler(final Subscription subscription, final CallGuard guard)
     {
         this.guard = guard;
-        this.topics = topics;
-        decompresses = subscription.decompressesOr(false);
-        warnsOfCompression =
-            !decompresses && subscription.decompressesOr(true) && context.get(ClientContext.LOGS_FAULTS);
+        decompresses = subscription.decompressesOr(true);
+        returnsCredit = subscription.returnsCredit();
     }
 
     public GuardedHandler wrap(final MessageHandler messageHandler)
@@ -56,7 +47,7 @@ public final class GuardedHandler implements MessageHandler
     public void onMessageOfRun(final RecordView message, final long queueOffset)
     {
         guard.onInput(queueOffset);
-        handler.onMessage(0 == message.propertiesLength() ? message : restoreOrWarn(message));
+        handler.onMessage(0 == message.propertiesLength() || !decompresses ? message : restore(message));
     }
 
     public void endRun()
@@ -64,15 +55,14 @@ public final class GuardedHandler implements MessageHandler
         guard.endCallback();
     }
 
-    private RecordView restoreOrWarn(final RecordView message)
+    private RecordView restore(final RecordView message)
     {
-        if (warnsOfCompression && CompressedRecords.isCompressed(message))
+        if (returnsCredit && CompressedRecords.isCompressed(message))
         {
-            warnsOfCompression = false;
-            guard.reporter().warn("offset " + message.queueOffset() + " of queue " + message.queueId() + " of '" +
-                topics.apply(message.topicId()) + "' is compressed, and the handler gets it as stored. Call " +
-                "decompress(true) on the subscription for the original body, or decompress(false) to keep it so.");
+            throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "offset " + message.queueOffset() +
+                " of queue " + message.queueId() + " is compressed, and credit counts stored bytes: remove " +
+                "returnsCredit(true), or call decompress(false) to get bodies as they are stored");
         }
-        return decompresses ? CompressedRecords.restoreOrKeep(message, guard, true) : message;
+        return CompressedRecords.restoreOrKeep(message, guard, true);
     }
 }

@@ -172,8 +172,8 @@ class SendersAndReadersTest
 
     private void readWithLowLatencyApi()
     {
-        subscribe("subscriber", orders().decompress(true));
-        subscribe("log order", orders().inLogOrder().decompress(true));
+        subscribe("subscriber", orders());
+        subscribe("log order", orders().inLogOrder());
 
         final Subscriber raw = client.addSubscriber(orders().decompress(false));
         final List<String> copies = row("stored message");

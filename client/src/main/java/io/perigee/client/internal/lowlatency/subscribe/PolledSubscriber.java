@@ -23,7 +23,7 @@ public abstract class PolledSubscriber implements Subscriber
     {
         guard = new CallGuard(context.monitor());
         guard.topics(this::topic);
-        handler = new GuardedHandler(context, subscription, guard, this::topic);
+        handler = new GuardedHandler(subscription, guard);
     }
 
     public final CallGuard guard()
