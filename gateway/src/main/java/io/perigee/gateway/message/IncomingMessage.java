@@ -194,17 +194,23 @@ public final class IncomingMessage
             throw illegal("A batch cannot be compressed or in a transaction: send its messages one by one");
         }
 
+        checkNotDelayed(encode(attributes, 0, null));
         final ByteBuf entries = Unpooled.wrappedBuffer(body);
         do
         {
             final OutgoingMessage message = readEntry(entries);
-            if (Delay.NONE != message.delayKind())
-            {
-                throw illegal("A delayed message cannot be in a batch: send it by itself");
-            }
+            checkNotDelayed(message);
             consumer.accept(message);
         }
         while (entries.isReadable());
+    }
+
+    private static void checkNotDelayed(final OutgoingMessage message)
+    {
+        if (Delay.NONE != message.delayKind())
+        {
+            throw illegal("A delayed message cannot be in a batch: send it by itself");
+        }
     }
 
     /**

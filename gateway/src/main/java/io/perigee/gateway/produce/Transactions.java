@@ -3,7 +3,6 @@ package io.perigee.gateway.produce;
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.TransactionInfo;
-import io.perigee.client.internal.classic.producer.HalfMessage;
 import io.perigee.client.internal.lowlatency.admin.FailoverCalls;
 import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.client.internal.shared.TransactionSession;
@@ -96,7 +95,7 @@ final class Transactions
     {
         final String group = half.transactionGroup();
         request.caller().require(Right.GROUPS, group);
-        use(request.caller().owner(), group).onSend(request, half);
+        use(request.caller().owner(), group).onSend(request);
         final Runnable refund = request.chargeWaitingBytes(Delay.AFTER, CHARGED_MS, half.lengthBytes());
         return new MessageSend(request, half)
         {
@@ -280,7 +279,6 @@ final class Transactions
         private final TransactionSession session;
         private final Map<End, ArrayDeque<Request>> unanswered = new HashMap<>();
         private Producer lastSender;
-        private boolean hasWarnedOfDelay;
         private long lastUseNs;
 
         private Group(final Object owner, final String name)
@@ -355,14 +353,9 @@ final class Transactions
             session.end(end.id, end.isCommit);
         }
 
-        private void onSend(final Request request, final IncomingMessage half)
+        private void onSend(final Request request)
         {
             lastSender = new Producer(request.connection(), request.caller(), Compression.of(request.command()));
-            if (!hasWarnedOfDelay && HalfMessage.hasDelayLevel(half.properties()))
-            {
-                hasWarnedOfDelay = true;
-                loop.notice("producer group " + name + ": " + HalfMessage.DELAY_IGNORED);
-            }
         }
 
         private Command check(

@@ -3,6 +3,7 @@ package io.perigee.client.internal.classic.producer;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageConst;
+import io.perigee.protocol.Delay;
 import io.perigee.remoting.protocol.ResponseCode;
 
 import java.util.HashMap;
@@ -11,10 +12,6 @@ import java.util.Map;
 /** The copy of a message that is sent in a transaction. The original stays a plain message. */
 public final class HalfMessage extends Message
 {
-    /** The warning for a message with a delay level. */
-    public static final String DELAY_IGNORED = "a message in a transaction cannot be delayed, so its delay level is " +
-        "ignored and it is delivered at its commit: remove the level, or send it without a transaction";
-
     private static final long serialVersionUID = 1L;
 
     /** A hook can change the property, but not this. */
@@ -36,21 +33,24 @@ public final class HalfMessage extends Message
         properties.putAll(original.getProperties());
         properties.put(MessageConst.PROPERTY_PRODUCER_GROUP, group);
         properties.remove(MessageConst.PROPERTY_TRANSACTION_PREPARED);
-        // RocketMQ ignores it, too.
+        if (Delay.LEVEL == MessageDelay.of(original).kind())
+        {
+            throw delayed(MessageConst.PROPERTY_DELAY_TIME_LEVEL);
+        }
         properties.remove(MessageConst.PROPERTY_DELAY_TIME_LEVEL);
         for (final String name : properties.keySet())
         {
             if (name.startsWith("TIMER_") && MessageConst.STRING_HASH_SET.contains(name))
             {
-                throw new MQClientException(ResponseCode.MESSAGE_ILLEGAL,
-                    "a message in a transaction cannot be delayed: remove its property " + name);
+                throw delayed(name);
             }
         }
     }
 
-    public static boolean hasDelayLevel(final Map<String, String> properties)
+    private static MQClientException delayed(final String property)
     {
-        return !"0".equals(properties.getOrDefault(MessageConst.PROPERTY_DELAY_TIME_LEVEL, "0"));
+        return new MQClientException(ResponseCode.MESSAGE_ILLEGAL,
+            "a message in a transaction cannot be delayed: remove its property " + property);
     }
 
     /** Give the original the properties that hooks have set, as a plain send does. */

@@ -18,8 +18,6 @@ import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.remoting.exception.RemotingException;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-
 /**
  * The transactions of a running producer, in the caller's thread: sends the half message, runs the local transaction,
  * and passes its end to the {@link TransactionAgent}.
@@ -28,7 +26,6 @@ public final class TransactionSender
 {
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
 
-    private final AtomicBoolean hasWarnedOfDelay = new AtomicBoolean();
     private final TransactionMQProducer settings;
     private final MessageSender sender;
     private final String group;
@@ -58,10 +55,6 @@ public final class TransactionSender
         msg.setTransactionId(MessageClientIDSetter.getUniqID(msg));
 
         final HalfMessage copy = new HalfMessage(msg, group);
-        if (HalfMessage.hasDelayLevel(msg.getProperties()) && !hasWarnedOfDelay.getAndSet(true))
-        {
-            LOGGER.log(System.Logger.Level.WARNING, "producer group " + group + ": " + HalfMessage.DELAY_IGNORED);
-        }
         final SendResult half = sendHalf(copy);
         final SendHooks hooks = sender.hooks();
         if (null != hooks)
