@@ -12,6 +12,7 @@ import io.perigee.client.internal.lowlatency.session.Deadline;
 import io.perigee.client.internal.lowlatency.session.SendDrain;
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.client.internal.shared.CallGuard;
+import io.perigee.client.internal.shared.OfferResults;
 import io.perigee.client.internal.shared.OwnTopicCreation;
 import io.perigee.client.internal.shared.Sender;
 import io.perigee.client.internal.shared.reply.Replies;
@@ -57,6 +58,9 @@ public final class DefaultResponder implements Responder, Sender
     private DefaultPublisher publisher;
     private volatile boolean areOffersStopped;
     private boolean isHolding;
+    /** Held replies that the publisher has refused for good. */
+    private long droppedCount;
+    private ErrorCode droppedCode = ErrorCode.BROKER_UNREACHABLE;
     private MessageHandler requestHandler;
     private long runEndNs;
     private boolean isRunOver;
@@ -288,8 +292,8 @@ public final class DefaultResponder implements Responder, Sender
     public PerigeeException unreported()
     {
         final PerigeeException failure = null == publisher ? null : publisher.unreported();
-        return null == failure && isHolding ?
-            SendDrain.failure(ErrorCode.BROKER_UNREACHABLE, 1, "replies to requests") : failure;
+        return null != failure ?
+            failure : SendDrain.failure(droppedCode, droppedCount + (isHolding ? 1 : 0), "replies to requests");
     }
 
     private void onRequest(final RecordView request)
@@ -311,9 +315,14 @@ public final class DefaultResponder implements Responder, Sender
     {
         final long result = publisher.offer(held);
         isHolding = isTemporary(result);
-        if (Publisher.MESSAGE_TOO_LARGE == result && guard.reporter().isNew(ErrorCode.MESSAGE_TOO_LARGE, Replies.TOPIC))
+        if (result < 0 && !isHolding)
         {
-            guard.reporter().log(ErrorCode.MESSAGE_TOO_LARGE, "a reply that has waited for a session is dropped");
+            droppedCount++;
+            droppedCode = OfferResults.codeOf(result, publisher.topic());
+            if (guard.reporter().isNew(droppedCode, Replies.TOPIC))
+            {
+                guard.reporter().log(droppedCode, "a reply that has waited for a session is dropped");
+            }
         }
     }
 
@@ -322,6 +331,7 @@ public final class DefaultResponder implements Responder, Sender
         final int bodyOffset = message.keysLength() + message.propertiesLength();
         message.copyPayload(heldBytes, 0);
         held.queueId(Replies.QUEUE_ID).userFlag(message.userFlag()).tagHash(message.tagHash())
+            .delay(message.delayKind(), message.delay())
             .keys(heldBytes, 0, message.keysLength())
             .properties(heldBytes, message.keysLength(), message.propertiesLength())
             .body(heldBytes, bodyOffset, message.bodyLength());
