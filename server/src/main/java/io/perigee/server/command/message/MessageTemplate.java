@@ -76,7 +76,8 @@ public final class MessageTemplate
         }
         if (null == key && input.queueId() >= 0)
         {
-            return queues.indexFor(null == input.broker() ? "" : input.broker(), input.queueId());
+            return queues.indexFor(
+                null == input.broker() ? "" : input.broker(), input.queueId(), new UnsafeBuffer(keys));
         }
         if (0 == keys.length)
         {

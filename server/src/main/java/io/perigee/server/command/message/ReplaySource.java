@@ -8,6 +8,7 @@ import io.perigee.server.command.message.TopicReader.Queue;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.DurationConverter;
 import org.agrona.collections.Object2IntCounterMap;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.Comparator;
 import java.util.HashSet;
@@ -81,7 +82,8 @@ public final class ReplaySource implements MessageSource
         reader.release(next.queue().broker(), record);
         releasedCount++;
 
-        return message.queueId(target.indexFor(next.queue().broker(), record.queueId()))
+        final UnsafeBuffer key = new UnsafeBuffer(record.buffer(), record.keysOffset(), record.keysLength());
+        return message.queueId(target.indexFor(next.queue().broker(), record.queueId(), key))
             .userFlag(record.userFlag()).tagHash(record.tagHash())
             .keys(record.buffer(), record.keysOffset(), record.keysLength())
             .properties(record.buffer(), record.propertiesOffset(), record.propertiesLength())

@@ -1,6 +1,8 @@
 package io.perigee.server.command.message;
 
+import io.perigee.client.KeyQueues;
 import io.perigee.client.Publisher;
+import org.agrona.DirectBuffer;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -106,8 +108,20 @@ public final class TargetQueues implements AutoCloseable
         return turn;
     }
 
+    /**
+     * The queue for the copy of a message. A last value goes to the queue of its key, where later values and its
+     * tombstone go too.
+     */
+    int indexFor(final String sourceBroker, final int sourceQueueId, final DirectBuffer key)
+    {
+        final boolean keepsLastValues =
+            brokers.stream().anyMatch((broker) -> broker.publisher.topic().keepsLastValues());
+        return keepsLastValues && key.capacity() > 0 ?
+            KeyQueues.indexOf(key, 0, key.capacity(), count) : indexFor(sourceBroker, sourceQueueId);
+    }
+
     /** The queue for the copy of another topic's queue: at the broker of the same name, if there is one. */
-    int indexFor(final String sourceBroker, final int sourceQueueId)
+    private int indexFor(final String sourceBroker, final int sourceQueueId)
     {
         Broker target = brokers.get(Math.floorMod(sourceBroker.hashCode(), brokers.size()));
         for (int i = 0; i < brokers.size(); i++)
