@@ -11,7 +11,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class MessageBatch
 {
+    private static final int NO_QUEUE = Integer.MIN_VALUE;
+
     private final UnsafeBuffer buffer;
+    /** The topic and the queue that messages have named, and whether one goes by its key. */
+    private PublishedTopic topic;
+    private int queueId = NO_QUEUE;
+    private boolean isByKey;
     private int lengthBytes;
     private int messageCount;
     private long longestAttributesLength;
@@ -36,6 +42,9 @@ public final class MessageBatch
         lengthBytes = 0;
         messageCount = 0;
         longestAttributesLength = 0;
+        topic = null;
+        queueId = NO_QUEUE;
+        isByKey = false;
         return this;
     }
 
@@ -61,10 +70,12 @@ public final class MessageBatch
     }
 
     /**
-     * Copy a message into the batch. Its topic and queue do not matter: the batch has one queue.
+     * Copy a message into the batch. A batch has one queue, so if the message names a topic or a queue, or goes by its
+     * key, the offer of the batch must name the same.
      *
      * @param message to be copied.
      * @return false if there is no room.
+     * @throws IllegalArgumentException if the message is delayed, or names another topic or queue than an earlier one.
      */
     public boolean add(final OutgoingMessage message)
     {
@@ -76,6 +87,13 @@ public final class MessageBatch
         {
             return false;
         }
+
+        final PublishedTopic namedTopic = null == message.topic() ? topic : message.topic();
+        final int namedQueueId = message.namesQueue() && !message.isByKey() ? message.queueId() : queueId;
+        checkDestination(namedTopic, namedQueueId);
+        topic = namedTopic;
+        queueId = namedQueueId;
+        isByKey |= message.isByKey();
 
         final int entryLength = BatchEntry.putHeader(
             buffer,
@@ -127,6 +145,24 @@ public final class MessageBatch
     public DirectBuffer buffer()
     {
         return buffer;
+    }
+
+    /** Whether a message goes {@linkplain OutgoingMessage#queueByKey() by its key}. */
+    @Internal
+    public boolean isByKey()
+    {
+        return isByKey;
+    }
+
+    /** Throw if a message of the batch has named another topic or queue. */
+    @Internal
+    public void checkDestination(final PublishedTopic target, final int toQueueId)
+    {
+        if (null != topic && target != topic || NO_QUEUE != queueId && toQueueId != queueId)
+        {
+            throw new IllegalArgumentException("a batch goes to one queue, but one of its messages names another " +
+                "topic or queue: fill one batch for each queue, or name none in the messages");
+        }
     }
 
     private boolean hasRoomFor(final long payloadLength)

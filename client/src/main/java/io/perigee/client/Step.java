@@ -56,6 +56,9 @@ public final class Step
          */
         long refuse(PublishedTopic topic, long result);
 
+        /** Returns 0 if a key may go to any queue of this broker, or else a negative result of {@link Publisher}. */
+        int checkKey(PublishedTopic topic, DirectBuffer key, int offset, int length);
+
         /** The queue of a message that names none. */
         int defaultQueueId();
     }
@@ -299,6 +302,7 @@ public final class Step
         for (int i = firstMessage; i < messages.count && result >= 0; i++)
         {
             result = messages.resolve(i, resolver, StepLayout.attributesLength(messages.buffer, messages.offsets[i]));
+            result = result < 0 ? result : messages.checkKey(i, resolver);
         }
         for (int i = firstCondition; i < conditions.count && result >= 0; i++)
         {
@@ -457,6 +461,14 @@ public final class Step
             final long topicId = resolver.topicId(topics[index], queueId, attributesLength);
             StepLayout.putQueue(buffer, row, (int)topicId, queueId);
             return topicId;
+        }
+
+        long checkKey(final int index, final Resolver resolver)
+        {
+            final int row = offsets[index];
+            final int result = resolver.checkKey(topics[index], buffer, row + StepLayout.PAYLOAD_OFFSET,
+                BatchEntry.keysLength(buffer, row + StepLayout.ENTRY_OFFSET));
+            return result < 0 ? resolver.refuse(topics[index], result) : 0;
         }
 
         private int queueOfKey(final int row, final PublishedTopic topic)

@@ -9,6 +9,7 @@ import io.perigee.client.Publisher;
 import io.perigee.client.QueueOffsets;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
 import io.perigee.client.internal.lowlatency.session.Deadline;
 import io.perigee.gateway.remoting.Json;
 import io.perigee.gateway.remoting.Refusal;
@@ -300,7 +301,7 @@ final class SettingsTable
         final MutableLong queueOffset = new MutableLong();
         final MutableInteger result = new MutableInteger(ErrorCode.OUTCOME_UNKNOWN.status());
         final Deadline deadline = new Deadline(client.context(), Admin.TIMEOUT_DEFAULT);
-        try (Publisher publisher = client.addPublisher("", brokerName, 0))
+        try (Publisher publisher = new DefaultPublisher(client.context(), "", brokerName, 0, false))
         {
             publisher.ackHandler((sequence, count, status, queueId, offset, position, length) ->
             {

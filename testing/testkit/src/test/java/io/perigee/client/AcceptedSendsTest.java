@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Each send that an offer has accepted is stored, or the program gets its failure. */
@@ -97,6 +98,25 @@ class AcceptedSendsTest extends ClientFixture
         assertTrue(publisher.offer(message.queueId(0)) > 0);
         publisher.close();
         assertEquals(List.of(2, 2, 0), broker.stored("orders").stream().map((it) -> it.record().queueId()).toList());
+    }
+
+    @Test
+    void shouldRefuseABatchForAnotherQueueThanItsMessagesName()
+    {
+        final Publisher publisher = publisher(0);
+        final MessageBatch batch = new MessageBatch(256);
+        final OutgoingMessage message = new OutgoingMessage().keys(body, 0, 1).body(body, 0, 1);
+        batch.add(message.queueId(2));
+        assertThrows(IllegalArgumentException.class, () -> batch.add(message.queueId(3)));
+        assertThrows(IllegalArgumentException.class, () -> publisher.offerBatch(0, batch));
+        assertTrue(publisher.offerBatch(2, batch) > 0);
+
+        batch.clear().add(message.queueByKey());
+        assertThrows(IllegalArgumentException.class, () -> publisher.offerBatch(0, batch));
+        assertTrue(publisher.offerBatch(KeyQueues.indexOf("a", 4), batch) > 0);
+
+        batch.clear().add(message.clear().topic(publisher.addTopic("fills")));
+        assertThrows(IllegalArgumentException.class, () -> publisher.offerBatch(0, batch));
     }
 
     @Test

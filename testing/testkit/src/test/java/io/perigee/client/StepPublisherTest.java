@@ -107,6 +107,7 @@ class StepPublisherTest extends ClientFixture
         offer(step.send(orders, keyed("x", value)).send(audit, keyed("y", value)).send(audit, keyed("z", value)));
         assertAcks("TOO_MANY_KEYS -1@-1");
         publisher.rewind();
+        publisher.awaitConnected(TIMEOUT);
 
         offer(step.clear().send(orders, keyed("a", value)).send(audit, keyed("b", value)).send(audit, keyed("b", "2")));
         offer(step.clear().send(audit, keyed("c", value)));

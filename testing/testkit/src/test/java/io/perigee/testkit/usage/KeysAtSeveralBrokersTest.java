@@ -1,17 +1,21 @@
 package io.perigee.testkit.usage;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.LastValueBroker;
+import io.perigee.client.MessageBatch;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
 import io.perigee.client.Step;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
+import io.perigee.client.exception.MQClientException;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.testkit.PerigeeSimulation;
 import io.perigee.testkit.SimulatedCluster;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.function.Executable;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +23,8 @@ import java.util.List;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A sender at one broker puts a key of last values into the queue that a producer chooses, or refuses it. */
@@ -61,6 +67,62 @@ class KeysAtSeveralBrokersTest
                 assertEquals(isForeign ? 1 : 4, shop.producer.maxOffset(home));
             }
         }
+    }
+
+    @PerigeeSimulation(topics = "prices:2:last-values", brokers = 2, replicas = 3)
+    void shouldRefuseANamedQueueAtAnotherBrokerThanThatOfTheKey(final SimulatedCluster cluster) throws Exception
+    {
+        try (Shop shop = new Shop(cluster.nameServer());
+            PerigeeClient client = PerigeeClient.connect(new ClientContext());
+            PerigeeClient sharding = PerigeeClient.connect(new ClientContext()
+                .set(ClientContext.LAST_VALUE_BROKER, LastValueBroker.NAMED)))
+        {
+            // The key "a" has queue 1 of b0. The first send of a producer is checked too.
+            final MessageQueue foreign = new MessageQueue(PRICES, "b1", 0);
+            assertRefused(ErrorCode.KEY_AT_OTHER_BROKER, () -> shop.producer.send(price("a"), foreign));
+            assertRefused(ErrorCode.KEY_AT_OTHER_BROKER, () -> shop.producer.send(price("a"), (q, m, a) -> foreign, 0));
+            assertRefused(ErrorCode.KEY_AT_OTHER_BROKER,
+                () -> shop.producer.send(List.of(price("b"), price("a")), foreign));
+            shop.producer.send(price("a"), new MessageQueue(PRICES, "b0", 0));
+
+            final Publisher publisher = client.addPublisher(PRICES, "b1", 0);
+            publisher.awaitConnected(TIMEOUT);
+            final UnsafeBuffer key = new UnsafeBuffer("a".getBytes(UTF_8));
+            final OutgoingMessage price = new OutgoingMessage().keys(key, 0, 1).body(key, 0, 1);
+            final MessageBatch batch = new MessageBatch(256);
+            batch.add(price);
+            assertEquals(Publisher.KEY_AT_OTHER_BROKER, publisher.offer(price));
+            assertEquals(Publisher.KEY_AT_OTHER_BROKER, publisher.offerBatch(0, batch));
+            assertEquals(Publisher.KEY_AT_OTHER_BROKER, publisher.offer(new Step().send(publisher.topic(), 1, price)));
+            assertEquals(0, shop.producer.maxOffset(foreign));
+
+            final Publisher named = sharding.addPublisher(PRICES, "b1", 0);
+            named.awaitConnected(TIMEOUT);
+            assertTrue(named.offer(price) > 0 && named.awaitAnswers(TIMEOUT));
+        }
+    }
+
+    @PerigeeSimulation(topics = "prices:2:last-values", brokers = 2, replicas = 1)
+    void shouldRefuseABatchWhoseKeysHaveSeveralQueues(final SimulatedCluster cluster) throws Exception
+    {
+        try (Shop shop = new Shop(cluster.nameServer()))
+        {
+            assertRefused(ErrorCode.REQUEST_INVALID, () -> shop.producer.send(List.of(price("a"), price("b"))));
+            assertNull(shop.producer.lastValue(PRICES, "a"));
+            assertEquals(new MessageQueue(PRICES, "b0", 1),
+                shop.producer.send(List.of(price("a"), price("e"))).getMessageQueue());
+        }
+    }
+
+    private static Message price(final String key)
+    {
+        return new Message(PRICES, "", key, new byte[1]);
+    }
+
+    private static void assertRefused(final ErrorCode code, final Executable send)
+    {
+        final String text = assertThrows(MQClientException.class, send).getMessage();
+        assertTrue(text.contains(code.label()), text);
     }
 
     /** Returns the keys that are refused. */

@@ -67,6 +67,7 @@ final class EncodedMessage
     {
         if (message instanceof io.perigee.common.message.MessageBatch)
         {
+            checkNotDelayed(MessageDelay.NONE != MessageDelay.of(message));
             return ofBatch(
                 ((io.perigee.common.message.MessageBatch)message).messages(), settings.getMaxMessageSize());
         }
@@ -105,6 +106,13 @@ final class EncodedMessage
     {
         return batchKeys.size() > 1 &&
             batchKeys.stream().map((other) -> KeyRoute.select(other, queues)).distinct().count() > 1;
+    }
+
+    /** The queue of its first key that belongs to another broker than this one; null if none does. */
+    MessageQueue queueBesides(final String brokerName, final List<MessageQueue> queues)
+    {
+        return (null == batch ? List.of(key) : batchKeys).stream().map((any) -> KeyRoute.select(any, queues))
+            .filter((queue) -> !brokerName.equals(queue.getBrokerName())).findFirst().orElse(null);
     }
 
     /** Ids of the messages, separated by commas. */
@@ -158,11 +166,7 @@ final class EncodedMessage
         {
             Validators.checkMessage(message, maxLengthBytes);
             final EncodedMessage next = encode(message, message.getBody(), null);
-            if (next.isDelayed())
-            {
-                throw new MQClientException(ResponseCode.MESSAGE_ILLEGAL, "a delayed message cannot be in a batch. " +
-                    "Send it by itself. (" + ErrorCode.REQUEST_INVALID.label() + ")");
-            }
+            checkNotDelayed(next.isDelayed());
             encoded.add(next.applyTo(new OutgoingMessage(), new UnsafeBuffer(), new UnsafeBuffer()));
             msgIds.add(next.msgId);
             batchLength += BatchEntry.entryLength(next.lengthBytes);
@@ -180,6 +184,15 @@ final class EncodedMessage
         all.batchKeys = messages.stream().map(Message::getKeys).filter(Objects::nonNull).toList();
         all.key = all.batchKeys.isEmpty() ? null : all.batchKeys.get(0);
         return all;
+    }
+
+    private static void checkNotDelayed(final boolean isDelayed) throws MQClientException
+    {
+        if (isDelayed)
+        {
+            throw new MQClientException(ResponseCode.MESSAGE_ILLEGAL, "a delayed message cannot be in a batch. " +
+                "Send it by itself. (" + ErrorCode.REQUEST_INVALID.label() + ")");
+        }
     }
 
     /** Returns null if the body is sent as it is. A message that was consumed compressed is not compressed again. */

@@ -1,5 +1,7 @@
 package io.perigee.client.internal.classic.producer;
 
+import io.perigee.client.ClientContext;
+import io.perigee.client.LastValueBroker;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Validators;
@@ -35,6 +37,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
@@ -75,6 +78,9 @@ public final class MessageSender implements AutoCloseable
     private final AtomicIntegerArray turns;
     /** Null without a trace. */
     private final MessageTrace trace;
+    private final boolean takesAnyBroker;
+    /** Sends that have failed without a caller or a callback that gets the failure. */
+    private final AtomicLong unreportedCount = new AtomicLong();
     private volatile Executor callbackExecutor;
     /** Null without hooks and trace. */
     private volatile SendHooks hooks;
@@ -105,6 +111,7 @@ public final class MessageSender implements AutoCloseable
             new TaskThreads(settings.getClientCallbackExecutorThreads(), (number) -> CALLBACK_THREAD, clock)
                 .forCallbacks();
         this.callbackExecutor = callbackThreads;
+        this.takesAnyBroker = LastValueBroker.NAMED == instance.client().context().get(ClientContext.LAST_VALUE_BROKER);
         this.trace = MessageTrace.start(settings, instance.client());
         if (settings.isCallbackOnPollingThread())
         {
@@ -283,19 +290,44 @@ public final class MessageSender implements AutoCloseable
     {
         if (null == hooks)
         {
-            instance.send(releasing(prepare(msg, destination, timeoutMs, 1, true)));
+            startOneway(prepare(msg, destination, timeoutMs, 1, true));
             return;
         }
         final HookedSend hooked = beginHooks(msg, destination, timeoutMs, CommunicationMode.ONEWAY);
         try
         {
-            instance.send(releasing(prepare(msg, hooked.destination(), hooked.remainingMs(), 1, true)));
+            startOneway(prepare(msg, hooked.destination(), hooked.remainingMs(), 1, true));
             hooked.onResult(null);
         }
         catch (final Exception ex)
         {
             hooked.onFailure(ex);
             throw ex;
+        }
+    }
+
+    private void startOneway(final SendOperation send)
+    {
+        final int lengthBytes = send.message().lengthBytes();
+        send.whenEnded((result, failure) ->
+        {
+            if (null != failure)
+            {
+                logUnreported(failure);
+            }
+            release(lengthBytes, failure);
+        });
+        instance.send(send);
+    }
+
+    /** Only each power of two gets a line, so that an outage does not fill the log. */
+    private void logUnreported(final Throwable failure)
+    {
+        final long count = unreportedCount.incrementAndGet();
+        if (1 == Long.bitCount(count))
+        {
+            LOGGER.log(System.Logger.Level.WARNING, "producer group " + settings.getProducerGroup() + " has had " +
+                count + " failures of sends that are one-way or have no callback. The last: " + failure.getMessage());
         }
     }
 
@@ -384,6 +416,7 @@ public final class MessageSender implements AutoCloseable
         final int number = null == queue ? turns.getAndIncrement(turnIndex()) : 0;
         final SendOperation send =
             new SendOperation(origin, route, message, queue, number, maxAttempts, startNs, deadlineNs);
+        send.takeAnyBroker(takesAnyBroker);
         return isDecided ? send : send.decideLater(destination.snapshot());
     }
 
@@ -547,7 +580,7 @@ public final class MessageSender implements AutoCloseable
         }
     }
 
-    private static void callBack(final SendCallback callback, final SendResult result, final Throwable failure)
+    private void callBack(final SendCallback callback, final SendResult result, final Throwable failure)
     {
         try
         {
@@ -558,6 +591,10 @@ public final class MessageSender implements AutoCloseable
             else if (null != callback)
             {
                 callback.onException(failure);
+            }
+            else if (null != failure)
+            {
+                logUnreported(failure);
             }
         }
         catch (final Throwable ex)

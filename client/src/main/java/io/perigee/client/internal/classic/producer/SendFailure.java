@@ -7,6 +7,7 @@ import io.perigee.client.common.ClientErrorCode;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 import io.perigee.remoting.exception.RemotingConnectException;
@@ -76,6 +77,22 @@ final class SendFailure
             " bytes; broker " + send.target().broker().name() + " takes a body or batch of " +
             publisher.maxMessageLengthBytes() + ", and keys and properties of " + publisher.maxAttributesLengthBytes() +
             " bytes: " + describe(ErrorCode.MESSAGE_TOO_LARGE));
+    }
+
+    /** A batch has one queue, and each last value belongs in that of its key. */
+    static MQClientException spansQueues(final String topic)
+    {
+        return causedBy(ErrorCode.REQUEST_INVALID, new MQClientException(ResponseCode.MESSAGE_ILLEGAL, "the keys of " +
+            "a batch for the last-value topic " + topic + " belong to several queues. Send the messages one by one, " +
+            "or group them by KeyQueues.indexOf. (" + ErrorCode.REQUEST_INVALID.label() + ")"));
+    }
+
+    static MQClientException keyAtOtherBroker(final MessageQueue named, final MessageQueue ofKey)
+    {
+        return causedBy(ErrorCode.KEY_AT_OTHER_BROKER, new MQClientException(ResponseCode.MESSAGE_ILLEGAL,
+            "a key of the last-value topic " + named.getTopic() + " belongs to broker " + ofKey.getBrokerName() +
+            ", not to " + named.getBrokerName() + ". Send it without a queue or selector. (" +
+            ErrorCode.KEY_AT_OTHER_BROKER.label() + ")"));
     }
 
     /** The transport did not take the message in time. */

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.classic.producer;
 
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.shared.KeyRoute;
 import io.perigee.client.producer.SendResult;
 import io.perigee.client.producer.SendStatus;
 import io.perigee.common.message.MessageQueue;
@@ -37,6 +38,7 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
     private Destination undecided;
     private int maxAttempts;
     private boolean isRetriedUnlessOk;
+    private boolean takesAnyBroker;
     /** Of an attempt that was stored with another status than OK. */
     private SendResult storedResult;
     private boolean isOutOfRetries;
@@ -118,6 +120,12 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
         isRetriedUnlessOk = isRetried;
     }
 
+    /** Let a last value go to the named queue, whichever broker its key has. Called before the send is submitted. */
+    void takeAnyBroker(final boolean isAny)
+    {
+        takesAnyBroker = isAny;
+    }
+
     Destination undecided()
     {
         return undecided;
@@ -128,10 +136,10 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
         return null == undecided ? null == queue : Destination.ANY == undecided;
     }
 
-    /** Whether its key may decide about its queue, and cannot yet. */
+    /** Whether its key may decide about its queue or broker, and cannot yet. */
     boolean awaitsTopic()
     {
-        return null != message.key() && isForAnyQueue() && !route.canPlaceKeys();
+        return null != message.key() && (isForAnyQueue() || !takesAnyBroker) && !route.canPlaceKeys();
     }
 
     /** Ask the destination for the queue. Called by the producer's thread for selectors. */
@@ -184,14 +192,35 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
         return message;
     }
 
+    /** The refusal of a last value that would not reach the broker or the queue of its key; null for other sends. */
+    Exception misplacement()
+    {
+        if (!isLastValue())
+        {
+            return null;
+        }
+        final List<MessageQueue> queues = route.known().list();
+        if (null == queue)
+        {
+            return message.spansQueues(queues) ? SendFailure.spansQueues(route.topic()) : null;
+        }
+        final MessageQueue other = takesAnyBroker ? null : message.queueBesides(queue.getBrokerName(), queues);
+        return null == other ? null : SendFailure.keyAtOtherBroker(queue, other);
+    }
+
+    private boolean isLastValue()
+    {
+        return null != message.key() && route.keepsLastValues() && !route.isEmpty();
+    }
+
     /** Choose where to send it now. */
     BrokerTopic choose(final long nowNs)
     {
         attemptStartNs = nowNs;
-        if (null == queue && null != message.key() && route.keepsLastValues() && !route.isEmpty())
+        if (null == queue && isLastValue())
         {
             // As with a selector: a further attempt could overtake a newer value.
-            queue = route.queueOfKey(message);
+            queue = KeyRoute.select(message.key(), route.known().list());
             maxAttempts = attempts;
         }
 

@@ -77,6 +77,12 @@ final class SendRouter
     /** Returns false if there is no broker for the send, which has failed then. */
     private boolean choose(final SendOperation send)
     {
+        final Exception misplacement = send.misplacement();
+        if (null != misplacement)
+        {
+            send.completeExceptionally(misplacement);
+            return false;
+        }
         final boolean isChosen = null != send.choose(cycle.nanoTime());
         if (!isChosen)
         {

@@ -3,6 +3,7 @@ package io.perigee.client.internal.lowlatency.publish;
 import io.perigee.client.AckHandler;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.LastValueBroker;
 import io.perigee.client.MessageBatch;
 import io.perigee.client.MessageClaim;
 import io.perigee.client.OutgoingMessage;
@@ -19,6 +20,7 @@ import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.client.internal.shared.Sender;
 import io.perigee.protocol.AckLevel;
+import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
@@ -102,9 +104,10 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
         return this;
     }
 
-    /** Let the close of the client wait for the sends. */
+    /** Let the close of the client wait for the sends, and keep each last value at the broker of its key. */
     public DefaultPublisher ofApplication()
     {
+        stepResolver.checksKeys(LastValueBroker.KEY == context.get(ClientContext.LAST_VALUE_BROKER));
         guard.sender(this);
         return this;
     }
@@ -168,7 +171,11 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
     private long send(final OutgoingMessage message)
     {
         final TopicLookup target = own(null == message.topic() ? topic : message.topic());
-        final long choice = isClosed() ? CLOSED : message.chooseQueue(target, queueId);
+        long choice = isClosed() ? CLOSED : message.chooseQueue(target, queueId);
+        if (SENDABLE == choice && target.keepsLastValues() && !message.isByKey())
+        {
+            choice = stepResolver.checkKey(target, message.keysBuffer(), message.keysOffset(), message.keysLength());
+        }
         final long result = SENDABLE != choice ? choice : check(
             target, message.queueId(), message.bodyLength(), message.payloadLength() - message.bodyLength());
 
@@ -263,7 +270,12 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
                 throw new IllegalArgumentException("the batch is empty");
             }
             final TopicLookup known = own(target);
-            final long result = check(known, toQueueId, batch.lengthBytes(), batch.longestAttributesLength());
+            batch.checkDestination(known, toQueueId);
+            long result = check(known, toQueueId, batch.lengthBytes(), batch.longestAttributesLength());
+            if (SENDABLE == result && (batch.isByKey() || known.keepsLastValues()))
+            {
+                result = checkKeys(known, toQueueId, batch);
+            }
 
             return counted(SENDABLE == result ? onSent(sends.sendBatch(known.topicId(), toQueueId, batch)) : result);
         }
@@ -271,6 +283,26 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
         {
             guard.leave(outer);
         }
+    }
+
+    private long checkKeys(final TopicLookup target, final int toQueueId, final MessageBatch batch)
+    {
+        final DirectBuffer entries = batch.buffer();
+        long result = SENDABLE;
+        for (int entry = 0; entry < batch.lengthBytes() && result >= 0;
+            entry += BatchEntry.entryLength(BatchEntry.payloadLength(entries, entry)))
+        {
+            final int offset = BatchEntry.payloadOffset(entry);
+            final int length = BatchEntry.keysLength(entries, entry);
+            result = batch.isByKey() ?
+                target.queueOfKey(entries, offset, length) : stepResolver.checkKey(target, entries, offset, length);
+            if (batch.isByKey() && result >= 0 && result != toQueueId)
+            {
+                throw new IllegalArgumentException("a key of the batch belongs to queue " + result + ", not to " +
+                    toQueueId + ": fill one batch for each queue, or remove queueByKey()");
+            }
+        }
+        return Math.min(SENDABLE, result);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.perigee.client.Publisher;
 import io.perigee.client.Step;
 import io.perigee.protocol.StepLayout;
 import io.perigee.transport.session.BrokerSession;
+import org.agrona.DirectBuffer;
 
 /** Checks a step against the topics and limits of a session, and gives it the ids of its topics. */
 final class StepResolver implements Step.Resolver
@@ -14,6 +15,7 @@ final class StepResolver implements Step.Resolver
     private final SendProxy sends;
     private final int defaultQueueId;
     private PublishedTopic refusedTopic;
+    private boolean checksKeys;
 
     StepResolver(final BrokerSession session, final TopicLookups topics, final SendProxy sends, final int queueId)
     {
@@ -41,6 +43,12 @@ final class StepResolver implements Step.Resolver
         return step.resolve(this, firstMessage, firstCondition);
     }
 
+    /** Refuse last values whose key belongs to another broker, whichever queue they name. */
+    void checksKeys(final boolean isChecking)
+    {
+        checksKeys = isChecking;
+    }
+
     /** The topic that has caused the last result; null if none has. */
     PublishedTopic refusedTopic()
     {
@@ -66,6 +74,13 @@ final class StepResolver implements Step.Resolver
         }
         return attributesLength > session.handshake().maxAttributesLengthBytes() ?
             refuse(target, Publisher.MESSAGE_TOO_LARGE) : target.topicId();
+    }
+
+    @Override
+    public int checkKey(final PublishedTopic topic, final DirectBuffer key, final int offset, final int length)
+    {
+        return checksKeys && length > 0 && topic.keepsLastValues() ?
+            Math.min(0, topic.queueOfKey(key, offset, length)) : 0;
     }
 
     @Override
