@@ -39,8 +39,7 @@ public final class Subscription implements Cloneable
     /** Null leaves the choice to the broker. */
     private Boolean directRead;
     /**
-     * Whether compressed bodies are decompressed for the handler. Null selects the default: no for a plain subscriber,
-     * and yes for processors, services and responders.
+     * Whether compressed bodies are decompressed for the handler. Null if the application has not chosen.
      */
     private Boolean decompress;
     private boolean isInLogOrder;
@@ -418,8 +417,7 @@ public final class Subscription implements Cloneable
     /**
      * Set whether compressed bodies are decompressed before the handler gets them. Decompression allocates memory.
      * <p>
-     * The default is on for processors, services and responders. It is off for a {@link Subscriber}, which logs a
-     * warning about a compressed body unless this method was called.
+     * The default is on. With {@link #returnsCredit(boolean)} a poll throws at a compressed body unless it is off.
      * <p>
      * A poll throws MESSAGE_UNDECODABLE if a compression library is missing. A body that cannot be decompressed is a
      * failed input for a processor; other readers log a warning, and get the body as it is stored.

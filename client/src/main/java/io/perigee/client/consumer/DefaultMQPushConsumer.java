@@ -117,7 +117,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
                 (isShutDown ? "SHUTDOWN_ALREADY" : "RUNNING"), null);
         }
         checkSettings();
-        checkSteps(subscription.values());
+        checkListener(subscription.values());
         final PerigeeClient client = connect();
         try
         {
@@ -183,6 +183,11 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     public void sendMessageBack(final MessageExt msg, final int delayLevel, final String brokerName)
         throws RemotingException, MQBrokerException, InterruptedException, MQClientException
     {
+        if (null != msg && delayLevel >= 0 && readsLastValues(msg.getTopic()))
+        {
+            throw new MQClientException("the retry of a last value could arrive after a newer one. Return " +
+                "SUSPEND_CURRENT_QUEUE_A_MOMENT instead. (" + ErrorCode.REQUEST_INVALID.label() + ")", null);
+        }
         MessageReturn.send(running(), options(), msg, delayLevel, brokerName);
     }
 
@@ -386,7 +391,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         throws MQClientException
     {
         Validators.checkTopic(topic);
-        checkSteps(Set.of(expression));
+        checkListener(Set.of(expression));
         if (null != running && !isShutDown && !expression.equals(subscription.get(topic)))
         {
             running.check(topic, expression);
@@ -428,13 +433,25 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         }
     }
 
-    private void checkSteps(final Collection<SubscriptionExpression> expressions) throws MQClientException
+    private void checkListener(final Collection<SubscriptionExpression> expressions) throws MQClientException
     {
         if (hasSteps() && (isBroadcasting() || expressions.stream().anyMatch(SubscriptionExpression::readsLastValues)))
         {
             throw new MQClientException("a step listener continues at the offsets of its group. Use CLUSTERING, and " +
                 "do not read from last values. (" + ErrorCode.CONFIGURATION_INVALID.label() + ")", null);
         }
+        if (null != getMessageListener() && !isConsumeOrderly() &&
+            expressions.stream().anyMatch(SubscriptionExpression::readsLastValues))
+        {
+            throw new MQClientException("a concurrent listener and its retries can end with an old value of a key. " +
+                "Read last values with a MessageListenerOrderly. (" + ErrorCode.CONFIGURATION_INVALID.label() + ")",
+                null);
+        }
+    }
+
+    private synchronized boolean readsLastValues(final String topic)
+    {
+        return subscription.containsKey(topic) && subscription.get(topic).readsLastValues();
     }
 
     private OrderlyDispatcher orderlyDispatcher(final MessageListenerOrderly listener)

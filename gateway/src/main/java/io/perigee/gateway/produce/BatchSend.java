@@ -40,7 +40,7 @@ final class BatchSend extends Send
     private final Function<Broker, GroupSession> sessions;
     private final BatchBuilder entries;
     private final MessageBatch batch;
-    private final OutgoingMessage first;
+    private final List<OutgoingMessage> messages = new ArrayList<>();
     /** Of each message in the log: as a record, until the answer shows that it is an entry. */
     private final int[] storedLengths;
     private final long bornTimestampMs;
@@ -60,7 +60,6 @@ final class BatchSend extends Send
         this.loop = loop;
         this.sessions = sessions;
         this.entries = entries;
-        final List<OutgoingMessage> messages = new ArrayList<>();
         incoming.forEachOfBatch((message) ->
         {
             if (MAX_MESSAGES == messages.size())
@@ -72,16 +71,15 @@ final class BatchSend extends Send
         final int[] lengths = messages.stream().mapToInt((message) -> (int)message.payloadLength()).toArray();
         batch = new MessageBatch(BatchEntry.ALIGNMENT + IntStream.of(lengths).map(BatchEntry::entryLength).sum());
         messages.forEach(batch::add);
-        first = messages.isEmpty() ? new OutgoingMessage() : messages.get(0);
         storedLengths = IntStream.of(lengths).map(RecordLayout::maxRecordLength).toArray();
         bornTimestampMs = incoming.bornTimestampMs();
         uniqueId = incoming.properties().get(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX);
     }
 
     @Override
-    OutgoingMessage firstMessage()
+    List<OutgoingMessage> keyedMessages()
     {
-        return first;
+        return messages;
     }
 
     @Override

@@ -9,12 +9,15 @@ import io.perigee.client.internal.shared.TopicRoutes;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Chooses the broker and the queue of a key in a last-value topic, from the same routes as Perigee's producers.
@@ -54,16 +57,15 @@ final class KeyRoutes
             return true;
         }
 
-        final OutgoingMessage message = send.firstMessage();
-        if (!target.keepsLastValues() || LastValueQueue.NAMED == mode || null == message)
+        if (!target.keepsLastValues() || LastValueQueue.NAMED == mode || send.keyedMessages().isEmpty())
         {
             send.queueId = send.namedQueueId;
             return true;
         }
         if (1 == brokerCount)
         {
-            send.queueId = KeyRoute.withinBroker(
-                message.keysBuffer(), message.keysOffset(), message.keysLength(), target.queueCount());
+            send.queueId = soleQueue(send, (message) -> KeyRoute.withinBroker(
+                message.keysBuffer(), message.keysOffset(), message.keysLength(), target.queueCount()));
             return true;
         }
         if (null == routesByTopic.putIfAbsent(send.topic, NO_ROUTE))
@@ -76,8 +78,21 @@ final class KeyRoutes
         {
             return false;
         }
-        final Queue queue = route.queueOf(message.keysBuffer(), message.keysOffset(), message.keysLength());
+        final Queue queue = soleQueue(
+            send, (message) -> route.queueOf(message.keysBuffer(), message.keysOffset(), message.keysLength()));
         return address(send, cluster.broker(queue.broker()), queue.queueId());
+    }
+
+    /** A batch is stored in one queue, so it is refused if its keys have several. */
+    private static <Q> Q soleQueue(final Send send, final Function<OutgoingMessage, Q> queueOfKey)
+    {
+        final List<Q> queues = send.keyedMessages().stream().map(queueOfKey).distinct().limit(2).toList();
+        if (queues.size() > 1)
+        {
+            throw new Refusal(ResultCode.MESSAGE_ILLEGAL, "The keys of a batch for the last-value topic " + send.topic +
+                " belong to several queues (" + ErrorCode.REQUEST_INVALID.label() + "): send the messages one by one");
+        }
+        return queues.get(0);
     }
 
     /** @param broker null until the gateway serves it. */

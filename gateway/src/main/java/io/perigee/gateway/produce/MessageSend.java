@@ -10,6 +10,8 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.request.Request;
 import io.perigee.protocol.Delay;
 
+import java.util.List;
+
 /**
  * A plain, delayed or half message.
  */
@@ -33,9 +35,9 @@ class MessageSend extends Send
     }
 
     @Override
-    OutgoingMessage firstMessage()
+    List<OutgoingMessage> keyedMessages()
     {
-        return message.isHalf() || Delay.NONE != message.delayKind() ? null : message;
+        return message.isHalf() || Delay.NONE != message.delayKind() ? List.of() : List.of(message);
     }
 
     @Override

@@ -10,6 +10,8 @@ import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.request.Request;
 
+import java.util.List;
+
 /**
  * A message, batch or recall on its way to a broker.
  */
@@ -81,10 +83,10 @@ abstract class Send implements SendQueue.Entry
     }
 
     /**
-     * The message whose key counts in a last-value topic; null for none.
+     * The messages whose keys count in a last-value topic.
      */
-    OutgoingMessage firstMessage()
+    List<OutgoingMessage> keyedMessages()
     {
-        return null;
+        return List.of();
     }
 }

@@ -3,6 +3,7 @@ package io.perigee.gateway;
 import io.perigee.client.Admin;
 import io.perigee.client.KeyQueues;
 import io.perigee.server.PerigeeServer;
+import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
@@ -15,6 +16,8 @@ import java.time.Duration;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("system")
 class LastValueSendTest
@@ -33,6 +36,11 @@ class LastValueSendTest
 
             assertEquals(KeyQueues.indexOf(message.getKeys(), 4), result.getMessageQueue().getQueueId());
         }
+
+        final List<Message> mixed =
+            List.of(new Message(topic, "", "a", new byte[1]), new Message(topic, "", "b", new byte[1]));
+        final String text = assertThrows(MQBrokerException.class, () -> fixture.producer().send(mixed)).getMessage();
+        assertTrue(text.contains("belong to several queues"), text);
     }
 
     @Test

@@ -160,7 +160,7 @@ final class GroupSubscription
     Subscription at(final String brokerName, final Map<String, SubscriptionExpression> topics)
     {
         final Subscription ofBroker =
-            subscription(topics).broker(brokerName).returnsCredit(true).tracksMinOffsets(true);
+            subscription(topics).broker(brokerName).returnsCredit(true).decompress(false).tracksMinOffsets(true);
         // Until then the start can throw, and so can each pull from a queue that the application has chosen.
         ofBroker.topics().forEach((topic) -> topic.isRefusedAlone(() -> isStarted && !isAssigned()));
         if (!isBroadcasting)

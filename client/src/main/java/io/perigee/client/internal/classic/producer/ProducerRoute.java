@@ -2,7 +2,6 @@ package io.perigee.client.internal.classic.producer;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.shared.KeyRoute;
 import io.perigee.client.internal.shared.Namespace;
 import io.perigee.client.internal.shared.thread.ClientRuntime;
 import io.perigee.common.message.MessageQueue;
@@ -35,7 +34,6 @@ final class ProducerRoute implements ProducerCommand
     /** Also of brokers that have left: if one returns, later sends must wait behind those that it still has. */
     private final Map<String, BrokerTopic> everTargeted = new HashMap<>();
     private List<BrokerTopic> targets = List.of();
-    private boolean isMixedBatchReported;
     /** Guarded by the lock. */
     private boolean isWarm;
     private volatile String explanation = "";
@@ -198,19 +196,6 @@ final class ProducerRoute implements ProducerCommand
             isAnswerDue |= !target.isMissing() && !target.isRefused();
         }
         return !isAnswerDue;
-    }
-
-    MessageQueue queueOfKey(final EncodedMessage message)
-    {
-        final List<MessageQueue> queues = known.list();
-        if (!isMixedBatchReported && message.spansQueues(queues))
-        {
-            isMixedBatchReported = true;
-            System.getLogger("io.perigee.client").log(System.Logger.Level.WARNING, "a batch for the last-value topic " +
-                topic + " has keys of several queues, and goes to that of its first key, so readers may end with " +
-                "stale values. Group the messages of a batch by KeyQueues.indexOf.");
-        }
-        return KeyRoute.select(message.key(), queues);
     }
 
     /** Whether no broker has the topic any more. */

@@ -108,7 +108,7 @@ final class MessageFetch implements SubscriptionListener, MessageHandler
 
     private Subscription subscription()
     {
-        final Subscription subscription = new Subscription().topic(topic).fromLatest()
+        final Subscription subscription = new Subscription().decompress(false).topic(topic).fromLatest()
             .listener(this).creditBytes(CREDIT_BYTES);
         for (final MessageLocation location : locations)
         {
