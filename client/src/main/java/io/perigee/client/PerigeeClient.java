@@ -111,6 +111,7 @@ public final class PerigeeClient implements AutoCloseable
 
     /**
      * Open a publisher that sends to a topic at one of its brokers. Returns at once; {@link Publisher#poll()} connects.
+     * Messages with keys always go to the first broker by name, so they wait while that one is away.
      *
      * @param topic   to send to.
      * @param queueId of the sends that name no queue.

@@ -104,10 +104,11 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
         return this;
     }
 
-    /** Let the close of the client wait for the sends, and keep each last value at the broker of its key. */
+    /** Let the close of the client wait for the sends, and keep each key at its broker. */
     public DefaultPublisher ofApplication()
     {
         stepResolver.checksKeys(LastValueBroker.KEY == context.get(ClientContext.LAST_VALUE_BROKER));
+        stepResolver.keyBrokerCheck(this::checkKeyBroker);
         guard.sender(this);
         return this;
     }
@@ -172,7 +173,7 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
     {
         final TopicLookup target = own(null == message.topic() ? topic : message.topic());
         long choice = isClosed() ? CLOSED : message.chooseQueue(target, queueId);
-        if (SENDABLE == choice && target.keepsLastValues() && !message.isByKey())
+        if (SENDABLE == choice && !(message.isByKey() && target.keepsLastValues()))
         {
             choice = stepResolver.checkKey(target, message.keysBuffer(), message.keysOffset(), message.keysLength());
         }
@@ -272,7 +273,7 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
             final TopicLookup known = own(target);
             batch.checkDestination(known, toQueueId);
             long result = check(known, toQueueId, batch.lengthBytes(), batch.longestAttributesLength());
-            if (SENDABLE == result && (batch.isByKey() || known.keepsLastValues()))
+            if (SENDABLE == result && (batch.isByKey() || known.keepsLastValues() || connection.isAtSubstitute()))
             {
                 result = checkKeys(known, toQueueId, batch);
             }
@@ -285,6 +286,24 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
         }
     }
 
+    /**
+     * A publisher that names no broker takes another one while the first of its topic is away or drained. A key must
+     * not move with it, so the publisher then returns to the first one, and waits there.
+     */
+    private int checkKeyBroker()
+    {
+        if (!connection.isAtSubstitute())
+        {
+            return (int)SENDABLE;
+        }
+        if (inFlight.size() > 0 || sends.isClaimed())
+        {
+            return (int)BACK_PRESSURED;
+        }
+        connection.leaveSubstitute();
+        return (int)NOT_CONNECTED;
+    }
+
     private long checkKeys(final TopicLookup target, final int toQueueId, final MessageBatch batch)
     {
         final DirectBuffer entries = batch.buffer();
@@ -294,8 +313,8 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
         {
             final int offset = BatchEntry.payloadOffset(entry);
             final int length = BatchEntry.keysLength(entries, entry);
-            result = batch.isByKey() ?
-                target.queueOfKey(entries, offset, length) : stepResolver.checkKey(target, entries, offset, length);
+            result = stepResolver.checkKey(target, entries, offset, length);
+            result = batch.isByKey() && result >= 0 ? target.queueOfKey(entries, offset, length) : result;
             if (batch.isByKey() && result >= 0 && result != toQueueId)
             {
                 throw new IllegalArgumentException("a key of the batch belongs to queue " + result + ", not to " +

@@ -7,6 +7,8 @@ import io.perigee.protocol.StepLayout;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 
+import java.util.function.IntSupplier;
+
 /** Checks a step against the topics and limits of a session, and gives it the ids of its topics. */
 final class StepResolver implements Step.Resolver
 {
@@ -15,6 +17,8 @@ final class StepResolver implements Step.Resolver
     private final SendProxy sends;
     private final int defaultQueueId;
     private PublishedTopic refusedTopic;
+    /** Returns 0 if the session's broker may take the keys of an ordinary topic, or a negative result. */
+    private IntSupplier keyBrokerCheck = () -> 0;
     private boolean checksKeys;
 
     StepResolver(final BrokerSession session, final TopicLookups topics, final SendProxy sends, final int queueId)
@@ -49,6 +53,11 @@ final class StepResolver implements Step.Resolver
         checksKeys = isChecking;
     }
 
+    void keyBrokerCheck(final IntSupplier check)
+    {
+        keyBrokerCheck = check;
+    }
+
     /** The topic that has caused the last result; null if none has. */
     PublishedTopic refusedTopic()
     {
@@ -79,8 +88,15 @@ final class StepResolver implements Step.Resolver
     @Override
     public int checkKey(final PublishedTopic topic, final DirectBuffer key, final int offset, final int length)
     {
-        return checksKeys && length > 0 && topic.keepsLastValues() ?
-            Math.min(0, topic.queueOfKey(key, offset, length)) : 0;
+        if (0 == length || !topic.isResolved())
+        {
+            return 0;
+        }
+        if (topic.keepsLastValues())
+        {
+            return checksKeys ? Math.min(0, topic.queueOfKey(key, offset, length)) : 0;
+        }
+        return keyBrokerCheck.getAsInt();
     }
 
     @Override

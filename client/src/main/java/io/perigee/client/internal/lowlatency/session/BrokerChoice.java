@@ -31,6 +31,8 @@ final class BrokerChoice
 
     /** Name of the only broker to connect to; empty for any. */
     private String brokerName;
+    /** If no name was given: the first broker of the topic by name, in whatever state; otherwise empty. */
+    private String firstName = "";
     /** Those with the name of the chosen one, as of the last route. */
     private List<BrokerInfo> replicas = List.of();
     /** The replica that is never chosen; 0 for none. With one, the leader is left out too. */
@@ -140,6 +142,21 @@ final class BrokerChoice
     {
         failedConnects = 0 == avoidedId ? 0 : failedConnects;
         brokerName = isQueryForAll ? brokerName : broker.name();
+        firstName = isSubstitute(broker) ? firstName : "";
+    }
+
+    /** Whether it has connected to another broker in the place of the topic's first one. */
+    boolean isSubstitute(final BrokerInfo broker)
+    {
+        return !firstName.isEmpty() && !firstName.equals(broker.name());
+    }
+
+    /** Choose only the topic's first broker from now on. */
+    void keepToFirst()
+    {
+        brokerName = firstName;
+        firstName = "";
+        replicas = List.of();
     }
 
     /** The choice among the replicas that are preferred to a connected one; null if it is good enough. */
@@ -180,6 +197,10 @@ final class BrokerChoice
         final ErrorCode result = query.result();
         if (ErrorCode.OK == result)
         {
+            if (brokerName.isEmpty() && !isQueryForAll)
+            {
+                firstName = query.brokers().stream().map(BrokerInfo::name).min(String::compareTo).orElse("");
+            }
             final List<BrokerInfo> candidates = candidates();
             if (maxBrokerId > MASTER && candidates.stream().noneMatch(BrokerInfo::isMaster))
             {

@@ -123,6 +123,20 @@ public final class Connection
         leavesStaleReplicas = true;
     }
 
+    /** Whether no broker was named, and the open session is not with the first broker of the topic. */
+    public boolean isAtSubstitute()
+    {
+        return session.isOpen() && choice.isSubstitute(broker);
+    }
+
+    /** Leave a substitute, and wait for the first broker of the topic. */
+    public void leaveSubstitute()
+    {
+        choice.keepToFirst();
+        closeStandbys();
+        session.leave(ErrorCode.KEY_AT_OTHER_BROKER, "messages with keys go to the first broker of their topic");
+    }
+
     public int poll(final long nowNs, final int frameLimit)
     {
         pollTimeNs = nowNs;
