@@ -141,7 +141,6 @@ class SettingsFilesTest
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        a.conf       | include "other.conf"                                   | other.conf, which does not exist
         a.conf       | perigee.raft.id = 1, perigee.raft.id = 2               | sets perigee.raft.id again
         a.properties | perigee.raft.id = 1\\nperigee.raft.id = 2              | sets perigee.raft.id twice
         a.conf       | perigee.broker { flush = async, flush.interval = 1s }  | sets perigee.broker.flush, and line 1
@@ -161,6 +160,13 @@ class SettingsFilesTest
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         include required("other.conf")                          | other.conf, which does not exist
+        include "other.conf"                                    | other.conf, which does not exist
+        include "other"                                         | other, which does not exist
+        include file("other.conf")                              | other.conf, which does not exist
+        include url("file:other.conf")                          | other.conf, which does not exist
+        include classpath("other.conf")                         | other.conf
+        perigee.journal.retention.time = 3M                     | may mean minutes or months
+        perigee.broker.delay.levels = "1s 3M"                   | may mean minutes or months
         include "a.conf"                                        | includes itself
         perigee.journal.directory = /a perigee.broker.name = b  | double quotes
         perigee.journal.directory = 'data'                      | has quotes

@@ -45,17 +45,23 @@ record NumberParser(String name, Unit unit, long defaultValue, long lowest, long
             return;
         }
 
-        unit.checkSuffix(text, warnings);
         final long usual = 0 == defaultValue ? highest / HIGHEST_PER_USUAL : defaultValue;
         if (Unit.BYTE == unit && PLAIN.matcher(text).matches() && value < usual / MAX_BELOW_DEFAULT)
         {
-            warnings.accept("is " + text + ", which is read as " + value + " bytes: add one of the units " +
-                unit.suffixes() + ", or b for bytes");
+            final String predicate = "read as " + value + " bytes: add one of the units " + unit.suffixes() +
+                ", or b for bytes";
+            // A bound that replaces "no bound", such as that of the log's length, would remove nearly everything.
+            if (0 == defaultValue)
+            {
+                throw new Setting.Flaw("would be " + predicate);
+            }
+            warnings.accept("is " + text + ", which is " + predicate);
         }
         else if (Unit.NANOSECOND == unit && SMALL_M.matcher(text).matches() &&
             defaultValue >= TimeUnit.DAYS.toNanos(1) && value <= TimeUnit.MINUTES.toNanos(MAX_MONTHS))
         {
-            warnings.accept(Unit.readAsMinutes(text));
+            warnings.accept(
+                "is " + text + ", which is read as minutes, not months: write min for minutes, or days such as 90d");
         }
     }
 }

@@ -129,11 +129,7 @@ public final class Setting<T>
         return new Setting<>(name, parser.apply(defaultText), meaning,
             "durations from " + min + " to " + max + ", separated by blanks",
             (values) -> !values.isEmpty() && values.stream().allMatch(one.isValid),
-            (text, warnings) ->
-            {
-                Unit.NANOSECOND.checkSuffix(text, warnings);
-                return parser.apply(text);
-            },
+            (text, warnings) -> parser.apply(text),
             (values) -> values.stream().map(one.printer).collect(Collectors.joining(" "))).in(Unit.NANOSECOND);
     }
 
@@ -302,7 +298,7 @@ public final class Setting<T>
         {
             value = parser.parse(text, (predicate) -> warnings.accept(name + " " + predicate));
         }
-        catch (final Flaw flaw)
+        catch (final Flaw | Unit.Ambiguous flaw)
         {
             throw new IllegalArgumentException(name + " is " + text + ", which " + flaw.getMessage(), flaw);
         }

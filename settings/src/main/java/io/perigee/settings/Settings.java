@@ -3,9 +3,11 @@ package io.perigee.settings;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,6 +22,7 @@ public abstract class Settings<C extends Settings<C>>
 {
     private final List<Setting<?>> declared;
     private final Map<Setting<?>, Object> values = new HashMap<>();
+    private final Set<Setting<?>> chosen = new HashSet<>();
     private boolean isConcluded;
 
     /** Create with the settings that the context itself declares. */
@@ -78,6 +81,12 @@ public abstract class Settings<C extends Settings<C>>
         return setting.defaultValue().equals(get(setting));
     }
 
+    /** Whether the program or an operator has given a value, even one that equals the default. */
+    public final boolean isChosen(final Setting<?> setting)
+    {
+        return values.containsKey(setting) ? chosen.contains(setting) : setting.isConfigured();
+    }
+
     /** Set a value, which is checked when the context is concluded. */
     @SuppressWarnings("unchecked")
     public final <T> C set(final Setting<T> setting, final T value)
@@ -87,6 +96,7 @@ public abstract class Settings<C extends Settings<C>>
             throw new IllegalArgumentException(setting + " is not a setting of " + getClass().getSimpleName());
         }
         values.put(setting, value);
+        chosen.add(setting);
 
         return (C)this;
     }
@@ -97,6 +107,8 @@ public abstract class Settings<C extends Settings<C>>
     {
         values.putAll(other.values);
         values.keySet().retainAll(declared);
+        chosen.removeAll(other.values.keySet());
+        chosen.addAll(other.chosen);
 
         return (C)this;
     }
@@ -188,6 +200,10 @@ public abstract class Settings<C extends Settings<C>>
     {
         final T value = get(setting);
         setting.check(value);
+        if (isChosen(setting))
+        {
+            chosen.add(setting);
+        }
         values.put(setting, value);
     }
 }

@@ -4,7 +4,6 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,8 +25,18 @@ public enum Unit
             "msecs?|milli(s|seconds?)?", 1_000_000L, "sec(ond)?s?", 1_000_000_000L,
             "m|min(ute)?s?", 60_000_000_000L, "h(ou)?rs?", 3_600_000_000_000L, "d|days?", 86_400_000_000_000L));
 
+    /** The suffix {@code M} of a duration. The message is a predicate that lacks its subject. */
+    public static final class Ambiguous extends NumberFormatException
+    {
+        private static final long serialVersionUID = 1L;
+
+        private Ambiguous()
+        {
+            super("may mean minutes or months: write min for minutes, or days such as 90d");
+        }
+    }
+
     private static final String ZERO = "0";
-    private static final Pattern CAPITAL_M = Pattern.compile("(?<!\\p{L})M(?!\\p{L})");
     /** Commas group digits only where no suffix follows: 1,500s may be one and a half seconds. */
     private static final Pattern FORM = Pattern.compile(
         "([+-]?(?:[1-9]\\d{0,2}(?:,\\d{3}){1,6}$|(?:\\p{Nd}[\\p{Nd}_]*(?:\\.\\d*)?|\\.\\d+)(?:[eE][+-]?\\d{1,2})?))" +
@@ -77,6 +86,10 @@ public enum Unit
         {
             throw new NumberFormatException(text);
         }
+        if (NANOSECOND == this && "M".equals(parts.group(2)))
+        {
+            throw new Ambiguous();
+        }
         final BigDecimal number = new BigDecimal(parts.group(1).replaceAll("[_,]", ""));
         if (0 == number.signum() && parts.group(2).isEmpty())
         {
@@ -88,20 +101,6 @@ public enum Unit
         // Few fractions of a power of two are whole: 0.1g is rounded.
         final boolean isRounded = BYTE == this && factor > 1 && value.compareTo(BigDecimal.ONE) > 0;
         return (isRounded ? value.setScale(0, RoundingMode.DOWN) : value).longValueExact();
-    }
-
-    /** Warn of a valid text whose suffix often means something else, with a predicate that lacks its subject. */
-    public void checkSuffix(final String text, final Consumer<String> warnings)
-    {
-        if (NANOSECOND == this && CAPITAL_M.matcher(text).find())
-        {
-            warnings.accept(readAsMinutes(text));
-        }
-    }
-
-    static String readAsMinutes(final String text)
-    {
-        return "is " + text + ", which is read as minutes, not months: write min for minutes, or days such as 90d";
     }
 
     /** The value with the largest suffix that loses nothing. */

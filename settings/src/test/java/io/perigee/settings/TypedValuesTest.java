@@ -52,11 +52,13 @@ class TypedValuesTest
         List.of("500M", "500b", "1073741824", "0").forEach((text) -> parse(length, text));
         assertEquals(List.of(), warnings);
 
-        assertEquals(TimeUnit.MINUTES.toNanos(3), parse(time, "3M"));
+        assertEquals("time is 3M, which may mean minutes or months: write min for minutes, or days such as 90d",
+            assertThrows(IllegalArgumentException.class, () -> parse(time, "3M")).getMessage());
         parse(time, "6m");
-        parse(length, "500");
+        assertThrows(IllegalArgumentException.class, () -> parse(length, "500"));
+        parse(Setting.longSize("length", "4g", "0", "1000000g", ""), "500");
 
-        assertEquals(List.of("time is 3M, which is read as minutes, not months",
+        assertEquals(List.of(
             "time is 6m, which is read as minutes, not months", "length is 500, which is read as 500 bytes"),
             warnings.stream().map((warning) -> warning.split(":")[0]).toList());
     }

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigIncludeContext;
 import com.typesafe.config.ConfigIncluder;
+import com.typesafe.config.ConfigIncluderClasspath;
 import com.typesafe.config.ConfigIncluderFile;
 import com.typesafe.config.ConfigIncluderURL;
 import com.typesafe.config.ConfigList;
@@ -32,7 +33,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads a file in HOCON, and the files that it includes.
+ * Reads a file in HOCON, and the files that it includes. Each include is required: settings that are silently missing
+ * would fall back to their defaults.
  */
 public final class HoconFile
 {
@@ -104,6 +106,10 @@ public final class HoconFile
     /** The fix for a file that cannot be parsed. */
     public static String hint(final ConfigException failure)
     {
+        if (failure instanceof Missing)
+        {
+            return "Restore that file, or remove the include.";
+        }
         return failure instanceof ParseBudget.Exceeded ? "Name the right file, or shorten it." : HINT;
     }
 
@@ -145,8 +151,20 @@ public final class HoconFile
             options.setSyntax(ConfigSyntax.CONF).setIncluder(new Includer(file.path(), chain, budget, null)));
     }
 
+    /** An included file is not there. */
+    private static final class Missing extends ConfigException.Generic
+    {
+        private static final long serialVersionUID = 1L;
+
+        Missing(final String sentence)
+        {
+            super(sentence);
+        }
+    }
+
     /** Reads included files as the including one is read. */
-    private final class Includer implements ConfigIncluder, ConfigIncluderFile, ConfigIncluderURL
+    private final class Includer implements ConfigIncluder, ConfigIncluderFile, ConfigIncluderURL,
+        ConfigIncluderClasspath
     {
         private final Path including;
         private final List<Path> chain;
@@ -172,23 +190,34 @@ public final class HoconFile
         {
             if (name.startsWith("file:"))
             {
-                return include(context, pathOf(name));
+                return include(pathOf(name));
             }
-            return name.matches("(jar|ftp|https?):.*") ? fallback.include(context, name) :
-                include(context, including.resolveSibling(TypedText.expandHome(name)));
+            return name.matches("(jar|ftp|https?):.*") ? fallback.include(required(context), name) :
+                include(including.resolveSibling(TypedText.expandHome(name)));
         }
 
         @Override
         public ConfigObject includeFile(final ConfigIncludeContext context, final File file)
         {
-            return include(context, TypedText.expandHome(file.getPath()));
+            return include(TypedText.expandHome(file.getPath()));
         }
 
         @Override
         public ConfigObject includeURL(final ConfigIncludeContext context, final URL url)
         {
-            return "file".equals(url.getProtocol()) ? include(context, pathOf(url.toString())) :
-                ((ConfigIncluderURL)fallback).includeURL(context, url);
+            return "file".equals(url.getProtocol()) ? include(pathOf(url.toString())) :
+                ((ConfigIncluderURL)fallback).includeURL(required(context), url);
+        }
+
+        @Override
+        public ConfigObject includeResources(final ConfigIncludeContext context, final String name)
+        {
+            return ((ConfigIncluderClasspath)fallback).includeResources(required(context), name);
+        }
+
+        private ConfigIncludeContext required(final ConfigIncludeContext context)
+        {
+            return context.setParseOptions(context.parseOptions().setAllowMissing(false));
         }
 
         private Path pathOf(final String fileUrl)
@@ -204,21 +233,16 @@ public final class HoconFile
             }
         }
 
-        private ConfigObject include(final ConfigIncludeContext context, final Path path)
+        private ConfigObject include(final Path path)
         {
             final List<Path> files = find(path);
             if (files.isEmpty())
             {
-                final String sentence = including + " includes " + path +
-                    (Files.exists(path) ? ", which is not a regular file" : ", which does not exist");
-                if (!context.parseOptions().getAllowMissing())
-                {
-                    throw new ConfigException.Generic(sentence);
-                }
-                warnings.accept(sentence);
+                throw new Missing(including + " includes " + path +
+                    (Files.exists(path) ? ", which is not a regular file" : ", which does not exist"));
             }
             return files.stream().map((file) -> parse(TextFile.read(file), chain, budget))
-                .reduce(Config::withFallback).orElse(ConfigFactory.empty()).root();
+                .reduce(Config::withFallback).orElseThrow().root();
         }
 
         /** HOCON completes a name without one of its suffixes with each of them. */

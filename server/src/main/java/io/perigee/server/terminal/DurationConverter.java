@@ -1,6 +1,5 @@
 package io.perigee.server.terminal;
 
-import io.perigee.settings.SettingWarnings;
 import io.perigee.settings.Unit;
 import picocli.CommandLine;
 
@@ -46,10 +45,12 @@ public final class DurationConverter implements CommandLine.ITypeConverter<Durat
             final long durationNs = Unit.NANOSECOND.parse(text, plainSuffix);
             if (durationNs >= 0)
             {
-                Unit.NANOSECOND.checkSuffix(
-                    text, (predicate) -> SettingWarnings.to(System.err).accept("the duration " + predicate));
                 return Duration.ofNanos(durationNs);
             }
+        }
+        catch (final Unit.Ambiguous ex)
+        {
+            throw new CommandLine.TypeConversionException("'" + text + "' " + ex.getMessage());
         }
         catch (final ArithmeticException | NumberFormatException ignore)
         {

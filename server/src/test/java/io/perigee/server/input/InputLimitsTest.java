@@ -58,6 +58,7 @@ class InputLimitsTest
         {
             Files.writeString(directory.resolve(i + ".conf"), ("include \"" + (i + 1) + "\"\n").repeat(2));
         }
+        Files.writeString(directory.resolve("30.conf"), "");
 
         assertRefused("100 files", "include \"0\"");
         assertRefused("not a regular file", "include required(url(\"file:///dev/zero\"))");
