@@ -34,7 +34,8 @@ public final class JournalContext extends Settings<JournalContext>
         "Length of a CommitLog segment, a power of two. It cannot be changed once there is a log.");
     public static final Setting<Long> RETENTION_TIME = duration(
         "perigee.journal.retention.time", "72h", "0", "1000000h",
-        "How long messages are kept at least; 0 keeps them for ever.");
+        "How long messages are kept at least; 0 keeps them for ever. If it is not set, a longer time of an earlier " +
+        "start or of the master stays in force.");
     public static final Setting<Long> RETENTION_LENGTH = longSize(
         "perigee.journal.retention.length", "0", "0", "1000000g",
         "Longest log: beyond it the oldest segment is deleted, whatever its age; 0 for no bound.");
@@ -136,7 +137,7 @@ public final class JournalContext extends Settings<JournalContext>
         return DirectIo.ON == get(DIRECT_IO) ? storageIo.openForPages(file) : storageIo.open(file);
     }
 
-    /** Wall clock, from which retention and store times are taken. */
+    /** Wall clock, from which store times are taken. */
     public EpochClock epochClock()
     {
         return epochClock;

@@ -6,6 +6,7 @@ import io.perigee.journal.checkpoint.Snapshot;
 import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.log.LogIdentity;
 import io.perigee.journal.log.LogScanner;
+import io.perigee.journal.log.RetentionFile;
 import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.DirectoryLayout;
@@ -93,6 +94,7 @@ public final class JournalBackup
         {
             identity.copied().write(storageIo, to);
         }
+        RetentionFile.keepTimeOnly(storageIo, from, to);
         copySealed(target);
         copySnapshots();
         final long endPosition = copyTail(target);

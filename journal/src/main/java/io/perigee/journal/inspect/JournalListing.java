@@ -47,6 +47,8 @@ public final class JournalListing
             case DirectoryLayout.LOCK_FILE -> add(JournalFile.Kind.LOCK, name, -1);
             case DirectoryLayout.NEW_ROLE_FILE -> add(JournalFile.Kind.TEMPORARY, name, -1);
             case DirectoryLayout.IDENTITY_FILE, DirectoryLayout.ROLE_FILE -> add(JournalFile.Kind.IDENTITY, name, -1);
+            case DirectoryLayout.RETENTION_FILE, DirectoryLayout.CLOCK_FILE ->
+                add(JournalFile.Kind.CHECKPOINT, name, -1);
             case DirectoryLayout.VOTE_FILE -> add(JournalFile.Kind.IDENTITY, name, -1);
             case DirectoryLayout.CHECKPOINT_FILE -> add(JournalFile.Kind.CHECKPOINT, name, -1);
             case DirectoryLayout.WINDOW_FILE -> add(JournalFile.Kind.WINDOW, name, -1);

@@ -390,6 +390,7 @@ public final class CommitLog implements AutoCloseable
     {
         final long endPosition = appendPosition.get();
         flusher.force(position);
+        retention.onCut(position);
         try (LogReader reader = newReader())
         {
             if (reader.verifiedAt(position) <= 0)
@@ -440,6 +441,7 @@ public final class CommitLog implements AutoCloseable
                 {
                     flusher.force(appendPosition.get());
                     checkpoints.clean(appendPosition.get());
+                    retention.finish();
                 }
             }
             finally
@@ -482,7 +484,8 @@ public final class CommitLog implements AutoCloseable
             context, files, segments, mappings, recovery.ahead(), window, usablePosition, appendPosition);
         preparer.prepare(tail.position() + Math.min(PREPARED_LENGTH, context.get(SEGMENT_LENGTH)));
         retention = new LogRetention(context, directory, segments, checkpoints,
-            new RemovedSegments(storageIo, directory, readers), appendPosition, tail);
+            new RemovedSegments(storageIo, directory, readers), appendPosition);
+        warnings.addAll(retention.restore());
         scrub = new LogScrub(context, segments, window);
         flusher = new LogFlusher(context, segments, window, tail.position());
         appender = new LogAppender(window, usablePosition, appendPosition, context, tail);

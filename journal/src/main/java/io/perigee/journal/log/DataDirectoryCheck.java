@@ -31,7 +31,7 @@ public final class DataDirectoryCheck
         DirectoryLayout.LOCK_FILE, DirectoryLayout.IDENTITY_FILE, DirectoryLayout.CHECKPOINT_FILE,
         DirectoryLayout.WINDOW_FILE, DirectoryLayout.COMMIT_LOG, DirectoryLayout.CONSUME_QUEUES,
         DirectoryLayout.SNAPSHOTS, DirectoryLayout.KEY_INDEX, DirectoryLayout.SERVER_LOGS,
-        DirectoryLayout.LOST_AND_FOUND,
+        DirectoryLayout.LOST_AND_FOUND, DirectoryLayout.RETENTION_FILE, DirectoryLayout.CLOCK_FILE,
         DirectoryLayout.ROLE_FILE, DirectoryLayout.NEW_ROLE_FILE, DirectoryLayout.ASIDE,
         DirectoryLayout.VOTE_FILE, DirectoryLayout.UNFINISHED_UPGRADE, DirectoryLayout.TIMERS);
     /** There, space can run out although it was filled with zeros, or a force may not reach the disk. */

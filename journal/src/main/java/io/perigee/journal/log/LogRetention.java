@@ -3,9 +3,12 @@ package io.perigee.journal.log;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.checkpoint.CheckpointWriter;
 import io.perigee.journal.record.RecordDefect;
+import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.StorageIo;
+import org.agrona.concurrent.EpochClock;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -21,18 +24,18 @@ import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
  *  ─────────┼──────────────────────┼─────────────┬─────────────────┬────────────────┼────
  *                                 min        checkpoint          the segment that is appended to
  * </pre>
- * Only whole segments before the checkpoint are deleted, after the checkpoint file names the new start of the log. Ages
- * are measured by the monotonic clock: a segment that was filled since the start is as old as it is full. The age of an
- * older segment at the start is the difference of its store times to the last record or to the wall clock, whichever is
- * earlier. So a step of the wall clock deletes nothing early unless it lasts until a start. Time without a running
- * broker counts from the second start on.
+ * Only whole segments before the checkpoint are deleted, after the checkpoint file names the new start of the log. The
+ * {@link SegmentAges ages} do not depend on the wall clock, and the {@link RetentionFile} carries them over a restart.
  */
 public final class LogRetention
 {
     private static final int URGENT_DIVISOR = 10;
-    /** The age of a segment may have to be read from the disk. */
     private static final int SEGMENTS_PER_CHECK = 64;
     private static final long UNKNOWN = -1;
+    /** A kill takes back the running time since the last write of the file: about a hundredth of the retention. */
+    private static final int WRITES_PER_RETENTION = 100;
+    private static final long MIN_WRITE_INTERVAL_MS = 1_000;
+    private static final long MAX_WRITE_INTERVAL_MS = 60_000;
 
     private final StorageIo storageIo;
     private final Path directory;
@@ -44,18 +47,24 @@ public final class LogRetention
     private final LogScanner scanner;
     private final int segmentLength;
     private final long intervalNs;
-    private final long recoveredPosition;
-    private final long startTimestampMs;
+    private final EpochClock epochClock;
+    private final SegmentAges ages;
+    private final RetentionFile file;
+    private final LeaderRetention leader = new LeaderRetention();
     private RemovalListener listener = (minPosition) -> true;
-    /** Start of the first segment that was not yet full. */
-    private long unfilledPosition;
-    private long startNs;
+    private long nextWriteNs;
+    /** Whether the file lacks more than ages. */
+    private boolean isWriteDue;
     private long nextCheckNs;
+    /** A start of the log, and the store time of the record there. */
     private long timedPosition = UNKNOWN;
     private long timedTimestampMs;
     private boolean hasStarted;
     private LongSupplier limit;
     private volatile boolean refuses;
+    private volatile boolean isDiskLow;
+    private volatile boolean lacksMessages;
+    private volatile long trimPosition;
     private volatile long wantedPosition;
     private volatile long diskUsedBytes;
     private volatile long diskFreeBytes;
@@ -73,8 +82,7 @@ public final class LogRetention
         final SegmentTable segments,
         final CheckpointWriter checkpoints,
         final RemovedSegments removed,
-        final AtomicLong appendPosition,
-        final RecoveredLog tail)
+        final AtomicLong appendPosition)
     {
         storageIo = context.storageIo();
         policy = new RetentionPolicy(context);
@@ -86,10 +94,34 @@ public final class LogRetention
         this.checkpoints = checkpoints;
         this.removed = removed;
         this.appendPosition = appendPosition;
-        recoveredPosition = tail.position();
-        startTimestampMs = Math.min(tail.storeTimestampMs(), context.epochClock().time());
-        unfilledPosition = recoveredPosition & -segmentLength;
+        epochClock = context.epochClock();
+        ages = new SegmentAges(segments, segmentLength);
+        file = new RetentionFile(storageIo, context.get(JournalContext.DIRECTORY));
         limit = () -> checkpoints.current().checkpointPosition();
+    }
+
+    /** Continue with the content of the file, before anything is appended; returns warnings. */
+    List<String> restore()
+    {
+        final long endPosition = appendPosition.get();
+        if (!file.isPresent())
+        {
+            isWriteDue = !file.tryWrite(policy.timeMs(), leader, ages);
+            return 0 == policy.timeMs() || (endPosition & -segmentLength) <= segments.minPosition() ? List.of() :
+                List.of("the file " + DirectoryLayout.RETENTION_FILE + " is missing or damaged, as after an upgrade " +
+                "or a copy, so the stored messages are kept for the whole retention time again; " +
+                "'perigee broker trim' removes old messages");
+        }
+
+        policy.inherit(file.timeMs());
+        isWriteDue = policy.timeMs() != file.timeMs();
+        if (!file.restore(leader, ages, endPosition))
+        {
+            writeBothSlots();
+        }
+        compareWithLeader();
+
+        return List.of();
     }
 
     /** Set the listener that is called before the start of the log moves. To be called before the agent starts. */
@@ -120,7 +152,8 @@ public final class LogRetention
         if (!hasStarted)
         {
             hasStarted = true;
-            startNs = nowNs;
+            ages.onStart(nowNs);
+            nextWriteNs = nowNs;
             nextCheckNs = nowNs;
         }
 
@@ -128,9 +161,48 @@ public final class LogRetention
         if (nowNs - nextCheckNs >= 0 || isCheckDue())
         {
             nextCheckNs = nowNs + intervalNs;
-            return workCount + check(nowNs);
+            final int checkCount = check(nowNs);
+            compareWithLeader();
+            writeIfDue(nowNs);
+            return workCount + checkCount;
         }
         return workCount;
+    }
+
+    /** The retention time in force, which may be longer than that of the settings; 0 for ever. Any agent. */
+    public long timeMs()
+    {
+        return policy.timeMs();
+    }
+
+    /** Receives the reports of the master or leader. */
+    public LeaderRetention leader()
+    {
+        return leader;
+    }
+
+    /** Whether the log starts after messages that the leader has, and whose retention has not ended. Any agent. */
+    public boolean lacksMessages()
+    {
+        return lacksMessages;
+    }
+
+    /** Remove the segments before a position, whatever their age. The next checks do that. For one agent. */
+    public void trim(final long position)
+    {
+        trimPosition = Math.max(trimPosition, Math.min(position, appendPosition.getAcquire()));
+    }
+
+    /** Whether the room of the {@link #wantedPosition() wanted segment} is needed now. */
+    public boolean isPressed()
+    {
+        return 0 != wantedPosition && (refuses || wantedPosition <= trimPosition);
+    }
+
+    /** Whether the disk was so full at the last check that messages may soon be refused. Any agent. */
+    public boolean isDiskLow()
+    {
+        return isDiskLow;
     }
 
     /** Whether the disk was too full for messages at the last check, although there is some space. Any agent. */
@@ -207,21 +279,43 @@ public final class LogRetention
         return removed.count();
     }
 
+    /** The log is about to be cut. The records that replace its end must not take over their ages. */
+    void onCut(final long position)
+    {
+        trimPosition = Math.min(trimPosition, position);
+        if (ages.cut(position))
+        {
+            writeBothSlots();
+        }
+    }
+
+    /** Store the ages as of the last check. The agent has stopped. */
+    void finish()
+    {
+        if (hasStarted && (isWriteDue || ages.hasFullSegments()))
+        {
+            file.tryWrite(policy.timeMs(), leader, ages);
+        }
+    }
+
     void close()
     {
+        file.close();
         removed.close();
     }
 
     private int check(final long nowNs)
     {
-        noteFilled(nowNs);
+        ages.advance(nowNs, appendPosition.getAcquire());
+        isWriteDue |= leader.isKnown() && policy.inherit(leader.timeMs());
         final long usedBytes = storageIo.usedSpaceBytes(directory);
         final long availableBytes = storageIo.usableSpaceBytes(directory);
         diskUsedBytes = usedBytes;
         diskFreeBytes = availableBytes;
         refuses = policy.refuses(usedBytes, availableBytes);
+        isDiskLow = policy.isUrgent(usedBytes, availableBytes);
 
-        if (policy.isUrgent(usedBytes, availableBytes))
+        if (isDiskLow)
         {
             nextCheckNs = nowNs + intervalNs / URGENT_DIVISOR;
         }
@@ -231,7 +325,7 @@ public final class LogRetention
         }
 
         final long minPosition = segments.minPosition();
-        final long dueEnd = dueEnd(nowNs);
+        final long dueEnd = dueEnd();
         final long end = Math.max(minPosition, Math.min(dueEnd, removablePosition() & -segmentLength));
         wantedPosition = end < dueEnd ? end + segmentLength : 0;
         hasMore = end - minPosition == (long)SEGMENTS_PER_CHECK * segmentLength;
@@ -248,21 +342,22 @@ public final class LogRetention
     /** Checks follow the growth of the log and its limit, so that retention keeps up with any rate. */
     private boolean isCheckDue()
     {
-        return !isAnnounced() && (hasMore || appendPosition.getAcquire() - unfilledPosition > segmentLength ||
+        return !isAnnounced() && (hasMore || appendPosition.getAcquire() - ages.unfilledPosition() > segmentLength ||
             0 != wantedPosition && wantedPosition <= removablePosition());
     }
 
     /** End of the first segments that the policy would remove. */
-    private long dueEnd(final long nowNs)
+    private long dueEnd()
     {
         final long logEnd = appendPosition.getAcquire();
         final LogSegment[] all = segments.segments();
-        final long fullEnd = Math.min(unfilledPosition, logEnd - 1);
+        final long fullEnd = Math.min(ages.unfilledPosition(), logEnd - 1);
         int count = 0;
         while (count < SEGMENTS_PER_CHECK && all[count].endPosition() <= fullEnd)
         {
-            final RetentionPolicy.Reason reason = policy.reason(
-                ageMs(all[count], nowNs), logEnd - all[count].startPosition(), diskUsedBytes, diskFreeBytes);
+            final RetentionPolicy.Reason reason = all[count].endPosition() <= trimPosition ?
+                RetentionPolicy.Reason.LENGTH : policy.reason(
+                ages.ageMs(all[count]), logEnd - all[count].startPosition(), diskUsedBytes, diskFreeBytes);
             // Removing a segment gives room only when its file is deleted: the next one waits for that.
             if (RetentionPolicy.Reason.NONE == reason ||
                 RetentionPolicy.Reason.DISK == reason && count + removed.count() > 0)
@@ -292,49 +387,38 @@ public final class LogRetention
         return announcedPosition > segments.minPosition();
     }
 
-    /** Set the time of segments that were filled since the last check. */
-    private void noteFilled(final long nowNs)
+    /** The wall clock only decides about a report here, never about a removal. */
+    private void compareWithLeader()
     {
-        LogSegment segment = segments.segmentAt(unfilledPosition);
-        while (null != segment && segment.endPosition() <= appendPosition.getAcquire())
+        final long minPosition = segments.minPosition();
+        final boolean startsLater = leader.isKnown() && minPosition > leader.startPosition();
+        if (startsLater && timedPosition != minPosition)
         {
-            segment.filledNs(nowNs);
-            unfilledPosition = segment.endPosition();
-            segment = segments.segmentAt(unfilledPosition);
+            timedPosition = minPosition;
+            timedTimestampMs = RecordDefect.NONE == scanner.verify(minPosition) ? scanner.storeTimestampMs() : 0;
+        }
+
+        final boolean lacks = startsLater && leader.keeps(
+            epochClock.time() - timedTimestampMs, appendPosition.getAcquire() - minPosition + segmentLength);
+        isWriteDue |= lacks != lacksMessages;
+        lacksMessages = lacks;
+    }
+
+    private void writeIfDue(final long nowNs)
+    {
+        if (isWriteDue || ages.hasFullSegments() && nowNs - nextWriteNs >= 0)
+        {
+            final long intervalMs = 0 == policy.timeMs() ? MAX_WRITE_INTERVAL_MS : Math.max(
+                MIN_WRITE_INTERVAL_MS, Math.min(MAX_WRITE_INTERVAL_MS, policy.timeMs() / WRITES_PER_RETENTION));
+            nextWriteNs = nowNs + TimeUnit.MILLISECONDS.toNanos(intervalMs);
+            isWriteDue = !file.tryWrite(policy.timeMs(), leader, ages);
         }
     }
 
-    /** Minimum age of the records in a full segment. */
-    private long ageMs(final LogSegment segment, final long nowNs)
+    /** Damage to one slot must not bring ages back that are too high. */
+    private void writeBothSlots()
     {
-        if (segment.endPosition() > (recoveredPosition & -segmentLength))
-        {
-            return TimeUnit.NANOSECONDS.toMillis(nowNs - segment.filledNs());
-        }
-        if (timedPosition != segment.startPosition())
-        {
-            timedPosition = segment.startPosition();
-            timedTimestampMs = timestampBehind(segment);
-        }
-        return startTimestampMs - timedTimestampMs + TimeUnit.NANOSECONDS.toMillis(nowNs - startNs);
-    }
-
-    /**
-     * Store time of the first valid record after a segment; all records in the segment are older. A time before the
-     * start of the segment is from a clock that was set back, and is passed over.
-     */
-    private long timestampBehind(final LogSegment segment)
-    {
-        final boolean hasStart = RecordDefect.NONE == scanner.verify(segment.startPosition()) &&
-            scanner.storeTimestampMs() <= startTimestampMs;
-        final long earliestMs = hasStart ? scanner.storeTimestampMs() : 0;
-        for (long position = segment.endPosition(); position < recoveredPosition; position += segmentLength)
-        {
-            if (RecordDefect.NONE == scanner.verify(position) && scanner.storeTimestampMs() >= earliestMs)
-            {
-                return Math.min(startTimestampMs, scanner.storeTimestampMs());
-            }
-        }
-        return startTimestampMs;
+        file.tryWrite(policy.timeMs(), leader, ages);
+        file.tryWrite(policy.timeMs(), leader, ages);
     }
 }

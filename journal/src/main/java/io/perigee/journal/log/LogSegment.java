@@ -20,7 +20,7 @@ public final class LogSegment
     private final Path path;
     private final OpenFiles files;
     private final AtomicReference<SegmentMapping> mapping = new AtomicReference<>();
-    private long filledNs;
+    private long filledMs;
 
     LogSegment(final long startPosition, final int lengthBytes, final Path path, final OpenFiles files)
     {
@@ -93,15 +93,15 @@ public final class LogSegment
         }
     }
 
-    /** Monotonic time when housekeeping found it full. */
-    long filledNs()
+    /** The running time of {@link SegmentAges} at which housekeeping found it full. */
+    long filledMs()
     {
-        return filledNs;
+        return filledMs;
     }
 
-    void filledNs(final long nowNs)
+    void filledMs(final long runningMs)
     {
-        filledNs = nowNs;
+        filledMs = runningMs;
     }
 
     void close()

@@ -5,7 +5,7 @@ import io.perigee.journal.JournalContext;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether the oldest segment is deleted, and whether messages are rejected. Immutable.
+ * Decides whether the oldest segment is deleted, and whether messages are rejected.
  * A full disk removes nothing unless the operator has set a percentage for that. A percentage counts only when little
  * is free as well: a tenth of a large disk is still a lot of room.
  */
@@ -18,7 +18,7 @@ final class RetentionPolicy
         NONE,
         /** All of it is older than the retention time. */
         AGE,
-        /** The log exceeds its longest length. */
+        /** The log exceeds its longest length, or an operator has trimmed it. */
         LENGTH,
         /** The disk is nearly full. */
         DISK
@@ -29,21 +29,45 @@ final class RetentionPolicy
     private static final int DELETE_RESERVES = 2;
     private static final int REFUSE_RESERVES = 1;
 
-    private final long timeMs;
+    private final boolean isTimeChosen;
     private final long lengthBytes;
     private final long reserveBytes;
     private final int urgentPercent;
     private final int deletePercent;
     private final int refusePercent;
+    private volatile long timeMs;
 
     RetentionPolicy(final JournalContext context)
     {
         timeMs = TimeUnit.NANOSECONDS.toMillis(context.get(JournalContext.RETENTION_TIME));
+        isTimeChosen = context.isChosen(JournalContext.RETENTION_TIME);
         lengthBytes = context.get(JournalContext.RETENTION_LENGTH);
         reserveBytes = context.get(JournalContext.DISK_RESERVE);
         urgentPercent = context.get(JournalContext.DISK_HURRY_PERCENT);
         deletePercent = context.get(JournalContext.DISK_DELETE_PERCENT);
         refusePercent = context.get(JournalContext.DISK_REFUSE_PERCENT);
+    }
+
+    /** The retention time in force; 0 for ever. Any agent. */
+    long timeMs()
+    {
+        return timeMs;
+    }
+
+    /**
+     * Take over a longer time of an earlier start or of the leader, unless the operator has chosen one. A lost
+     * configuration thus never shortens retention.
+     *
+     * @return whether the time has changed.
+     */
+    boolean inherit(final long otherTimeMs)
+    {
+        final boolean isLonger = !isTimeChosen && 0 != timeMs && (0 == otherTimeMs || otherTimeMs > timeMs);
+        if (isLonger)
+        {
+            timeMs = otherTimeMs;
+        }
+        return isLonger;
     }
 
     /**

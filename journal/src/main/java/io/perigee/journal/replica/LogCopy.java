@@ -7,6 +7,7 @@ import io.perigee.journal.checkpoint.Snapshot;
 import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.checkpoint.SnapshotWriter;
 import io.perigee.journal.log.LogIdentity;
+import io.perigee.journal.log.RetentionFile;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.PositionName;
@@ -87,6 +88,7 @@ public final class LogCopy implements AutoCloseable
     private void deleteAllButSnapshots()
     {
         close();
+        RetentionFile.keepTimeOnly(storageIo, directory, directory);
         // First, so that a copy never continues after segments that are gone.
         storageIo.delete(directory.resolve(DirectoryLayout.CHECKPOINT_FILE));
         storageIo.delete(directory.resolve(DirectoryLayout.WINDOW_FILE));

@@ -13,6 +13,10 @@ public final class DirectoryLayout
     public static final String CHECKPOINT_FILE = "checkpoint";
     /** The newest part of the log, which may not be in the segments yet. */
     public static final String WINDOW_FILE = "window";
+    /** The ages of the segments, and the retention time in force. */
+    public static final String RETENTION_FILE = "retention";
+    /** The time of the timers, relative to the monotonic clock of one boot. */
+    public static final String CLOCK_FILE = "clock";
     /** Term and vote of a member of a Raft group. */
     public static final String VOTE_FILE = "vote";
     /** Role of a broker that is, or was, a slave. */

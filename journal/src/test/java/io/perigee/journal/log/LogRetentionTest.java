@@ -5,6 +5,8 @@ import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,57 +54,107 @@ class LogRetentionTest
         assertTrue(storageIo.exists(file(4)));
     }
 
-    @Test
-    void shouldIgnoreClockStep()
+    @ParameterizedTest
+    @ValueSource(longs = {0, 50 * TIME_MS, 4_100_000_000_000L})
+    void shouldKeepForTheRetentionTimeWhateverTheClocksShow(final long wallMs)
     {
         restart(keepingTimeMs(TIME_MS));
         fill(2);
         number += 50 * TIME_MS;
         fill(4);
-        run(TIME_MS - 2 * INTERVAL_MS);
-        assertEquals(List.of(), removals);
-
-        final long rightMs = 1000 + number - 50 * TIME_MS;
-        restart(keepingTimeMs(TIME_MS).epochClock(() -> rightMs));
-        fill(5);
-        run(TIME_MS - 5 * INTERVAL_MS);
-        assertEquals(List.of(), removals);
-        run(13 * INTERVAL_MS);
-        assertEquals(5 * SEGMENT_LENGTH, fixture.log.minPosition());
-    }
-
-    @Test
-    void shouldNotDeleteEarlyBecauseTheClockWasBehind()
-    {
-        number += 50 * TIME_MS;
-        fill(2);
-        number -= 40 * TIME_MS;
-        fill(4);
-        number += 40 * TIME_MS;
-        fill(6);
-        restart(keepingTimeMs(TIME_MS));
-
         run(TIME_MS / 2);
+
+        restart(keepingTimeMs(TIME_MS).epochClock(() -> wallMs));
+        run(TIME_MS / 2 - INTERVAL_MS);
         assertEquals(List.of(), removals);
-        run(TIME_MS);
-        assertEquals(6 * SEGMENT_LENGTH, fixture.log.minPosition());
+        run(5 * INTERVAL_MS);
+        assertEquals(4 * SEGMENT_LENGTH, fixture.log.minPosition());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldAddUpTheAgesOfManyStarts(final boolean isKilled)
+    {
+        final int segmentsPerStart = 60;
+        final long runMs = TIME_MS / 10;
+        restart(keepingTimeMs(TIME_MS));
+        for (int start = 0; start < 15; start++)
+        {
+            for (int i = 1; i <= segmentsPerStart; i++)
+            {
+                fill(start * segmentsPerStart + i);
+                run(runMs / segmentsPerStart);
+            }
+            if (isKilled)
+            {
+                fixture.log.abandon();
+            }
+            nowMs -= 3 * TIME_MS;
+            restart(keepingTimeMs(TIME_MS));
+        }
+
+        final long removed = fixture.log.minPosition() / SEGMENT_LENGTH;
+        assertTrue(removed <= 5 * segmentsPerStart && removed > (isKilled ? 3 : 4.8) * segmentsPerStart, "" + removed);
     }
 
     @Test
-    void shouldDeriveAgeFromLogAtStart()
+    void shouldStartAgesAgainWithoutTheFile()
     {
-        fill(2);
-        number += TIME_MS - 500;
-        fill(4);
         restart(keepingTimeMs(TIME_MS));
-        run(300);
-        assertEquals(0, fixture.log.minPosition());
-        run(300);
-        assertEquals(2 * SEGMENT_LENGTH, fixture.log.minPosition());
-        run(TIME_MS - 700);
-        assertEquals(2 * SEGMENT_LENGTH, fixture.log.minPosition());
-        run(400);
-        assertEquals(4 * SEGMENT_LENGTH, fixture.log.minPosition());
+        fill(3);
+        run(TIME_MS / 2);
+        fixture.close();
+        storageIo.delete(LogFixture.DIRECTORY.resolve(DirectoryLayout.RETENTION_FILE));
+        fixture = open(keepingTimeMs(TIME_MS));
+
+        assertTrue(fixture.log.warnings().toString().contains("whole retention time again"));
+        run(TIME_MS - INTERVAL_MS);
+        assertEquals(List.of(), removals);
+        run(5 * INTERVAL_MS);
+        assertEquals(3 * SEGMENT_LENGTH, fixture.log.minPosition());
+    }
+
+    @Test
+    void shouldNotGiveNewRecordsTheAgeOfCutOnes()
+    {
+        restart(keepingTimeMs(TIME_MS));
+        fixture.append(number++, PAYLOAD_LENGTH);
+        final long position = fixture.appender.appendPosition();
+        while (fixture.appender.appendPosition() <= 2 * SEGMENT_LENGTH)
+        {
+            fixture.append(number++, PAYLOAD_LENGTH);
+            fixture.log.flusher().force(fixture.appender.appendPosition());
+        }
+        run(2 * TIME_MS);
+
+        fixture.log.cut(position);
+        fill(2);
+        run(TIME_MS - INTERVAL_MS);
+        assertEquals(List.of(), removals);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 100})
+    void shouldKeepALongerTimeUntilAnotherIsChosen(final long days)
+    {
+        final long timeMs = TimeUnit.DAYS.toMillis(days);
+        restart(keepingTimeMs(timeMs));
+        fill(3);
+
+        for (int start = 0; start < 2; start++)
+        {
+            restart(new JournalContext().storageIo(storageIo).set(JournalContext.DIRECTORY, LogFixture.DIRECTORY)
+                .set(JournalContext.SEGMENT_LENGTH, SEGMENT_LENGTH).set(JournalContext.MAX_PAYLOAD_LENGTH, 2000));
+            run(1);
+            nowMs += TimeUnit.DAYS.toMillis(10);
+            run(INTERVAL_MS);
+            assertEquals(timeMs, fixture.log.retention().timeMs());
+            assertEquals(List.of(), removals);
+        }
+
+        restart(keepingTimeMs(TimeUnit.HOURS.toMillis(72)));
+        run(INTERVAL_MS);
+        assertEquals(3 * SEGMENT_LENGTH, fixture.log.minPosition());
     }
 
     @Test
@@ -115,31 +167,6 @@ class LogRetentionTest
         assertEquals(0, fixture.log.minPosition());
         run(10 * INTERVAL_MS);
         assertEquals(3 * SEGMENT_LENGTH, fixture.log.minPosition());
-    }
-
-    @Test
-    void shouldCountDowntimeFromSecondStart()
-    {
-        fill(3);
-        restart(keepingTimeMs(TIME_MS));
-        number += 100 * TIME_MS;
-        fill(4);
-        restart(keepingTimeMs(TIME_MS));
-        run(10 * INTERVAL_MS);
-        assertEquals(3 * SEGMENT_LENGTH, fixture.log.minPosition());
-    }
-
-    @Test
-    void shouldIgnoreDamagedTime()
-    {
-        fill(1);
-        number += TIME_MS;
-        fill(4);
-        restart(keepingTimeMs(TIME_MS));
-        // In the record that determines the age of the first segment.
-        storageIo.flipBit(file(1), 60, 3);
-        run(20 * INTERVAL_MS);
-        assertEquals(0, fixture.log.minPosition());
     }
 
     @Test
