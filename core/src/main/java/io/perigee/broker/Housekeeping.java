@@ -3,8 +3,12 @@ package io.perigee.broker;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.delivery.pull.DamagedRecordReporter;
 import io.perigee.broker.request.BrokerEvent;
+import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.DeferredReporter;
 import io.perigee.broker.state.ProtocolNotices;
+import io.perigee.broker.state.ReplicaState;
+import io.perigee.broker.state.Term;
+import io.perigee.broker.state.TimerBaseFile;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.DamageListener;
 import io.perigee.journal.log.LogRetention;
@@ -14,6 +18,8 @@ import io.perigee.journal.storage.JournalException;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.EventRing;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ReplicaRole;
+import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.TransportException;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -44,6 +50,9 @@ public final class Housekeeping implements Duty
     private final PartNotices partNotices;
     private final ProtocolNotices protocolNotices;
     private final StorageNotices storageNotices;
+    private final TimerBaseFile timerBase;
+    private final ReplicaState replica;
+    private final BrokerPositions positions;
     private final DamagedRecordReporter damaged;
     private final ErrorHandler errorHandler;
     private final Consumer<String> noticeHandler;
@@ -75,6 +84,11 @@ public final class Housekeeping implements Duty
         this.partNotices = partNotices;
         this.protocolNotices = ctx.protocolNotices();
         this.storageNotices = new StorageNotices(ctx, commitLog);
+        final BrokerAddress address = ctx.transport().address();
+        this.timerBase =
+            new TimerBaseFile(ctx.journal(), address.bootIdHigh() ^ address.bootIdLow() << 1, ctx.replica());
+        this.replica = ctx.replica();
+        this.positions = ctx.positions();
         this.damaged = damaged;
         this.errorHandler = ctx.errorHandler();
         this.noticeHandler = ctx.noticeHandler();
@@ -96,6 +110,7 @@ public final class Housekeeping implements Duty
     {
         // Retention first: it frees space that the others need.
         int workCount = retention.doWork(nowNs);
+        timerBase.update(nowNs);
         workCount += nowNs - fullUntilNs >= 0 ? writeQueues(nowNs) : 0;
         if (0 == workCount)
         {
@@ -108,6 +123,7 @@ public final class Housekeeping implements Duty
             workCount += slowClients.report(this::reportSlowClient) + damaged.report(errorHandler) + reportRepairs();
             workCount += partNotices.report(nowNs);
             protocolNotices.report(noticeHandler, nowNs);
+            publishShortLog();
             storageNotices.report(nowNs);
             allocations.publish();
         }
@@ -125,6 +141,17 @@ public final class Housekeeping implements Duty
     boolean isFull()
     {
         return isFull;
+    }
+
+    /** An operator has accepted the short log of a master, but an election asks no operator. */
+    private void publishShortLog()
+    {
+        final Term term = positions.term();
+        if (term.hasBegun() && !term.isFollowing() && !(term.isElected() && retention.lacksMessages()))
+        {
+            retention.leader().forget();
+        }
+        replica.isLogShort = retention.lacksMessages() && ReplicaRole.MIRROR != replica.role();
     }
 
     private void reportSlowClient(final String clientId)

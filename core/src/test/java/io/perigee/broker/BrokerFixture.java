@@ -270,6 +270,12 @@ public final class BrokerFixture implements AutoCloseable
         return epochBaseMs + nowNs / 1_000_000L;
     }
 
+    /** Let time pass while no broker runs. */
+    void passStopped(final long durationMs)
+    {
+        nowNs += durationMs * 1_000_000L;
+    }
+
     void stepWallClock(final long stepMs)
     {
         epochBaseMs += stepMs;

@@ -50,7 +50,7 @@ class TimerTest extends RetryFixture
         delay("last", Delay.MAX_MS);
         passMs(10);
         fixture.stop();
-        fixture.stepWallClock(Delay.MAX_MS - 1_000);
+        fixture.passStopped(Delay.MAX_MS - 1_000);
         fixture.start();
 
         passMs(900);
@@ -290,7 +290,7 @@ class TimerTest extends RetryFixture
 
     private void startAfterAnHour(final int expectedCount)
     {
-        fixture.stepWallClock(HOUR_MS);
+        fixture.passStopped(HOUR_MS);
         fixture.start();
         passMs(2_000 + expectedCount);
         assertEquals(expectedCount, deliveredCount());

@@ -7,7 +7,8 @@ import java.util.List;
 public enum Obstacle
 {
     /** Its own disk. */
-    DISK_FULL("disk full", "the disk has no room for more messages", ErrorCode.STORAGE_FULL),
+    DISK_FULL("disk full", "the disk has no room for more messages; free some space, or remove old messages with " +
+        "'broker trim'", ErrorCode.STORAGE_FULL),
     /** The followers that a leader needs for a majority. */
     MAJORITY_FULL("followers full", "too few members of the Raft group have room for more messages",
         ErrorCode.STORAGE_FULL),
@@ -23,7 +24,10 @@ public enum Obstacle
 
     /** Sends continue. */
     REPAIRING("repairing", "a damaged record waits for an intact copy; the broker's log names the fix",
-        ErrorCode.CORRUPT);
+        ErrorCode.CORRUPT),
+    /** Sends continue. Never that of a mirror. */
+    SHORT_LOG("short log", "the replica lacks old messages that its master or leader keeps; give it the same " +
+        "retention, and start it with an empty directory", ErrorCode.OK);
 
     private final String label;
     private final String sentence;

@@ -17,6 +17,10 @@ public final class ReplicaAction
     public static final int REMOVE_MEMBER = 4;
     /** Make another member its leader. */
     public static final int TRANSFER_LEADER = 5;
+    /** Remove the old segments of one replica. */
+    public static final int TRIM = 6;
+    /** Make a slave the master, even if it lacks old messages that its master has kept. */
+    public static final int PROMOTE_WITH_LOSS = 7;
 
     private ReplicaAction()
     {

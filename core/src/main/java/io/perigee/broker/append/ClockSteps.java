@@ -28,6 +28,12 @@ public record ClockSteps(List<Step> forward, long backMs, long gapEndMs)
     {
     }
 
+    /** The sum of the steps forward after a store time. */
+    public long forwardSinceMs(final long storeTimestampMs)
+    {
+        return forward.stream().filter((step) -> step.endMs > storeTimestampMs).mapToLong(Step::sizeMs).sum();
+    }
+
     ClockSteps withGap(final long endMs)
     {
         return new ClockSteps(forward, backMs, endMs);

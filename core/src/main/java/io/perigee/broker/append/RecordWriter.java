@@ -332,7 +332,10 @@ public final class RecordWriter
             return 0;
         }
 
-        if (!mayUseReserve(type) && appender.appendPosition() + RecordLayout.recordLength(length) > messageLimit())
+        // A new group may be the reader that an operator needs before old messages can go.
+        final int recordLength = RecordLayout.recordLength(length);
+        if (!mayUseReserve(type) && appender.appendPosition() + recordLength > messageLimit() &&
+            !(RecordType.GROUP == type && hasRoomForWaiting(recordLength)))
         {
             return STORAGE_FULL;
         }

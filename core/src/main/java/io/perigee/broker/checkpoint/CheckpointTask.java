@@ -113,6 +113,20 @@ public final class CheckpointTask
         return Math.min(removablePosition, isDurable ? metadata.oldestPosition() : snapshotOldestPosition);
     }
 
+    /**
+     * Delete the older snapshot if only that keeps retention from reaching a position, and the newest can be read. The
+     * next checkpoint makes them two again.
+     */
+    void releaseOlderSnapshot(final long wantedPosition)
+    {
+        if (removablePosition < wantedPosition && wantedPosition <= snapshotPosition &&
+            null != snapshots.tryRead(snapshotPosition))
+        {
+            snapshots.keepOnly(snapshotPosition, snapshotPosition);
+            removablePosition = snapshotPosition;
+        }
+    }
+
     /** Begin a checkpoint. */
     void begin()
     {

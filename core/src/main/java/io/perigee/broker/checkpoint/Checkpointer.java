@@ -106,6 +106,7 @@ public final class Checkpointer implements Duty
             }
             errorHandler.onError(ex);
             task.abandon();
+            task.releaseOlderSnapshot(retention.wantedPosition());
             isRunning.setRelease(0);
             pausedUntilNs = nowNs + FULL_DISK_PAUSE_NS;
             return 0;
@@ -209,6 +210,12 @@ public final class Checkpointer implements Duty
             task.begin();
             return 1;
         }
+        if (isRoomNeeded(nowNs) && follower.position() == checkpointPosition.get())
+        {
+            // No second snapshot can be made without a new record.
+            task.releaseOlderSnapshot(retention.wantedPosition());
+            nextCheckpointNs = nowNs + intervalNs;
+        }
 
         // Work wakes an appender that waits for this reader.
         return isBehind || isPressed && !follower.isPressed() ? 1 : 0;
@@ -217,8 +224,23 @@ public final class Checkpointer implements Duty
     private boolean isDue(final long nowNs)
     {
         final long length = follower.position() - checkpointPosition.get();
-        return !follower.isInBatch() && (nowNs - nextCheckpointNs >= 0 && length > 0 ||
-            length >= intervalLength && (nowNs - (nextCheckpointNs - intervalNs + pauseNs) >= 0 ||
-            retention.wantedPosition() > task.olderSnapshotPosition()));
+        return !follower.isInBatch() && (length > 0 && (nowNs - nextCheckpointNs >= 0 || isRoomNeeded(nowNs)) ||
+            length >= intervalLength && (hasPaused(nowNs) || isAwaited()));
+    }
+
+    /** A full disk or an operator waits for retention, and the log may not grow before that. */
+    private boolean isRoomNeeded(final long nowNs)
+    {
+        return retention.isPressed() && isAwaited() && hasPaused(nowNs);
+    }
+
+    private boolean isAwaited()
+    {
+        return retention.wantedPosition() > task.olderSnapshotPosition();
+    }
+
+    private boolean hasPaused(final long nowNs)
+    {
+        return nowNs - (nextCheckpointNs - intervalNs + pauseNs) >= 0;
     }
 }

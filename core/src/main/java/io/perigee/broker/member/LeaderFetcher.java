@@ -141,7 +141,7 @@ final class LeaderFetcher
         log.onPositions(records.next(positions.append().get()), records.next(positions.durable().get()));
         noteLag(fetch.masterPosition(), nowNs);
         log.commit(fetch.visiblePosition());
-        fetch.onRetention(commitLog.retention());
+        fetch.exchangeState(commitLog.retention());
         // One report for each force: received records do not count at this level.
         fetch.acknowledge(isDurable ? log.durablePosition() : log.endPosition(), log.durablePosition());
         lagBytes.setRelease(Math.max(0, fetch.masterPosition() - log.endPosition()));

@@ -38,6 +38,7 @@ public final class Fetch implements AutoCloseable
     private final BrokerContext ctx;
     private final MasterSession session;
     private final RecordStream records;
+    private final LeaderTime leaderTime;
     private final int creditLength;
     /** Encodes the request that is still to be sent, and returns its length; null if there is none. */
     private IntSupplier request;
@@ -49,6 +50,12 @@ public final class Fetch implements AutoCloseable
     /** Of the last record that arrived damaged. */
     private long damagedPosition = -1;
     private long visiblePosition;
+    /** What the master keeps, and the time of its timers, as of its last frame. */
+    private long masterStartPosition;
+    private long masterRetentionMs;
+    private long masterRetentionLength;
+    private long timerBaseMs;
+    private long timerTimeMs;
     private long wantedPosition;
     private long diskLengthBytes;
     /** Whether this fetch has not reported those two yet. */
@@ -73,6 +80,7 @@ public final class Fetch implements AutoCloseable
         this.ctx = ctx;
         session = new MasterSession(ctx, lookup, lane, this::onFrame);
         records = new RecordStream(segmentLength);
+        leaderTime = new LeaderTime(ctx);
         creditLength = Math.min(MAX_CREDIT_LENGTH, segmentLength / 4);
     }
 
@@ -110,6 +118,7 @@ public final class Fetch implements AutoCloseable
         final long logId, final long endPosition, final long lastTerm, final int lastCrc, final int brokerId)
     {
         records.begin(endPosition, lastTerm > 0, lastCrc);
+        leaderTime.reset();
         isAccepted = false;
         acknowledgedPosition = records.position();
         limitPosition = records.position() + creditLength;
@@ -161,9 +170,18 @@ public final class Fetch implements AutoCloseable
         return frames;
     }
 
-    /** Report the disk with the next acknowledgement: only the writer of the log can move waiting messages. */
-    public void onRetention(final LogRetention retention)
+    /**
+     * Take over what the master keeps, and its time. Report the disk with the next acknowledgement: only the writer of
+     * the log can move waiting messages.
+     */
+    public void exchangeState(final LogRetention retention)
     {
+        if (isAccepted)
+        {
+            retention.leader().set(masterStartPosition, masterRetentionMs, masterRetentionLength);
+            leaderTime.sample(timerBaseMs, timerTimeMs);
+        }
+
         final long position = retention.wantedPosition();
         final long lengthBytes = retention.diskUsedBytes() + retention.diskFreeBytes();
         isDiskReportDue |= position != wantedPosition || lengthBytes != diskLengthBytes;
@@ -377,6 +395,11 @@ public final class Fetch implements AutoCloseable
         isAccepted = true;
         masterPosition = frame.durablePosition();
         visiblePosition = frame.visiblePosition();
+        masterStartPosition = frame.startPosition();
+        masterRetentionMs = frame.retentionTimeMs();
+        masterRetentionLength = frame.retentionLengthBytes();
+        timerBaseMs = frame.timerBaseMs();
+        timerTimeMs = frame.timerTimeMs();
         records.add(frame.buffer(), frame.limit() + LogBytesDecoder.bytesHeaderLength(), frame.bytesLength());
     }
 

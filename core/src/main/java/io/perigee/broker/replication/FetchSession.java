@@ -36,6 +36,8 @@ public final class FetchSession
     public RaftLog.Conflict conflict;
     /** As of the last frame; -1 before the first. */
     public long sentVisiblePosition = -1;
+    long sentTimerBaseMs;
+    long sentNs;
     int sentSnapshotLength;
     public volatile long sentPosition;
     /** As in the last LogAck that has them; 0 before that. */

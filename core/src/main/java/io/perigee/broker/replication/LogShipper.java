@@ -28,6 +28,8 @@ import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.status.AtomicCounter;
 
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -40,6 +42,7 @@ public final class LogShipper
     /** Each slave may repair damage, or still have a session that it has lost. */
     static final int MAX_FETCHES = 3 * BrokerContext.MAX_SLAVES;
     private static final int BYTES_PER_TURN = 64 * 1024;
+    private static final long REPORT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(LeaderTime.INTERVAL_MS);
     private static final int BYTES_HEADER_LENGTH =
         MessageHeaderEncoder.ENCODED_LENGTH + LogBytesEncoder.BLOCK_LENGTH + LogBytesEncoder.bytesHeaderLength();
     private static final int PART_HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH +
@@ -67,6 +70,8 @@ public final class LogShipper
     private final AtomicCounter shippedBytes;
     private final int segmentLength;
     private final long readLag;
+    private final long retentionLength;
+    private final LongSupplier skippedNs;
     private volatile FetchSession[] fetches = {};
 
     /**
@@ -91,6 +96,8 @@ public final class LogShipper
         this.shippedBytes = ctx.counters().shippedBytes();
         this.segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
         this.readLag = ctx.get(BrokerContext.SLAVE_READ_LAG);
+        this.retentionLength = ctx.journal().get(JournalContext.RETENTION_LENGTH);
+        this.skippedNs = ctx.get(BrokerContext.SKIPPED_TIME);
     }
 
     /** The duty that waits for the disk on behalf of this one. */
@@ -152,8 +159,8 @@ public final class LogShipper
             final ErrorCode status = fetch.status;
             if (ErrorCode.OK == status)
             {
-                workCount +=
-                    null == fetch.start ? sendSnapshot(fetch) : fetch.isHeld ? 0 : sendLog(fetch, durablePosition);
+                workCount += null == fetch.start ? sendSnapshot(fetch) :
+                    fetch.isHeld ? 0 : sendLog(fetch, durablePosition, nowNs);
             }
             else if (null != status)
             {
@@ -286,7 +293,7 @@ public final class LogShipper
         return null;
     }
 
-    private int sendLog(final FetchSession fetch, final long durablePosition)
+    private int sendLog(final FetchSession fetch, final long durablePosition, final long nowNs)
     {
         final long begin = fetch.sentPosition;
         final long visiblePosition = quorum.visiblePosition(fetch);
@@ -296,10 +303,13 @@ public final class LogShipper
             Math.min(inMemory, fetch.limitPosition), (begin | segmentLength - 1) + 1));
         final Session session = fetch.session;
         final Link link = session.link();
+        final long timerBaseMs = replica.timerBaseMs;
+        final boolean isReportDue = visiblePosition != fetch.sentVisiblePosition ||
+            timerBaseMs != fetch.sentTimerBaseMs || nowNs - fetch.sentNs >= REPORT_INTERVAL_NS;
 
         long position = begin;
         int frames = 0;
-        while (position < end && position - begin < BYTES_PER_TURN || visiblePosition != fetch.sentVisiblePosition)
+        while (position < end && position - begin < BYTES_PER_TURN || isReportDue && 0 == frames)
         {
             final int length = (int)Math.min(end - position, link.maxFrameLengthBytes() - BYTES_HEADER_LENGTH);
             if (!session.tryClaim(BYTES_HEADER_LENGTH + length))
@@ -319,12 +329,19 @@ public final class LogShipper
                 .sequence(session.nextSendSequence++)
                 .position(position)
                 .durablePosition(durablePosition)
+                .startPosition(log.minPosition())
+                .retentionTimeMs(log.retention().timeMs())
+                .retentionLengthBytes(retentionLength)
+                .timerBaseMs(timerBaseMs)
+                .timerTimeMs(timerBaseMs + TimeUnit.NANOSECONDS.toMillis(nowNs + skippedNs.getAsLong()))
                 .fetchId(fetch.id)
                 .visiblePosition(visiblePosition);
             FrameChecksum.seal(buffer, link.claimedOffset(), LogBytesEncoder.checksumEncodingOffset());
             buffer.putInt(bytesEncoder.limit(), length, LITTLE_ENDIAN);
             link.commit();
             fetch.sentVisiblePosition = visiblePosition;
+            fetch.sentTimerBaseMs = timerBaseMs;
+            fetch.sentNs = nowNs;
             position += length;
             frames++;
         }

@@ -71,7 +71,7 @@ public final class LogFetcher
         }
 
         final int workCount = fetch.poll(nowNs) + copier.copy(fetch, limitPosition);
-        fetch.onRetention(retention);
+        fetch.exchangeState(retention);
         fetch.acknowledge(RecordLayout.nextPosition(append.get(), segmentLength));
         if (freshness.isDue(nowNs) && fetch.session().isOpen() && fetch.isAccepted())
         {

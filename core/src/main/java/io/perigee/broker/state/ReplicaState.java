@@ -11,6 +11,8 @@ import java.util.List;
  */
 public final class ReplicaState
 {
+    public static final long NO_BASE = Long.MIN_VALUE;
+
     private final ReplicaRole role;
     private final int brokerId;
 
@@ -33,6 +35,16 @@ public final class ReplicaState
     public volatile boolean isPromoted;
     /** Slaves and mirrors that may have the log, also absent ones; -1 for unknown ones. The fetch loader. */
     public volatile List<Integer> slaveIds = List.of();
+
+    /**
+     * The time of the timers less the monotonic clock with the skipped time; {@link #NO_BASE} until this replica has
+     * led or followed in this boot of its host. The sequencer.
+     */
+    public volatile long timerBaseMs = NO_BASE;
+    /** By how much the wall clock was ahead when the waiting timers last continued without it. The sequencer. */
+    public volatile long ignoredClockMs;
+    /** Whether the log lacks old messages that its master or leader keeps. Housekeeping. */
+    public volatile boolean isLogShort;
 
     /** Null on a master. The thread that launches the broker. */
     public volatile Freshness freshness;
@@ -83,10 +95,10 @@ public final class ReplicaState
         return ReplicaRole.MASTER != role;
     }
 
-    /** For operators. An open repair does not make the broker unready. */
+    /** For operators. Neither an open repair nor a short log makes the broker unready. */
     public int reportedObstacles()
     {
-        return obstacles | Obstacle.REPAIRING.bit(awaitsRepair);
+        return obstacles | Obstacle.REPAIRING.bit(awaitsRepair) | Obstacle.SHORT_LOG.bit(isLogShort);
     }
 
     /** Whether readers here may be missing new messages, and why. Any thread. */

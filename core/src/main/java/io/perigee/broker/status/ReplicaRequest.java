@@ -16,10 +16,9 @@ import io.perigee.protocol.ReplicaRequestDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Reports the role and the positions of the broker, after it has promoted a slave or set the required slaves. */
+/** Reports the role and the positions of the broker, after a promotion, a trim or a change of the quorum. */
 public final class ReplicaRequest extends Request
 {
     private final ReplicaRequestDecoder frame = new ReplicaRequestDecoder();
@@ -29,6 +28,7 @@ public final class ReplicaRequest extends Request
     private final ReplicaReplyEncoder reply = new ReplicaReplyEncoder();
     private int action;
     private int requiredSlaves;
+    private long trimPosition;
 
     public ReplicaRequest(final BrokerContext ctx, final CommitLog log, final LongSupplier delayedMessages)
     {
@@ -44,24 +44,40 @@ public final class ReplicaRequest extends Request
         frame.wrapAndApplyHeader(buffer, offset, header);
         action = frame.action();
         requiredSlaves = frame.requiredSlaves();
+        trimPosition = frame.trimPosition();
 
-        return ReplicaAction.QUERY == action ? RequestKind.REPLICA_QUERY : RequestKind.REPLICA_CHANGE;
+        return switch (action)
+        {
+            case ReplicaAction.QUERY -> RequestKind.REPLICA_QUERY;
+            case ReplicaAction.TRIM -> RequestKind.LOG_TRIM;
+            default -> RequestKind.REPLICA_CHANGE;
+        };
     }
 
     @Override
     public String changeDetail()
     {
-        return ReplicaAction.PROMOTE == action ? "promote" : "required slaves " + requiredSlaves;
+        return switch (action)
+        {
+            case ReplicaAction.PROMOTE -> "promote";
+            case ReplicaAction.PROMOTE_WITH_LOSS -> "promote, accepting a loss";
+            case ReplicaAction.TRIM -> "trim before position " + trimPosition;
+            default -> "required slaves " + requiredSlaves;
+        };
     }
 
     @Override
     public boolean serve(final Server server, final long nowNs)
     {
         final ReplicaState replica = ctx.replica();
-        if (ReplicaAction.PROMOTE == action)
+        if (ReplicaAction.PROMOTE == action || ReplicaAction.PROMOTE_WITH_LOSS == action)
         {
-            replica.isPromoted |= replica.isMasterLost && 0 == replica.peerCount;
-            return finish(replica.isPromoted ? ErrorCode.OK : ErrorCode.MASTER_ALIVE);
+            return finish(replica.isPromoted ? ErrorCode.OK : promote(replica));
+        }
+        if (ReplicaAction.TRIM == action)
+        {
+            log.retention().trim(trimPosition);
+            return true;
         }
         if (ReplicaAction.REQUIRE_SLAVES == action && Server.MASTER == server &&
             requiredSlaves >= 0 && requiredSlaves <= BrokerContext.MAX_SLAVES)
@@ -94,7 +110,7 @@ public final class ReplicaRequest extends Request
             .logLengthBytes(ctx.positions().append().get() - log.minPosition())
             .diskUsedBytes(log.retention().diskUsedBytes())
             .diskFreeBytes(log.retention().diskFreeBytes())
-            .retentionTimeMs(TimeUnit.NANOSECONDS.toMillis(ctx.journal().get(JournalContext.RETENTION_TIME)))
+            .retentionTimeMs(log.retention().timeMs())
             .retentionLengthBytes(ctx.journal().get(JournalContext.RETENTION_LENGTH))
             .obstacles(ctx.replica().reportedObstacles())
             .recordVersion(ctx.versions().committed())
@@ -104,5 +120,20 @@ public final class ReplicaRequest extends Request
             .logOrderLagBytes(ctx.counters().logOrderLagBytes().get())
             .logOrderReaders((int)ctx.counters().logOrderReaders().get())
             .encodedLength();
+    }
+
+    private ErrorCode promote(final ReplicaState replica)
+    {
+        if (!replica.isMasterLost || 0 != replica.peerCount)
+        {
+            return ErrorCode.MASTER_ALIVE;
+        }
+        if (ReplicaAction.PROMOTE == action && log.retention().lacksMessages())
+        {
+            return ErrorCode.LOG_SHORT;
+        }
+
+        replica.isPromoted = true;
+        return ErrorCode.OK;
     }
 }

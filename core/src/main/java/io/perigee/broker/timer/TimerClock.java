@@ -1,6 +1,8 @@
 package io.perigee.broker.timer;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.state.ReplicaState;
+import io.perigee.broker.state.Signals;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
@@ -9,7 +11,14 @@ import java.util.function.LongSupplier;
 
 /**
  * The time of the timers: the wall clock, plus an offset that cancels its steps. The log holds the offset, so the time
- * continues in the next term. Part of the sequencer.
+ * continues in the next term. A term starts from the first of these sources that exists:
+ * <ol>
+ * <li>The wall clock itself, if no timer waits.
+ * <li>The monotonic clock, if this replica has led or followed in this boot: {@link ReplicaState#timerBaseMs}.
+ * <li>The wall clock with the offset of the log, unless that is more than ten years past the log's last time.
+ * <li>The last time that the log shows. The time never starts before it.
+ * </ol>
+ * Part of the sequencer.
  */
 final class TimerClock
 {
@@ -17,10 +26,13 @@ final class TimerClock
     private static final long MIN_STEP_MS = 50;
     private static final long MAX_READING_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int MAX_READINGS = 10;
+    private static final long MAX_DOWNTIME_MS = TimeUnit.DAYS.toMillis(3650);
 
     private final EpochClock epochClock;
     private final NanoClock nanoClock;
     private final LongSupplier skippedNs;
+    private final ReplicaState replica;
+    private final Signals signals;
     private long wallMs;
     /** The wall clock less the monotonic one. */
     private long skewMs;
@@ -32,14 +44,22 @@ final class TimerClock
         epochClock = ctx.epochClock();
         nanoClock = ctx.nanoClock();
         skippedNs = ctx.get(BrokerContext.SKIPPED_TIME);
+        replica = ctx.replica();
+        signals = ctx.signals();
     }
 
-    /** Continue with the offset of the log, but not before the last time that the log shows. */
-    void begin(final long storedOffsetMs, final long storedTimeMs)
+    /** Choose the time of a term. May be repeated before the term's first timer. */
+    void begin(final TimerTable table)
     {
         skewMs = readSkewMs();
-        offsetMs = Math.max(storedOffsetMs, storedTimeMs - wallMs);
+        offsetMs = Math.max(table.isEmpty() ? 0 : continuedOffsetMs(table), table.timeMs - wallMs);
         timeMs = wallMs + offsetMs;
+        replica.timerBaseMs = skewMs + offsetMs;
+        if (!table.isEmpty() && offsetMs != table.clockOffsetMs)
+        {
+            replica.ignoredClockMs = table.clockOffsetMs - offsetMs;
+        }
+        signals.wakeHousekeeping();
     }
 
     void read()
@@ -74,6 +94,17 @@ final class TimerClock
     long monotonicMs(final long timeMs)
     {
         return timeMs - offsetMs - skewMs;
+    }
+
+    private long continuedOffsetMs(final TimerTable table)
+    {
+        if (ReplicaState.NO_BASE == replica.timerBaseMs)
+        {
+            return wallMs + table.clockOffsetMs - table.timeMs > MAX_DOWNTIME_MS ? Long.MIN_VALUE : table.clockOffsetMs;
+        }
+
+        final long measuredMs = replica.timerBaseMs - skewMs;
+        return Math.abs(measuredMs - table.clockOffsetMs) < MIN_STEP_MS ? table.clockOffsetMs : measuredMs;
     }
 
     /** A pause of the thread between the two clocks must not look like a step. */

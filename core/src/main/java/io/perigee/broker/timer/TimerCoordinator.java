@@ -55,6 +55,8 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
     private long countedRecalls;
     /** The topics that those recalls are limited to, or {@link TimerRecords#ANY_TOPIC}. */
     private final IntHashSet recalledTopics = new IntHashSet();
+    /** Whether the time of the term is published, so that it is stored before the first timer arrives. */
+    private boolean hasTime;
     private boolean hasBegun;
     private boolean hasTimers;
     private long nextNs;
@@ -107,6 +109,7 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
     @Override
     public void endTerm()
     {
+        hasTime = false;
         hasBegun = false;
         hasTimers = false;
         queue.clear();
@@ -243,7 +246,7 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
     @Override
     public boolean isDue(final long nowNs)
     {
-        return (hasTimers || !table.isEmpty()) && nowNs - nextNs >= 0;
+        return (hasTimers || !table.isEmpty()) && nowNs - nextNs >= 0 || !hasTime && isTableComplete();
     }
 
     /** Whether a timer may be due before the end of a sleep of the thread. */
@@ -281,6 +284,11 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
     public int perform(final long nowNs)
     {
         table.usage.appendChanged(writer);
+        if (!hasTime && isTableComplete())
+        {
+            hasTime = true;
+            clock.begin(table);
+        }
         if (!isDue(nowNs) || !writer.hasWindow())
         {
             return 0;
@@ -312,13 +320,13 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
     {
         if (!hasBegun)
         {
-            // Until then the table may lack records of the last term.
-            if (positions.commit().get() < positions.term().readyPosition())
+            if (!isTableComplete())
             {
                 return RecordWriter.NOT_READY;
             }
             hasBegun = true;
-            clock.begin(table.clockOffsetMs, table.timeMs);
+            hasTime = true;
+            clock.begin(table);
             records.begin(table);
             beginAtCursor(!table.isEmpty());
         }
@@ -330,6 +338,12 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
         clock.read();
         queue.refill(clock.timeMs(), writer.appendPosition());
         return records.markClock();
+    }
+
+    /** Until then the table may lack records of the last term. */
+    private boolean isTableComplete()
+    {
+        return positions.commit().get() >= positions.term().readyPosition();
     }
 
     private void beginAtCursor(final boolean mayHaveTimers)

@@ -1,6 +1,7 @@
 package io.perigee.server.command;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
 import io.perigee.journal.JournalContext;
 import io.perigee.nameserver.RegistrationContext;
@@ -10,10 +11,13 @@ import io.perigee.protocol.ReplicaRole;
 import io.perigee.server.FreePorts;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.print.ClusterTable;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.JsonText;
+import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
+import io.perigee.settings.Unit;
 import io.perigee.transport.aeron.AeronServerContext;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,6 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.Callable;
 
 import static io.perigee.client.ClientContext.NAMESERVERS;
@@ -30,7 +35,7 @@ import static io.perigee.client.ClientContext.NAMESERVERS;
  */
 @Command(
     name = "broker",
-    description = "Run a master, slave or member of a Raft group, beside NameServers; or promote a slave.")
+    description = "Run a master, slave or member of a Raft group, beside NameServers; or change a running one.")
 final class BrokerCommand implements Callable<Integer>
 {
     private final Terminal terminal;
@@ -136,11 +141,13 @@ final class BrokerCommand implements Callable<Integer>
         @Mixin final ClientOptions client,
         @Parameters(paramLabel = "NAME", description = "Name of the broker.") final String brokerName,
         @Option(names = "--id", paramLabel = "ID", description = "Promote this slave; 'cluster' lists the ids.")
-        final Integer brokerId)
+        final Integer brokerId,
+        @Option(names = "--accept-loss", description = "Also if the slave lacks old messages that its master has kept.")
+        final boolean acceptsLoss)
     {
         try (PerigeeClient perigee = client.connect())
         {
-            terminal.out().println(new Replicas(perigee).promote(brokerName, brokerId, client.isJson()));
+            terminal.out().println(new Replicas(perigee).promote(brokerName, brokerId, acceptsLoss, client.isJson()));
             return ExitCode.OK;
         }
     }
@@ -167,6 +174,47 @@ final class BrokerCommand implements Callable<Integer>
                 .field("broker", brokerName).field("requiredSlaves", count).endObject().toString() :
                 "required slaves of " + brokerName + ": " + count + ", until its master is restarted";
         });
+    }
+
+    @Command(name = "trim", description = "Remove the oldest messages, read or not, to free the disks of a broker.")
+    int trim(
+        @Mixin final ClientOptions client,
+        @Parameters(paramLabel = "NAME", description = "Name of the broker.") final String brokerName,
+        @Option(
+            names = "--keep", paramLabel = "SIZE", required = true,
+            description = "Keep at least this much of the newest log, such as 20g.") final String keep,
+        @Option(names = "--id", paramLabel = "ID", description = "Only at this replica. Default: all but mirrors.")
+        final Integer id)
+    {
+        final long keptLength = keptLength(keep);
+        try (PerigeeClient perigee = client.connect())
+        {
+            final Map<BrokerInfo, Long> positions = new Replicas(perigee).trim(brokerName, id, keptLength);
+            final Table table = new Table("BROKER", "ID", "ADDRESS", "STATE", "BEFORE POSITION=position");
+            positions.forEach((replica, position) -> table.row(brokerName, Replicas.id(replica),
+                ClusterTable.address(replica), null == position ? "silent" : "trimming", position));
+            terminal.out().println(table.text(client.isJson()));
+
+            return positions.containsValue(null) ? ExitCode.PARTIAL : ExitCode.OK;
+        }
+    }
+
+    /** A number alone is refused, because bytes are hardly meant. */
+    private static long keptLength(final String text)
+    {
+        try
+        {
+            final long length = Unit.BYTE.parse(text, "no unit");
+            if (length >= 0)
+            {
+                return length;
+            }
+        }
+        catch (final ArithmeticException | NumberFormatException ignore)
+        {
+            // Reported as a negative one is.
+        }
+        throw new CommandException(ErrorCode.COMMAND_INVALID, "--keep is a size such as 500m or 20g, not " + text);
     }
 
     /** A lone broker that is given only its credentials needs no second process with credentials of its own. */

@@ -52,8 +52,14 @@ public final class ReplicaCalls
 
     public static Call<Admin.Replica> replica(final int action, final int requiredSlaves)
     {
+        return replica(action, requiredSlaves, 0);
+    }
+
+    static Call<Admin.Replica> replica(final int action, final int requiredSlaves, final long trimPosition)
+    {
         return Call.of((out) -> out.write(out.frame(new ReplicaRequestEncoder()::wrapAndApplyHeader)
-            .action(action).requiredSlaves(requiredSlaves).encodedLength()), ReplicaCalls::decodeReplica);
+            .action(action).requiredSlaves(requiredSlaves).trimPosition(trimPosition).encodedLength()),
+            ReplicaCalls::decodeReplica);
     }
 
     static Call<MemberState> member(final int action, final int memberId, final String address)
