@@ -37,6 +37,7 @@ groups:
           (up{job="perigee"} == 1 unless on (instance) perigee_healthy)
           or (perigee_security_mode{mode!="off"} unless on (instance) perigee_credentials_expiry_time_seconds)
           or (perigee_term unless (perigee_leader and perigee_disk_free_bytes and perigee_disk_size_bytes > 0
+            and perigee_disk_full and perigee_replica_short_log
             and perigee_log_segments_removed_early_total and perigee_errors_total
             and perigee_corrupt_records_total and perigee_repaired_records_total
             and perigee_transactions_age_seconds and perigee_transactions_given_up_total))
@@ -72,7 +73,24 @@ groups:
         expr: perigee_disk_free_bytes / perigee_disk_size_bytes < 0.25 and perigee_disk_free_bytes < 12 * 2 ^ 30
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "The disk of {{ $labels.instance }} fills, so messages may soon be refused."}
+        annotations: {summary: "The disk of {{ $labels.instance }} fills. Free some space, or run 'perigee broker trim'."}
+      # On a large disk the last gigabytes go within minutes, so this rule follows the trend of the last hour.
+      - alert: PerigeeDiskFilling
+        expr: |
+          perigee_disk_free_bytes / perigee_disk_size_bytes < 0.4
+          and predict_linear(perigee_disk_free_bytes[1h], 12 * 3600) < 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "At this rate the disk of {{ $labels.instance }} is full within 12 hours."}
+      - alert: PerigeeDiskFull
+        expr: perigee_disk_full > 0
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} refuses messages. Free some space, or run 'perigee broker trim'."}
+      - alert: PerigeeShortLog
+        expr: perigee_replica_short_log > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} lacks old messages of its leader. Its server.log names the fix."}
       - alert: PerigeeRemovedEarly
         expr: |
           increase(perigee_log_segments_removed_early_total[1d]) > 0

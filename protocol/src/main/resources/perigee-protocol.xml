@@ -936,6 +936,11 @@
     <field name="position" id="3" type="int64" description="Of the first byte"/>
     <field name="durablePosition" id="4" type="int64" description="Of the master"/>
     <field name="visiblePosition" id="5" type="int64" description="Up to where the slave may deliver messages"/>
+    <field name="startPosition" id="7" type="int64" description="Of the master's log"/>
+    <field name="retentionTimeMs" id="8" type="int64" description="Of the master; 0 for no bound"/>
+    <field name="retentionLengthBytes" id="9" type="int64" description="Of the master; 0 for no bound"/>
+    <field name="timerBaseMs" id="10" type="int64" description="Changes when the time of the master's timers does not continue; the smallest number without that time"/>
+    <field name="timerTimeMs" id="11" type="int64" description="That time, which a frame has at least once a second"/>
     <field name="fetchId" id="30" type="int64" description="As in LogFetch"/>
     <field name="checksum" id="31" type="int64" description="Of the fields between the sequence and this one"/>
     <data name="bytes" id="6" type="bytes" description="Within one segment; may be empty"/>
@@ -981,8 +986,9 @@
   <sbe:message name="ReplicaRequest" id="86" description="Queries or changes the role of a broker, on the request lane; answered by ReplicaReply">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
-    <field name="action" id="3" type="int32" description="0 query, 1 promote, 2 set the required slaves"/>
+    <field name="action" id="3" type="int32" description="0 query, 1 promote, 2 set the required slaves, 6 trim the log, 7 promote despite a short log"/>
     <field name="requiredSlaves" id="4" type="int32"/>
+    <field name="trimPosition" id="5" type="int64" description="Before which the segments are removed"/>
   </sbe:message>
 
   <sbe:message name="ReplicaReply" id="87" description="The state of a master or slave">
@@ -1002,7 +1008,7 @@
     <field name="diskFreeBytes" id="14" type="int64" description="That the broker can still use there"/>
     <field name="retentionTimeMs" id="15" type="int64" description="Time for which messages are kept; 0 for no bound"/>
     <field name="retentionLengthBytes" id="16" type="int64" description="Longest log; 0 for no bound"/>
-    <field name="obstacles" id="17" type="int32" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions; 64: readers wait for a repair"/>
+    <field name="obstacles" id="17" type="int32" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions; 64: readers wait for a repair; 128: its log lacks old messages"/>
     <field name="recordVersion" id="18" type="int32" description="Of the records in its log"/>
     <field name="delayedMessages" id="20" type="int64" description="Delayed messages and retries that are not due yet"/>
     <field name="storedSteps" id="21" type="int64" description="Steps that it has appended since its start"/>
@@ -1066,7 +1072,7 @@
     <field name="recovering" id="11" type="int32" description="1 if it counts for no majority"/>
     <field name="level" id="12" type="int32" description="As in SendAck"/>
     <field name="recordVersion" id="13" type="int32" description="That the group uses"/>
-    <field name="obstacles" id="24" type="int32" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions; 64: readers wait for a repair"/>
+    <field name="obstacles" id="24" type="int32" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions; 64: readers wait for a repair; 128: its log lacks old messages"/>
     <group name="elections" id="20" dimensionType="groupSizeEncoding">
       <field name="term" id="21" type="int64"/>
       <field name="timestampMs" id="22" type="int64"/>

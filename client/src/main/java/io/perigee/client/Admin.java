@@ -451,11 +451,20 @@ public interface Admin extends AutoCloseable
 
     /**
      * Promote the slave that this admin was opened for with {@link PerigeeClient#admin(BrokerInfo)} to master. The
-     * slave refuses as long as it can reach its master.
+     * slave refuses as long as it can reach its master, and if it lacks old messages that its master has kept.
      *
      * @return the slave's state at the time of the promotion; it starts to serve as the master a little later.
      */
     Replica promote();
+
+    /** The same, even if the slave lacks old messages. They are lost. */
+    Replica promoteWithLoss();
+
+    /**
+     * Remove the segments before a log position from this one replica, whether their messages were read or not. Delayed
+     * messages, open transactions and last values stay. The removal follows within seconds.
+     */
+    void trimLog(long position);
 
     /**
      * Set how many slaves must have a message before the master acknowledges it. The value applies until the master is

@@ -113,6 +113,12 @@ public final class BrokerMonitor
         return ctx.replica().isCatchingUp;
     }
 
+    /** Whether the log lacks old messages that the master or leader keeps. */
+    public boolean isLogShort()
+    {
+        return ctx.replica().isLogShort;
+    }
+
     /** Whether messages are refused for lack of space, or soon will be. */
     public boolean isStorageFull()
     {

@@ -358,7 +358,8 @@ public enum ErrorCode
         "Correct its permissions, or choose another directory."),
     /** There is no room for more messages. */
     STORAGE_FULL(3003, "the disk has no room for more messages",
-        "Free some space; the broker then accepts messages again."),
+        "Free some space, or remove old messages with 'perigee broker trim NAME --keep SIZE'; " +
+        "the broker then accepts messages again."),
     /** The disk failed. */
     STORAGE_FAILED(3004, "the storage failed; the broker has stopped", "Check the disk, then start the broker again."),
     /** The data directory is invalid. */
@@ -373,6 +374,9 @@ public enum ErrorCode
     /** The limit of open files is too low for a start. */
     TOO_FEW_OPEN_FILES(3008, "the process may not open enough files",
         "Raise ulimit -n (systemd: LimitNOFILE), and start the broker again."),
+    /** A slave is not promoted, because its log starts later than that of its master. */
+    LOG_SHORT(3010, "the slave lacks old messages that its master has kept",
+        "Start the master again, promote another slave with --id, or give those messages up with --accept-loss."),
 
     /** Shared memory is too small. */
     SHARED_MEMORY_TOO_SMALL(4001, "there is too little shared memory",

@@ -60,6 +60,7 @@ public enum RequestKind
     CLIENT_REPORT(ServedBy.ALL, RequestRight.GATEWAY, Quorum.NONE),
     REPLICA_QUERY(ServedBy.ALL, RequestRight.MONITOR, Quorum.NONE),
     REPLICA_CHANGE(ServedBy.NOT_FOLLOWERS, RequestRight.ADMIN, Quorum.NONE),
+    LOG_TRIM(ServedBy.ALL, RequestRight.ADMIN, Quorum.NONE),
     MEMBER_QUERY(ServedBy.NOT_SLAVES, RequestRight.MONITOR, Quorum.NONE),
     MEMBER_CHANGE(ServedBy.WRITERS, RequestRight.ADMIN, Quorum.NONE),
 

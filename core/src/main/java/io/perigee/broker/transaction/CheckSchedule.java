@@ -1,5 +1,6 @@
 package io.perigee.broker.transaction;
 
+import io.perigee.broker.append.ClockSteps;
 import io.perigee.broker.config.BrokerContext;
 
 import java.util.ArrayDeque;
@@ -58,12 +59,12 @@ final class CheckSchedule
         return TimeUnit.NANOSECONDS.toMillis(ctx.nanoClock().nanoTime() + skippedNs.getAsLong());
     }
 
-    /** Schedule all transactions at the start of a term. */
-    void restart(final long clockMs)
+    /** Schedule all transactions at the start of a term. A step of the wall clock does not count as their time. */
+    void restart(final long clockMs, final ClockSteps steps)
     {
         final long nowMs = nowMs();
         lastChecks.clear();
-        table.all().forEach((open) -> start(open, clockMs, nowMs));
+        table.all().forEach((open) -> start(open, clockMs - steps.forwardSinceMs(open.startMs), nowMs));
     }
 
     /** Schedule the first check. A wall clock that was wrong delays it by the immunity time at most. */

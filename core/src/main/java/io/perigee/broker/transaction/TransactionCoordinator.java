@@ -84,7 +84,7 @@ public final class TransactionCoordinator implements Feature.Timed, WaitingSpace
     @Override
     public boolean beginTerm(final long nowNs)
     {
-        schedule.restart(writer.clockMs());
+        schedule.restart(writer.clockMs(), writer.clock().steps());
         nextNs = nowNs;
 
         return true;

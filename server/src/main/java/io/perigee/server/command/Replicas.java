@@ -35,7 +35,7 @@ import java.util.function.Predicate;
 import static io.perigee.server.command.print.ClusterTable.address;
 
 /**
- * Queries masters and slaves one by one, and promotes a slave.
+ * Queries masters and slaves one by one, promotes a slave, and trims logs.
  */
 final class Replicas
 {
@@ -171,10 +171,11 @@ final class Replicas
     /**
      * Promote a slave, and wait until it serves as the master.
      *
-     * @param brokerId null for the slave with the longest log.
+     * @param brokerId    null for the slave with the longest log.
+     * @param acceptsLoss whether the slave may lack old messages.
      * @return what was done, and what could be missing.
      */
-    String promote(final String name, final Integer brokerId, final boolean isJson)
+    String promote(final String name, final Integer brokerId, final boolean acceptsLoss, final boolean isJson)
     {
         BrokerAdmins.checkName(name, registered.stream().map(BrokerInfo::name).toList());
         if (registered.stream().anyMatch((replica) -> name.equals(replica.name()) && 0 != replica.memberId()))
@@ -185,7 +186,7 @@ final class Replicas
         final Map<BrokerInfo, Admin.Replica> states = describe(name);
         checkNoneRefused();
         final BrokerInfo slave = choose(name, brokerId, states);
-        final Admin.Replica state = request(slave);
+        final Admin.Replica state = request(slave, acceptsLoss);
         final Admin.Replica master;
         try (Admin admin = perigee.admin(new BrokerInfo(name, slave.cluster(), 0, 0, 0, 0, 0, slave.address(), 0)))
         {
@@ -215,6 +216,53 @@ final class Replicas
             }
         });
         return String.join(System.lineSeparator(), lines);
+    }
+
+    /**
+     * Let replicas remove all segments but those with the last bytes of the log.
+     *
+     * @param id of the only replica; null for all but the mirrors, which may be archives.
+     * @return the position before which each replica removes its segments; null for one that does not answer.
+     */
+    Map<BrokerInfo, Long> trim(final String name, final Integer id, final long keptLength)
+    {
+        BrokerAdmins.checkName(name, registered.stream().map(BrokerInfo::name).distinct().toList());
+        final Map<BrokerInfo, Admin.Replica> states = describe(name);
+        checkNoneRefused();
+        final long position = Math.max(0, states.values().stream().filter(Objects::nonNull)
+            .mapToLong(Admin.Replica::appendPosition).max().orElse(0) - keptLength);
+
+        final Map<BrokerInfo, Long> positions = new LinkedHashMap<>();
+        states.forEach((replica, state) ->
+        {
+            if (null == id ? null == state || ReplicaRole.MIRROR != state.role() : id == id(replica))
+            {
+                positions.put(replica, null == state ? null : trim(replica, position));
+            }
+        });
+        if (positions.isEmpty())
+        {
+            throw new CommandException(ErrorCode.BROKER_UNREACHABLE,
+                name + " has " + (null == id ? "only mirrors" : "no replica " + id),
+                "Choose a replica with --id; '" + Terminal.COMMAND + " cluster' lists them.");
+        }
+
+        return positions;
+    }
+
+    /** As {@code cluster} shows it. */
+    static int id(final BrokerInfo replica)
+    {
+        return 0 != replica.memberId() ? replica.memberId() : replica.brokerId();
+    }
+
+    private Long trim(final BrokerInfo replica, final long position)
+    {
+        try (Admin admin = perigee.admin(replica))
+        {
+            admin.trimLog(position);
+            return position;
+        }
     }
 
     private Admin.Replica describe(final BrokerInfo replica)
@@ -278,13 +326,14 @@ final class Replicas
             .filter((slave) -> null == brokerId || slave.brokerId() == brokerId)
             .max(Comparator.comparingLong(BrokerInfo::term)
                 .thenComparingLong((slave) -> states.get(slave).appendPosition())
-                .thenComparing((slave) -> ReplicaRole.SLAVE == states.get(slave).role()))
+                .thenComparing((slave) -> ReplicaRole.SLAVE == states.get(slave).role())
+                .thenComparing((slave) -> !states.get(slave).obstacles().contains(Obstacle.SHORT_LOG)))
             .orElseThrow(() -> new CommandException(ErrorCode.BROKER_UNREACHABLE,
                 "no slave " + (null == brokerId ? "" : brokerId + " ") + "of " + name + " answers",
                 "Start it; '" + Terminal.COMMAND + " cluster' lists the slaves."));
     }
 
-    private Admin.Replica request(final BrokerInfo slave)
+    private Admin.Replica request(final BrokerInfo slave, final boolean acceptsLoss)
     {
         final long startNs = System.nanoTime();
         try (Admin admin = perigee.admin(slave))
@@ -293,7 +342,7 @@ final class Replicas
             {
                 try
                 {
-                    return admin.promote();
+                    return acceptsLoss ? admin.promoteWithLoss() : admin.promote();
                 }
                 catch (final PerigeeException ex)
                 {

@@ -121,8 +121,13 @@ class AlertsSystemTest
         final Scrape healthy = applications.and(addReplicasAndRelay()).and(addGateway()).and(addCredentials());
         cases.add("healthy", healthy, healthy);
         cases.add("no targets", Scrape.NO_TARGETS, Scrape.NO_TARGETS, "NoTargets");
-        cases.add("a fifth of a large disk is free", healthy, healthy.with(DISK_FREE, (bytes) -> 20 * GIB));
-        cases.add("the disk fills", healthy, healthy.with(DISK_FREE, (bytes) -> 11 * GIB), "DiskLow");
+        final Scrape fifth = healthy.with(DISK_FREE, (bytes) -> 20 * GIB);
+        final Scrape low = healthy.with(DISK_FREE, (bytes) -> 11 * GIB);
+        cases.add("a fifth of a large disk stays free", fifth, fifth);
+        cases.add("a large disk fills fast", healthy, fifth, "DiskFilling");
+        cases.add("the disk is nearly full", low, low, "DiskLow");
+        cases.add("the disk is full", healthy, healthy.with("perigee_disk_full", (value) -> 1), "DiskFull");
+        cases.add("a short log", healthy, healthy.with("perigee_replica_short_log", (value) -> 1), "ShortLog");
         cases.add("the disk is gone", healthy, healthy.with("perigee_disk_size_bytes", (bytes) -> 0), "FigureMissing");
         cases.addMissingFigures(healthy);
         targets.put("broker", broker.httpAddress());

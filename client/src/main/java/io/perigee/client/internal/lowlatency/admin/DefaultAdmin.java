@@ -367,6 +367,18 @@ public final class DefaultAdmin implements Admin
     }
 
     @Override
+    public Replica promoteWithLoss()
+    {
+        return calls.get(ReplicaCalls.replica(ReplicaAction.PROMOTE_WITH_LOSS, 0), "", NEEDS_ADMIN);
+    }
+
+    @Override
+    public void trimLog(final long position)
+    {
+        calls.get(ReplicaCalls.replica(ReplicaAction.TRIM, 0, position), "", NEEDS_ADMIN);
+    }
+
+    @Override
     public void requireSlaves(final int count)
     {
         calls.get(ReplicaCalls.replica(ReplicaAction.REQUIRE_SLAVES, count), count + " slaves", NEEDS_ADMIN);
