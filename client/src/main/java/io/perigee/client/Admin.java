@@ -8,6 +8,7 @@ import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.ReplicaRole;
+import io.perigee.protocol.WaitingQueue;
 import io.perigee.protocol.access.Policy;
 import io.perigee.settings.SettingValue;
 
@@ -375,6 +376,12 @@ public interface Admin extends AutoCloseable
      * @param timestampMs in milliseconds since the epoch.
      */
     void resetOffsetsByTime(String group, String topic, long timestampMs);
+
+    /**
+     * List the queues whose readers {@linkplain Subscription#skipGaps(boolean) wait at missing messages}. A wait is
+     * listed within a second, and for up to 5 s after its end.
+     */
+    List<WaitingQueue> listWaitingQueues();
 
     /**
      * Set a group's offsets in selected queues of a topic, given by queue id: see

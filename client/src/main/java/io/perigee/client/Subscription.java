@@ -1,6 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.client.internal.shared.Gap;
 import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.client.internal.shared.TopicFilter;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -42,6 +44,8 @@ public final class Subscription implements Cloneable
      * Whether compressed bodies are decompressed for the handler. Null if the application has not chosen.
      */
     private Boolean decompress;
+    /** Null leaves the choice to the listener and the client's setting. */
+    private Set<Gap> skippedGaps;
     private boolean isInLogOrder;
     private Bookmark bookmark;
     private WindowMapper windowMapper;
@@ -474,6 +478,41 @@ public final class Subscription implements Cloneable
     {
         this.assignment = assignment;
         return this;
+    }
+
+    /**
+     * Set whether a queue continues after messages that cannot be delivered: damaged ones, those that retention has
+     * removed, and unread ones that a restore or the deletion of the topic has taken.
+     * <p>
+     * By default the queue waits, and {@link Subscriber#fault()} has the reason. The other queues continue. The wait
+     * ends with a repair, a seek, a reset of the group, or {@code perigee groups skip}. A subscriber does not wait if
+     * its listener overrides the method of that event; a processor does. Log order never skips.
+     *
+     * @param skipsGaps true to continue, false to wait; both override the listener and {@link ClientContext#GAPS}.
+     * @return this.
+     */
+    public Subscription skipGaps(final boolean skipsGaps)
+    {
+        return skipGaps(skipsGaps ? Set.of(Gap.values()) : Set.of());
+    }
+
+    /**
+     * Continue after these kinds of gaps, and wait at the others.
+     *
+     * @return this.
+     */
+    @Internal
+    public Subscription skipGaps(final Set<Gap> gaps)
+    {
+        skippedGaps = gaps;
+        return this;
+    }
+
+    /** The kinds of gaps after which a queue continues; null if none were set. */
+    @Internal
+    public Set<Gap> skippedGaps()
+    {
+        return skippedGaps;
     }
 
     /**

@@ -17,6 +17,9 @@ public interface SubscriptionListener
      * Called when the subscriber jumps in a queue, so that the next message does not directly follow the previous one.
      * This happens if messages were deleted or lost in a crash, if the broker's log was replaced by another one, or if
      * the group's offsets were reset.
+     * <p>
+     * A listener that overrides this method lets its subscriber continue after missing messages. Otherwise the queue
+     * {@linkplain Subscription#skipGaps(boolean) waits}.
      *
      * @param topic      of the queue.
      * @param queueId    of the queue.
@@ -31,7 +34,8 @@ public interface SubscriptionListener
     }
 
     /**
-     * A message is left out because it is damaged on the broker's disk; the queue goes on after it.
+     * A message is left out because it is damaged on the broker's disk; the queue goes on after it. Unless the
+     * listener overrides this method, the queue {@linkplain Subscription#skipGaps(boolean) waits} at the message.
      *
      * @param topic       of the queue.
      * @param queueId     of the queue.
@@ -50,7 +54,8 @@ public interface SubscriptionListener
      *
      * @param code        why the queue cannot be read, such as LIMIT_REACHED, TOPIC_NOT_READABLE or STORAGE_FULL. After
      *                    MESSAGE_TOO_LARGE, the queue is not read further until the application calls
-     *                    {@link Subscriber#seek}.
+     *                    {@link Subscriber#seek}. WAITS_AT_DAMAGE, WAITS_AT_GAP and WAITS_AFTER_LOSS mean that
+     *                    the queue would {@linkplain Subscription#skipGaps(boolean) skip messages}.
      * @param explanation names the limit and its setting, if one was reached; may be empty.
      */
     default void onQueueRefused(final String topic, final int queueId, final ErrorCode code, final String explanation)

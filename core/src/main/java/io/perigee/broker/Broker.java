@@ -463,6 +463,7 @@ public final class Broker implements AutoCloseable
         final LogShipper shipper = role.newShipper(commitLog);
         final Delivery delivery = new Delivery(
             ctx, deliveryAcceptor, tables.groups, commitLog, consumeQueues, dispatcher, damaged, shipper);
+        delivery.gaps(features.gaps);
         final DeferredReporter<String> slowClients = new DeferredReporter<>(ctx.counters().slowClients());
         final SessionPublisher sessions = new SessionPublisher(
             ctx, logId(), commitLog.identity().ancestorIds(), tables.producers::window);

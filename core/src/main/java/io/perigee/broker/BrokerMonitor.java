@@ -8,6 +8,7 @@ import io.perigee.broker.group.Group;
 import io.perigee.broker.lastvalue.TopicKeys;
 import io.perigee.broker.latency.Stage;
 import io.perigee.broker.latency.StageHistogram;
+import io.perigee.broker.status.ReaderGaps;
 import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
@@ -46,6 +47,7 @@ public final class BrokerMonitor
     private final Tables tables;
     private final TimerCoordinator timers;
     private final ServiceMonitor services;
+    private final ReaderGaps gaps;
     private final CommitLog log;
     private final AppendBudget space;
     private final LogReader reader;
@@ -84,6 +86,7 @@ public final class BrokerMonitor
         this.tables = tables;
         this.timers = features.timers;
         this.services = features.services;
+        this.gaps = features.gaps;
         this.log = log;
         this.space = space;
         this.reader = log.newReader();
@@ -208,6 +211,11 @@ public final class BrokerMonitor
         addOffsets((group, topic, queueId, count) -> sums.merge(group, count, Long::sum),
             (offset, queue) -> Math.max(0, queue.minOffset() - offset.currentOffset()));
         sums.forEach(rows::accept);
+    }
+
+    public ReaderGaps readerGaps()
+    {
+        return gaps;
     }
 
     /** For each group the dead letters that retention has removed before they were resent. */

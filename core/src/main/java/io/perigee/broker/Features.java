@@ -22,8 +22,10 @@ import io.perigee.broker.retry.RetryCoordinator;
 import io.perigee.broker.search.SearchRequestPool;
 import io.perigee.broker.sequencer.LogSequencer;
 import io.perigee.broker.status.LatencyQueryRequest;
+import io.perigee.broker.status.ReaderGaps;
 import io.perigee.broker.status.ReplicaRequest;
 import io.perigee.broker.status.SettingsQueryRequest;
+import io.perigee.broker.status.WaitQueryRequest;
 import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.broker.timer.TimerLoader;
 import io.perigee.broker.timer.WaitingTimers;
@@ -45,6 +47,7 @@ final class Features
     final TransactionCoordinator transactions;
     final StepInputs stepInputs;
     final ConnectionTable connections;
+    final ReaderGaps gaps;
     /** In the order in which they start a term. */
     final List<Feature> all;
     private final BrokerContext ctx;
@@ -83,6 +86,7 @@ final class Features
         transactions = new TransactionCoordinator(ctx, log, writer, tables.transactions, tables.topics, topics, loader);
         final OldRetryDrain drain = new OldRetryDrain(ctx, writer, tables.topics, tables.oldRetries, loader);
         Stream.of(drain, timers, transactions).forEach(writer.waiting()::add);
+        gaps = new ReaderGaps(tables.topics);
         connections = new ConnectionTable(tables.groups, ctx.epochClock());
         all = List.of(groups, topics, retries, drain, searches, timers, transactions, connections,
             new PlacementCoordinator(writer, tables.placements));
@@ -100,6 +104,7 @@ final class Features
         requests.add(() -> new ReplicaRequest(ctx, log, tables::waiting));
         requests.add(() -> new LastValuesRequest(
             tables.topics, tables.lastValues, writer, uncommitted, ctx.get(BrokerContext.MAX_LAST_VALUES_LENGTH)));
+        requests.add(() -> new WaitQueryRequest(gaps));
         requests.add(() -> new LatencyQueryRequest(ctx));
         requests.add(() -> new SettingsQueryRequest(ctx.get(BrokerContext.SHOWN_SETTINGS)));
         requests.add(() -> new MemberRequest(ctx, role.raft(), sequencer::flush));

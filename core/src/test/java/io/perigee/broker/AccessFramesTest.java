@@ -12,6 +12,7 @@ import io.perigee.protocol.Delay;
 import io.perigee.protocol.DirectReportEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterPartEncoder;
+import io.perigee.protocol.GapReportEncoder;
 import io.perigee.protocol.GroupDeleteEncoder;
 import io.perigee.protocol.GroupLeaveEncoder;
 import io.perigee.protocol.GroupPollEncoder;
@@ -38,6 +39,7 @@ import io.perigee.protocol.SnapshotFetchEncoder;
 import io.perigee.protocol.TransactionEndEncoder;
 import io.perigee.protocol.TransactionQueryEncoder;
 import io.perigee.protocol.TransactionReadEncoder;
+import io.perigee.protocol.WaitQueryEncoder;
 import io.perigee.protocol.WatchEncoder;
 import io.perigee.protocol.WindowRequestEncoder;
 import io.perigee.protocol.access.Identity;
@@ -356,6 +358,8 @@ class AccessFramesTest extends AccessFixture
             new Case("PullStop", "client", ONLY, (t, c) -> c.send(c.begin(new PullStopEncoder()))),
             new Case("WindowRequest", "client", ONLY, (t, c) -> c.send(c.begin(new WindowRequestEncoder()))),
             new Case("PassRequest", "client", ONLY, (t, c) -> c.send(c.begin(new PassRequestEncoder()))),
+            new Case("GapReport", "client", ONLY, (t, c) -> c.send(c.begin(new GapReportEncoder()).groupName(""))),
+            new Case("WaitQuery", "client", ONLY, (t, c) -> c.send(c.begin(new WaitQueryEncoder()))),
             new Case("DirectReport", "client", ONLY, (t, c) -> c.send(c.begin(new DirectReportEncoder()))),
             new Case("SnapshotFetch", "peer", ONLY, (t, c) ->
                 c.send(c.begin(new SnapshotFetchEncoder()))),

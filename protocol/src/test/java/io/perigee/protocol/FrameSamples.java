@@ -229,6 +229,11 @@ final class FrameSamples
         add(begin(new LastValuesReplyEncoder()), new LastValuesReplyDecoder());
         add(begin(new PullLastValuesEncoder()), new PullLastValuesDecoder());
         add(begin(new SnapshotMarkEncoder()), new SnapshotMarkDecoder());
+        add(begin(new GapReportEncoder()).groupName("risk"), new GapReportDecoder());
+        add(begin(new WaitQueryEncoder()), new WaitQueryDecoder());
+        final WaitListEncoder waits = begin(new WaitListEncoder());
+        waits.rowsCount(1).next().topicName("orders").groupName("risk");
+        add(waits, new WaitListDecoder());
         add(begin(new SettingsQueryEncoder()), new SettingsQueryDecoder());
         final SettingsReplyEncoder settings = begin(new SettingsReplyEncoder());
         settings.rowsCount(1).next().settingName("perigee.port").settingValue("9876");

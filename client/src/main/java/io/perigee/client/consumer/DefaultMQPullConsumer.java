@@ -259,6 +259,12 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             {
                 return Math.max(0, maxReconsumeTimes);
             }
+
+            @Override
+            public boolean namesOffsets()
+            {
+                return true;
+            }
         };
     }
 
@@ -396,7 +402,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             }
             if (found.isEmpty())
             {
-                return pulled.result(PullStatus.NO_NEW_MSG, offset, found);
+                return withoutMessages(queue, pulled, offset, offset);
             }
             final List<MessageExt> selected = found.stream().filter(expression::accepts).toList();
             return pulled.result(selected.isEmpty() ? PullStatus.NO_MATCHED_MSG : PullStatus.FOUND,
@@ -428,8 +434,28 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
 
         final long nextOffset = Math.max(
             running().position(queue), found.isEmpty() ? offset : found.get(found.size() - 1).getQueueOffset() + 1);
-        return pulled.result(!found.isEmpty() ? PullStatus.FOUND :
-            nextOffset > offset ? PullStatus.NO_MATCHED_MSG : PullStatus.NO_NEW_MSG, nextOffset, found);
+        return found.isEmpty() ?
+            withoutMessages(queue, pulled, offset, nextOffset) : pulled.result(PullStatus.FOUND, nextOffset, found);
+    }
+
+    /** The result of a pull that has found nothing. Throws if the message at the offset is damaged. */
+    private PullResult withoutMessages(
+        final MessageQueue queue, final PulledQueue pulled, final long offset, final long nextOffset)
+        throws MQClientException
+    {
+        final PerigeeException wait = messages.waitAt(queue, offset);
+        if (null == wait)
+        {
+            return pulled.result(
+                nextOffset > offset ? PullStatus.NO_MATCHED_MSG : PullStatus.NO_NEW_MSG, nextOffset, List.of());
+        }
+        if (ErrorCode.WAITS_AT_DAMAGE == wait.code())
+        {
+            throw new MQClientException("the message at offset " + offset + " of " + queue + " is damaged: restore " +
+                "its file from a backup, or pull the next offset to skip it", wait);
+        }
+        pulled.stored = offsets(queue);
+        return pulled.result(PullStatus.OFFSET_ILLEGAL, pulled.stored.nearest(offset), List.of());
     }
 
     /**
@@ -486,7 +512,11 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         final MessageQueue queue, final long endOffset, final int maxCount, final long timeoutMs)
         throws MQClientException, InterruptedException
     {
-        return await(queue, () -> running().position(queue) >= endOffset, maxCount, timeoutMs, 0);
+        return await(queue, () ->
+        {
+            final long position = running().position(queue);
+            return position >= endOffset || null != messages.waitAt(queue, position);
+        }, maxCount, timeoutMs, 0);
     }
 
     /**

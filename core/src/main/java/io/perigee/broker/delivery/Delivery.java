@@ -33,6 +33,7 @@ import io.perigee.broker.session.SessionPublisher;
 import io.perigee.broker.session.SessionReceiver;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.Term;
+import io.perigee.broker.status.ReaderGaps;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.broker.watch.FilterMemory;
 import io.perigee.broker.watch.Router;
@@ -45,6 +46,7 @@ import io.perigee.protocol.CreditDecoder;
 import io.perigee.protocol.DirectReportDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterPartDecoder;
+import io.perigee.protocol.GapReportDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PassRequestDecoder;
 import io.perigee.protocol.PullDecoder;
@@ -103,6 +105,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private Runnable prefetcherSignal;
     private Runnable evaluatorSignal;
     private Duty searcher;
+    private ReaderGaps gaps;
     private Term term;
     private long nextTickNs;
 
@@ -181,6 +184,12 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         return evaluator;
     }
 
+    /** Set the table for the reports of readers. To be called before delivery starts. */
+    public void gaps(final ReaderGaps readerGaps)
+    {
+        gaps = readerGaps;
+    }
+
     /** Set the duty that searches the last values on this thread. To be called before delivery starts. */
     public void searcher(final Duty lastValueSearcher)
     {
@@ -213,6 +222,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             queuePulls.catchUp.release();
             logPulls.release();
             passes.onTick(nowNs);
+            gaps.expire(nowNs);
             publisher.closeLingering(nowNs);
             checkSessions();
             for (int i = 0; i < sessions().size(); i++)
@@ -307,6 +317,11 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             case DirectReportDecoder.TEMPLATE_ID:
                 reportDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
                 onReport(session);
+                break;
+
+            case GapReportDecoder.TEMPLATE_ID:
+                gaps.onReport(
+                    session, new GapReportDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder), nowNs());
                 break;
 
             case TraceDecoder.TEMPLATE_ID:

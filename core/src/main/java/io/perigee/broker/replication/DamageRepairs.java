@@ -283,7 +283,7 @@ public final class DamageRepairs implements LogRepairs, Duty
             lost[lost.length - 1] = damage.position;
             lostPositions = lost;
             resultCount++;
-            report("no other replica has it: readers skip it, unless its segment is restored from a backup");
+            report("no other replica has it: restore its segment from a backup, or run 'perigee groups skip'");
         }
         else if (!isLost && null != absent)
         {

@@ -55,6 +55,7 @@ public enum RequestKind
     MESSAGE_QUERY(ServedBy.ALL, RequestRight.SEARCH, Quorum.CONFIRMS),
     LATENCY_QUERY(ServedBy.ALL, RequestRight.MONITOR, Quorum.NONE),
     SETTINGS_QUERY(ServedBy.ALL, RequestRight.MONITOR, Quorum.NONE),
+    WAIT_QUERY(ServedBy.ALL, RequestRight.SESSION, Quorum.NONE),
     CLIENT_QUERY(ServedBy.ALL, RequestRight.MONITOR, Quorum.NONE),
     CLIENT_DISCONNECT(ServedBy.ALL, RequestRight.ADMIN, Quorum.NONE),
     CLIENT_REPORT(ServedBy.ALL, RequestRight.GATEWAY, Quorum.NONE),

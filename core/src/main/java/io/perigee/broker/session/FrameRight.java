@@ -12,6 +12,7 @@ import io.perigee.protocol.ConnectDecoder;
 import io.perigee.protocol.CreditDecoder;
 import io.perigee.protocol.DirectReportDecoder;
 import io.perigee.protocol.FilterPartDecoder;
+import io.perigee.protocol.GapReportDecoder;
 import io.perigee.protocol.GroupDeleteDecoder;
 import io.perigee.protocol.GroupDescribeDecoder;
 import io.perigee.protocol.GroupJoinDecoder;
@@ -60,6 +61,7 @@ import io.perigee.protocol.TraceDecoder;
 import io.perigee.protocol.TransactionEndDecoder;
 import io.perigee.protocol.TransactionQueryDecoder;
 import io.perigee.protocol.TransactionReadDecoder;
+import io.perigee.protocol.WaitQueryDecoder;
 import io.perigee.protocol.WatchDecoder;
 import io.perigee.protocol.WindowRequestDecoder;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -79,7 +81,8 @@ public enum FrameRight
         SendHalfDecoder.TEMPLATE_ID, RecallDecoder.TEMPLATE_ID),
     /** Delivery checks the topic and group of the pull, when it opens and at each turn. */
     READ(PullDecoder.TEMPLATE_ID, PullLastValuesDecoder.TEMPLATE_ID, CreditDecoder.TEMPLATE_ID,
-        PullStopDecoder.TEMPLATE_ID, PullLogDecoder.TEMPLATE_ID, PassRequestDecoder.TEMPLATE_ID),
+        PullStopDecoder.TEMPLATE_ID, PullLogDecoder.TEMPLATE_ID, PassRequestDecoder.TEMPLATE_ID,
+        GapReportDecoder.TEMPLATE_ID),
     /** Needs the right to read some topic. Delivery also checks the topic of a watch list. */
     READ_ANY(FilterPartDecoder.TEMPLATE_ID, WatchDecoder.TEMPLATE_ID, PullWatchDecoder.TEMPLATE_ID),
     /** The tail window has all topics. A session with an identity gets the answer that there is none. */
@@ -96,7 +99,7 @@ public enum FrameRight
         LatencyQueryDecoder.TEMPLATE_ID, ReplicaRequestDecoder.TEMPLATE_ID, MemberRequestDecoder.TEMPLATE_ID,
         PolicyApplyDecoder.TEMPLATE_ID, PolicyReadDecoder.TEMPLATE_ID, AccessQueryDecoder.TEMPLATE_ID,
         GroupLeaveDecoder.TEMPLATE_ID, SettingsQueryDecoder.TEMPLATE_ID, ClientQueryDecoder.TEMPLATE_ID,
-        ClientDisconnectDecoder.TEMPLATE_ID, ClientRowsDecoder.TEMPLATE_ID),
+        ClientDisconnectDecoder.TEMPLATE_ID, ClientRowsDecoder.TEMPLATE_ID, WaitQueryDecoder.TEMPLATE_ID),
     /** Needs the certificate of a broker with the name of this one. */
     PEER(LogFetchDecoder.TEMPLATE_ID, LogAckDecoder.TEMPLATE_ID, SnapshotFetchDecoder.TEMPLATE_ID,
         PeerHelloDecoder.TEMPLATE_ID, PeerMessageDecoder.TEMPLATE_ID);

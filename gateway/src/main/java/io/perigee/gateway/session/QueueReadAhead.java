@@ -230,6 +230,7 @@ public final class QueueReadAhead implements QueueRead.Listener
     @Override
     public void onDamaged(final long offset, final long position, final String file)
     {
+        read.onMoved(offset + 1);
         pulls.onDamage.accept("consumers skip offset " + offset + " in " + name + ": the message is damaged at " +
             "position " + position + " in " + file + " (" + ErrorCode.CORRUPT.label() + "). " +
             ErrorCode.CORRUPT.hint());

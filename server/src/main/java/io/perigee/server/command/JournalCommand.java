@@ -64,19 +64,24 @@ final class JournalCommand implements Runnable
 
     @Command(
         name = "verify",
-        description = "Check a data directory for damage, without changing it.",
+        description = "Check every record of a data directory for damage, without changing it.",
         footer = {"", "Exits with 0 if it is whole, with 1 if it has defects."})
     int verify(
         @Mixin final OutputOptions output,
         @Parameters(paramLabel = "DIR", description = DIRECTORY_DESCRIPTION) final Path directory,
-        @Option(names = "--deep", description = "Check every record, not only what a start checks.")
-        final boolean isDeep)
+        @Option(names = "--quick", description = "Check only what a start checks, and not the older records.")
+        final boolean isQuick,
+        @Option(names = "--deep", description = "Check every record. That is the default.") final boolean isDeep)
     {
+        if (isQuick && isDeep)
+        {
+            throw new ParameterException(spec.subcommands().get("verify"), "--quick does not go with --deep");
+        }
         final InspectionProgress progress = new InspectionProgress(terminal, "verified");
         checkIsDataDirectory(directory);
         final OldDirectory old = OldDirectory.find(context(directory));
         final JournalReport report =
-            null == old ? inspector(directory).verify(isDeep, progress) : old.verify(progress);
+            null == old ? inspector(directory).verify(!isQuick, progress) : old.verify(progress);
         if (null != old)
         {
             terminal.err().println(needOfUpgrade(directory));

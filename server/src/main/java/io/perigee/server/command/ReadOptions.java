@@ -95,9 +95,9 @@ final class ReadOptions
         return isBrokerMissing;
     }
 
-    boolean hasMetDamage()
+    boolean hasSkipped()
     {
-        return reporters.stream().anyMatch(SubscriptionReporter::hasMetDamage);
+        return reporters.stream().anyMatch(SubscriptionReporter::hasSkipped);
     }
 
     boolean areBrokersNamed()
@@ -174,13 +174,13 @@ final class ReadOptions
             for (final String broker : brokerNames)
             {
                 subscribers.put(broker, perigee.addSubscriber(
-                    settings.apply(subscription().broker(broker).listener(addReporter(terminal, broker)))));
+                    settings.apply(subscription().broker(broker).listener(addReporter(terminal, reader, broker)))));
             }
             connect(perigee, subscribers.values());
             starts.forEach(reader::seek);
             for (final String broker : null == untilMs && from.lastCount() <= 0 ? brokers.silent() : Set.<String>of())
             {
-                final SubscriptionReporter reporter = addReporter(terminal, broker);
+                final SubscriptionReporter reporter = addReporter(terminal, reader, broker);
                 reporter.onSilentAtStart();
                 subscribers.put(broker,
                     perigee.addSubscriber(settings.apply(lateSubscription(startMs).broker(broker).listener(reporter))));
@@ -199,6 +199,11 @@ final class ReadOptions
     {
         return null == from.time() && from.offset() < 0 && from.lastCount() <= 0 &&
             (null == untilMs || TopicReader.NEVER == untilMs);
+    }
+
+    boolean hasFilter()
+    {
+        return hasSqlOrKeys() || !tags.isEmpty();
     }
 
     boolean hasSqlOrKeys()
@@ -244,10 +249,10 @@ final class ReadOptions
             subscription().fromLatest(() -> startMs) : subscription();
     }
 
-    private SubscriptionReporter addReporter(final Terminal terminal, final String broker)
+    private SubscriptionReporter addReporter(final Terminal terminal, final TopicReader reader, final String broker)
     {
         final SubscriptionReporter reporter =
-            new SubscriptionReporter(terminal.err(), areBrokersNamed() ? broker + ": " : "");
+            new SubscriptionReporter(terminal.err(), areBrokersNamed() ? broker + ": " : "").of(reader, broker);
         reporters.add(reporter);
         return reporter;
     }

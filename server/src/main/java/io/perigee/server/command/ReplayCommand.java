@@ -22,7 +22,10 @@ import java.util.concurrent.Callable;
 @Command(
     name = "replay",
     description = "Publish the stored messages of a topic again, with the spacing in which they were stored.",
-    footer = {"", "Exits with 0 if all messages were stored, with 1 if not, with 3 if a broker did not answer."})
+    footer = {
+        "",
+        "Exits with 0 if all messages were stored, with 1 if not, with 3 if a broker did not answer,",
+        "or messages were damaged or removed."})
 final class ReplayCommand implements Callable<Integer>
 {
     /** Of each queue; those of a topic with 1,024 queues fit the heap of a command. */
@@ -74,7 +77,8 @@ final class ReplayCommand implements Callable<Integer>
             final int exitCode = new PublishRun(terminal, queues, true, client.isJson()).run(source);
             terminal.out().flush();
             terminal.err().println(source.summary());
-            return ExitCode.OK == exitCode && read.isBrokerMissing() ? ExitCode.PARTIAL : exitCode;
+            return ExitCode.OK == exitCode && (read.isBrokerMissing() || read.hasSkipped()) ?
+                ExitCode.PARTIAL : exitCode;
         }
     }
 

@@ -10,7 +10,10 @@ import io.perigee.server.command.print.MessageFormat;
 import io.perigee.server.command.print.MessagePrinter;
 import io.perigee.server.terminal.DurationConverter;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.OutputPipe;
 import io.perigee.server.terminal.Terminal;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,11 +32,13 @@ import java.util.concurrent.Callable;
     description = "Consume a topic and print its messages.",
     footer = {
         "",
-        "Exits with 0 after --count messages, with 3 when --timeout passes with fewer, or when a broker of the topic",
-        "did not answer."})
+        "Exits with 0 after --count messages, with 3 when --timeout passes with fewer, when a broker of the topic",
+        "did not answer, or when messages are missing because they were damaged or removed."})
 final class SubCommand implements Callable<Integer>
 {
     private static final int POLL_LIMIT = 512;
+    /** A pipe gets one more message at a time after each so many, because a program may read more than it uses. */
+    private static final int PIPE_GROWTH_COUNT = 1024;
 
     private final Terminal terminal;
 
@@ -63,7 +68,12 @@ final class SubCommand implements Callable<Integer>
         description = "Exit after this time, such as 10s. Default: never.")
     private Duration timeout;
 
-    @Option(names = "--fail-on-damage", description = "Exit with 3 instead of 0 if a damaged message was skipped.")
+    @Option(
+        names = "--skip-gaps",
+        description = "Skip damaged and removed messages, and exit with 0. By default a group waits at them.")
+    private boolean skipsGaps;
+
+    @Option(names = "--fail-on-damage", description = "Exit with 3 if a message was skipped, also with --skip-gaps.")
     private boolean failsOnDamage;
 
     @Option(names = "--raw", description = "Print only the bodies, each with a newline.")
@@ -125,9 +135,8 @@ final class SubCommand implements Callable<Integer>
             WatchInput changes = readsChanges ? new WatchInput(terminal.in(), terminal.err()) : null)
         {
             final MessagePrinter printer = newPrinter(read.areBrokersNamed());
-            consume(reader, changes, printer, new ReadWaiter(perigee.context()), startNs);
-            final int code = exitCode(printer);
-            return ExitCode.OK == code && failsOnDamage && read.hasMetDamage() ? ExitCode.PARTIAL : code;
+            final boolean isTaken = consume(reader, changes, printer, new ReadWaiter(perigee.context()), startNs);
+            return exitCode(reader, printer, isTaken);
         }
     }
 
@@ -145,34 +154,59 @@ final class SubCommand implements Callable<Integer>
         {
             assignment.onRoute(read.topic(), BrokerAdmins.brokers(admin, read.topic()));
         }
-        return read.open(terminal, perigee, (subscription) -> subscription.group(group).assignment(assignment));
+        return read.open(terminal, perigee,
+            (subscription) -> subscription.group(group).assignment(assignment).skipGaps(skipsGaps));
     }
 
-    private void consume(
+    /** Returns false if the output has not taken all printed messages. Those are not committed. */
+    private boolean consume(
         final TopicReader reader,
         final WatchInput changes,
         final MessagePrinter printer,
         final ReadWaiter waiter,
         final long startNs)
     {
+        final OutputPipe pipe = null == group ? null : OutputPipe.of(terminal);
         while (wantsMore(printer, startNs) && !reader.isAtEnd())
         {
             if (null != changes)
             {
                 changes.poll(reader);
             }
-            final int received = reader.poll(printer::print, () -> (int)Math.min(POLL_LIMIT, count - printer.count()));
-            if (!printer.flush())
+            final long endCount = null == pipe ? count :
+                Math.min(count, printer.count() + 1 + printer.count() / PIPE_GROWTH_COUNT);
+            final int received =
+                reader.poll(printer::print, () -> (int)Math.min(POLL_LIMIT, endCount - printer.count()));
+            if (!printer.flush() || null != pipe && received > 0 && !awaitRead(pipe, reader, printer, startNs))
             {
-                return;
+                return false;
             }
             reader.commit();
-            if (null != group && read.hasSqlOrKeys())
+            if (null != group && read.hasFilter())
             {
                 reader.commitExamined();
             }
             waiter.idle(received);
         }
+        return true;
+    }
+
+    /** Keeps the sessions open until the program has emptied the pipe. Returns false if it does not. */
+    private boolean awaitRead(
+        final OutputPipe pipe, final TopicReader reader, final MessagePrinter printer, final long startNs)
+    {
+        final IdleStrategy idleStrategy = new BackoffIdleStrategy();
+        while (!pipe.isEmpty())
+        {
+            final boolean isStopping = isOver(startNs) || terminal.shutdownSignal().isRequested();
+            if (pipe.isAbandoned() || isStopping && pipe.isStalled())
+            {
+                return pipe.isEmpty();
+            }
+            reader.poll(printer::print, () -> 0);
+            idleStrategy.idle();
+        }
+        return true;
     }
 
     private int consumeInLogOrder(final long startNs)
@@ -209,6 +243,19 @@ final class SubCommand implements Callable<Integer>
     private boolean isOver(final long startNs)
     {
         return null != timeout && System.nanoTime() - startNs >= timeout.toNanos();
+    }
+
+    private int exitCode(final TopicReader reader, final MessagePrinter printer, final boolean isTaken)
+    {
+        if (!isTaken && null != group)
+        {
+            terminal.err().println("the output has not taken the last messages: group " + group + " keeps them");
+            return terminal.shutdownSignal().isRequested() ? ExitCode.INTERRUPTED : ExitCode.PARTIAL;
+        }
+        final int code = exitCode(printer);
+        final boolean isPartial =
+            read.hasSkipped() && (failsOnDamage || !skipsGaps) || reader.isWaiting() && printer.count() < count;
+        return ExitCode.OK == code && isPartial ? ExitCode.PARTIAL : code;
     }
 
     private int exitCode(final MessagePrinter printer)

@@ -5,6 +5,7 @@ import io.perigee.broker.BrokerMonitor;
 import io.perigee.broker.ServiceMonitor;
 import io.perigee.broker.latency.Stage;
 import io.perigee.broker.latency.StageHistogram;
+import io.perigee.broker.status.ReaderGaps;
 import io.perigee.transport.aeron.AeronCounters;
 import io.perigee.transport.aeron.path.PathTable;
 
@@ -79,6 +80,7 @@ public record BrokerMetrics(
             writeStage(out, stage.label(), monitor.histogram(stage));
         }
         writeTopicsAndGroups(out, monitor);
+        writeGaps(out, monitor.readerGaps());
         writeServices(out, monitor.services());
         out.broker(null);
     }
@@ -117,6 +119,15 @@ public record BrokerMetrics(
         }
         out.series("_sum").label("stage", stage).value(sumNs);
         out.series("_count").label("stage", stage).count(count);
+    }
+
+    private static void writeGaps(final MetricsWriter out, final ReaderGaps gaps)
+    {
+        out.metric("perigee_reader_waiting", "1 while a reader waits in a queue, because it would skip messages.");
+        gaps.waits().forEach((wait) -> out.series().label("group", wait.group()).label("topic", wait.topic())
+            .label("queue", wait.queueId()).label("cause", wait.cause()).value(1));
+        out.metric("perigee_reader_skipped_messages_total", "Removed or damaged messages that readers have skipped.");
+        gaps.skippedMessages().forEach((group, count) -> out.series().label("group", group).value(count.longValue()));
     }
 
     private static void writeServices(final MetricsWriter out, final List<ServiceMonitor.State> services)

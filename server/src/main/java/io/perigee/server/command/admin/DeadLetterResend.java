@@ -9,12 +9,15 @@ import io.perigee.client.QueueOffsets;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.shared.Gap;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.WaitingQueue;
 import io.perigee.server.terminal.JsonText;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -105,7 +108,7 @@ public final class DeadLetterResend
         try (Publisher publisher = client.addIdempotentPublisher(retryTopic, broker, 0);
             Subscriber subscriber = client.addSubscriber(
                 new Subscription().broker(broker).topic(deadLetterTopic).queue(0).fromOffset(nextOffset)
-                .decompress(false)))
+                .decompress(false).skipGaps(Set.of(Gap.RETENTION))))
         {
             final SingleSends sends = new SingleSends(publisher, client.context().idleStrategy().get());
             publisher.awaitConnected(Admin.TIMEOUT_DEFAULT);
@@ -127,6 +130,11 @@ public final class DeadLetterResend
                 }
                 // Also past messages that retention has removed.
                 nextOffset = Math.max(nextOffset, subscriber.nextOffset(topicId, 0));
+                if (ErrorCode.WAITS_AT_DAMAGE == subscriber.fault())
+                {
+                    throw new PerigeeException(ErrorCode.CORRUPT, new WaitingQueue(
+                        group, deadLetterTopic, 0, nextOffset, ErrorCode.WAITS_AT_DAMAGE).describe());
+                }
             }
         }
     }

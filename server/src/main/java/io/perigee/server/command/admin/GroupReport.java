@@ -4,6 +4,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.WaitingQueue;
 import io.perigee.server.terminal.DurationConverter;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Sizes;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Prints a consumer group: its members, its queues at all brokers, its last rebalances, and its failed messages.
@@ -66,7 +68,7 @@ public final class GroupReport
             tables.add(new Table("WAITING RETRIES", "DEAD LETTERS").row(sum.waitingRetries(), sum.deadLetters()));
         }
 
-        return tables.stream().map((table) -> table.text(false))
+        return Stream.concat(tables.stream().map((table) -> table.text(false)), waits().stream())
             .collect(Collectors.joining(System.lineSeparator().repeat(2)));
     }
 
@@ -75,13 +77,19 @@ public final class GroupReport
         final Lag lag = Lag.of(queues);
         final JsonText json = new JsonText().beginObject().field("group", group)
             .field("lag", lag.messages).field("lagBytes", lag.bytes).field("ageMs", lag.ageMs)
-            .field("perSecond", lag.perSecond)
+            .field("perSecond", lag.perSecond).field("waits", waits())
             .field("waitingRetries", sum.waitingRetries()).field("deadLetters", sum.deadLetters())
             .field("subscription", brokers.values().stream().map((broker) -> broker.group.subscription())
                 .filter((text) -> !text.isEmpty()).findFirst().orElse(null));
         memberTable().addTo(json.name("members"));
         queueTable().addTo(json.name("queues"));
         return rebalanceTable().addTo(json.name("rebalances")).endObject().toString();
+    }
+
+    private List<String> waits()
+    {
+        return brokers.values().stream().flatMap((broker) -> broker.waits.stream()).map(WaitingQueue::describe)
+            .toList();
     }
 
     private Table memberTable()
@@ -131,8 +139,9 @@ public final class GroupReport
      *
      * @param group  as the broker describes it.
      * @param queues of the group.
+     * @param waits  of its members at missing messages.
      */
-    private record OfBroker(Admin.Group group, List<Queue> queues)
+    private record OfBroker(Admin.Group group, List<Queue> queues, List<WaitingQueue> waits)
     {
         private static OfBroker of(final Admin admin, final Admin.Group group)
         {
@@ -142,7 +151,8 @@ public final class GroupReport
                 .filter((queue) -> topics.containsKey(queue.topicId()))
                 .map((queue) -> new Queue(topics.get(queue.topicId()), queue, backlog(admin, queue)))
                 .sorted(Comparator.comparing(Queue::topic).thenComparingInt((queue) -> queue.group.queueId()))
-                .toList());
+                .toList(),
+                admin.listWaitingQueues().stream().filter((wait) -> group.name().equals(wait.group())).toList());
         }
 
         private static Admin.Backlog backlog(final Admin admin, final Admin.GroupQueue queue)

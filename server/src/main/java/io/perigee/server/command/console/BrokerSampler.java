@@ -6,6 +6,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaAction;
+import io.perigee.protocol.WaitingQueue;
 import io.perigee.server.command.cluster.RaftGroup;
 import io.perigee.server.command.print.ClusterTable;
 import io.perigee.server.terminal.Failures;
@@ -33,6 +34,7 @@ final class BrokerSampler implements Agent
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
     /** Reading many topics and groups takes at most a fifth of the time. */
     private static final int PAUSE_FACTOR = 4;
+    private static final int SHOWN_WAITS = 5;
 
     private final PerigeeClient client;
     private final String name;
@@ -42,6 +44,7 @@ final class BrokerSampler implements Agent
     private volatile List<BrokerInfo> registered;
     private volatile BrokerSample sample;
     private BrokerSample.Content content = BrokerSample.Content.NONE;
+    private List<WaitingQueue> waits = List.of();
     private long sampleDueNs = System.nanoTime();
     private long contentDueNs = sampleDueNs;
 
@@ -159,8 +162,10 @@ final class BrokerSampler implements Agent
             }
         });
 
-        return new BrokerSample(name, table, storage,
-            isCurrent || !faults.isEmpty() ? faults : List.of(name + ": silent"), content, !isCurrent);
+        final List<String> lines =
+            new ArrayList<>(isCurrent || !faults.isEmpty() ? faults : List.of(name + ": silent"));
+        waits.stream().limit(isCurrent ? SHOWN_WAITS : 0).forEach((wait) -> lines.add(name + ": " + wait.describe()));
+        return new BrokerSample(name, table, storage, lines, content, !isCurrent);
     }
 
     /** Returns whether the replica has answered; it is null if none can. */
@@ -169,6 +174,7 @@ final class BrokerSampler implements Agent
         return null != source && null != request(source, (admin) ->
         {
             latency.add(System.currentTimeMillis(), source.replicaId(), admin.stageLatencies());
+            waits = admin.listWaitingQueues();
             final long startNs = System.nanoTime();
             if (startNs - contentDueNs >= 0)
             {

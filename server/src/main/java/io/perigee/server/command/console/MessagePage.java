@@ -210,7 +210,7 @@ final class MessagePage
 
         // Credit is returned for wanted messages only, so the broker stops soon after the end of a range.
         final Subscription subscription = new Subscription().broker(broker).decompress(false).topic(topic).fromLatest()
-            .creditBytes(CREDIT_BYTES).returnsCredit(true);
+            .creditBytes(CREDIT_BYTES).returnsCredit(true).skipGaps(true);
         if (null != tag)
         {
             subscription.tags(tag);

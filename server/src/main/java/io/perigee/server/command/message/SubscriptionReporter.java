@@ -3,6 +3,7 @@ package io.perigee.server.command.message;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.WaitingQueue;
 import io.perigee.server.terminal.Failures;
 
 import java.io.PrintStream;
@@ -15,7 +16,10 @@ public final class SubscriptionReporter implements SubscriptionListener
     private final PrintStream err;
     private final String prefix;
     private boolean wasConnected;
-    private boolean hasMetDamage;
+    /** Null unless the subscriber is that of a reader at this broker. */
+    private TopicReader reader;
+    private String broker;
+    private boolean hasSkipped;
     private boolean isStale;
     private ErrorCode lastEnd = ErrorCode.OK;
 
@@ -28,9 +32,18 @@ public final class SubscriptionReporter implements SubscriptionListener
         this.prefix = prefix;
     }
 
-    public boolean hasMetDamage()
+    /** Pass the events of queues on to the reader of the subscriber. */
+    public SubscriptionReporter of(final TopicReader topicReader, final String brokerName)
     {
-        return hasMetDamage;
+        reader = topicReader;
+        broker = brokerName;
+        return this;
+    }
+
+    /** Whether the subscriber has left out damaged or removed messages. */
+    public boolean hasSkipped()
+    {
+        return hasSkipped;
     }
 
     /** The command starts without this broker, so the subscriber counts as one that has lost its connection. */
@@ -93,6 +106,11 @@ public final class SubscriptionReporter implements SubscriptionListener
     public void onOffsetMoved(
         final String name, final int queueId, final long fromOffset, final long toOffset, final ErrorCode code)
     {
+        hasSkipped |= ErrorCode.OFFSET_TOO_SMALL == code || ErrorCode.LOG_CHANGED == code;
+        if (ErrorCode.OFFSET_TOO_SMALL != code)
+        {
+            onQueueEnded(name, queueId, code);
+        }
         report(name + "/" + queueId + " continues at offset " + toOffset +
             (fromOffset < 0 ? "" : " instead of " + fromOffset) + ": " + code.label() + " " + code.sentence());
     }
@@ -101,14 +119,27 @@ public final class SubscriptionReporter implements SubscriptionListener
     public void onMessageDamaged(
         final String name, final int queueId, final long queueOffset, final long position, final String file)
     {
-        hasMetDamage = true;
+        hasSkipped = true;
         report(name + "/" + queueId + " skips offset " + queueOffset + ": " + ErrorCode.CORRUPT.label() +
             " the message is damaged at position " + position + " in " + file + "; restore that file from a backup");
     }
 
     @Override
+    public void onQueueEnded(final String name, final int queueId, final ErrorCode code)
+    {
+        if (null != reader)
+        {
+            reader.onMoved(new TopicReader.Queue(broker, queueId));
+        }
+    }
+
+    @Override
     public void onQueueRefused(final String name, final int queueId, final ErrorCode code, final String explanation)
     {
+        if (null != reader && WaitingQueue.isReason(code))
+        {
+            reader.onWait(new TopicReader.Queue(broker, queueId));
+        }
         // The poll throws these.
         if (ErrorCode.MESSAGE_TOO_LARGE != code && !Failures.isRefusal(code))
         {

@@ -35,6 +35,8 @@ public final class TopicReader implements AutoCloseable
     private final String topic;
     private final Map<String, Subscriber> subscribers;
     private final Map<Queue, Long> uncommitted = new HashMap<>();
+    /** The offsets at which queues have waited, because they would have skipped messages. */
+    private final Map<Queue, Long> waits = new HashMap<>();
     private long untilMs = NEVER;
     private Supplier<Map<Queue, Long>> endLookup;
     private Map<Queue, Long> ends;
@@ -125,14 +127,14 @@ public final class TopicReader implements AutoCloseable
         return count;
     }
 
-    /** In a group, commit the messages that were handed out. Call it before the next poll, which may lose a queue. */
+    /** In a group, commit the messages that were handed out. Those of a queue that was lost since come again. */
     public void commit()
     {
         uncommitted.forEach((queue, offset) -> subscribers.get(queue.broker()).commit(queue.queueId(), offset));
         uncommitted.clear();
     }
 
-    /** In a group, commit also the messages before the end that a SQL filter has left out. */
+    /** In a group, commit also the messages before the end that a filter has left out. */
     public void commitExamined()
     {
         // Until the offsets of the end are known, messages after its time may have been dropped.
@@ -142,15 +144,35 @@ public final class TopicReader implements AutoCloseable
         }
     }
 
+    /** Whether each queue is at its end, or waits before it. */
     public boolean isAtEnd()
     {
-        return null != ends && ends.keySet().stream().allMatch(this::isAtEnd);
+        return null != ends && ends.keySet().stream().allMatch((queue) -> isAtEnd(queue) || isWaiting(queue));
+    }
+
+    /** Whether a queue waits at missing messages before its end. */
+    public boolean isWaiting()
+    {
+        return waits.keySet().stream()
+            .anyMatch((queue) -> isWaiting(queue) && (null == ends || ends.containsKey(queue) && !isAtEnd(queue)));
     }
 
     @Override
     public void close()
     {
         CloseHelper.closeAll(subscribers.values());
+    }
+
+    void onWait(final Queue queue)
+    {
+        waits.put(queue, nextOffset(queue));
+    }
+
+    /** The offsets that were read in a queue mean nothing any more. */
+    void onMoved(final Queue queue)
+    {
+        uncommitted.remove(queue);
+        waits.remove(queue);
     }
 
     /** The queues, once their ends are known. */
@@ -167,7 +189,7 @@ public final class TopicReader implements AutoCloseable
             return subscriber.isSnapshotComplete();
         }
 
-        final long nextOffset = subscriber.nextOffset(subscriber.topicId(topic), queue.queueId());
+        final long nextOffset = nextOffset(queue);
         // Another member of the group reads the queue if there is no offset.
         return nextOffset >= ends.get(queue) || nextOffset < 0 && subscriber.isConnected();
     }
@@ -183,6 +205,17 @@ public final class TopicReader implements AutoCloseable
     void release(final String broker, final RecordView message)
     {
         subscribers.get(broker).returnCredit(message.topicId(), message.queueId(), message.length());
+    }
+
+    private boolean isWaiting(final Queue queue)
+    {
+        return waits.containsKey(queue) && waits.get(queue) == nextOffset(queue);
+    }
+
+    private long nextOffset(final Queue queue)
+    {
+        final Subscriber subscriber = subscribers.get(queue.broker());
+        return subscriber.nextOffset(subscriber.topicId(topic), queue.queueId());
     }
 
     /** A waiting pull skips other keys in silence; a new one reports the end of its queue. */

@@ -22,7 +22,7 @@ class SubscriptionReporterTest
 
         assertEquals("b1: orders/2 skips offset 7: PG-2106 the message is damaged at position 976 in commitlog/0; " +
             "restore that file from a backup", err.toString().strip());
-        assertTrue(reporter.hasMetDamage());
+        assertTrue(reporter.hasSkipped());
     }
 
     @Test

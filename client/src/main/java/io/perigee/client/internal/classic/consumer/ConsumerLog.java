@@ -9,6 +9,7 @@ import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.internal.classic.consumer.dispatch.FailedMessage;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.WaitingQueue;
 
 import java.util.HashSet;
 import java.util.Map;
@@ -165,7 +166,8 @@ final class ConsumerLog
 
     void onOffsetMoved(final MessageQueue queue, final long fromOffset, final long toOffset, final ErrorCode code)
     {
-        warn("continues at offset " + toOffset + (fromOffset < 0 ? "" : " instead of " + fromOffset) + " in " +
+        log(ErrorCode.OFFSET_TOO_SMALL == code ? System.Logger.Level.ERROR : System.Logger.Level.WARNING,
+            "continues at offset " + toOffset + (fromOffset < 0 ? "" : " instead of " + fromOffset) + " in " +
             name(queue) + ": " + describe(code));
     }
 
@@ -187,6 +189,12 @@ final class ConsumerLog
             return; // logged once for its topic
         }
 
+        if (WaitingQueue.isReason(code))
+        {
+            log(System.Logger.Level.ERROR,
+                "does not read " + name(queue) + " at " + queue.getBrokerName() + ": " + describe(code, explanation));
+            return;
+        }
         final String refusal = queue.getTopic() + " at " + queue.getBrokerName() + " (" + code.label() + ")";
         if (1 == refusedQueues.merge(refusal, 1, Integer::sum))
         {
@@ -218,8 +226,8 @@ final class ConsumerLog
 
     void onMessageDamaged(final MessageQueue queue, final long queueOffset, final long position, final String file)
     {
-        warn("skips the message at offset " + queueOffset + " in " + name(queue) + ": it is damaged, at position " +
-            position + " in " + file + " of the broker");
+        log(System.Logger.Level.ERROR, "skips the message at offset " + queueOffset + " in " + name(queue) +
+            ": it is damaged, at position " + position + " in " + file + " of the broker");
     }
 
     /** A message that the listener has failed on does not come again. */

@@ -113,6 +113,12 @@ public interface ConsumerOptions
         return null;
     }
 
+    /** Whether the application names the offset of each pull. */
+    default boolean namesOffsets()
+    {
+        return false;
+    }
+
     /** Whether the consumer gets the messages that members of its group have sent back. */
     default boolean readsRetries()
     {

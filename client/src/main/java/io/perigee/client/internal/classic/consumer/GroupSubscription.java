@@ -2,10 +2,13 @@ package io.perigee.client.internal.classic.consumer;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.GapPolicy;
 import io.perigee.client.GroupAssignment;
 import io.perigee.client.Subscription;
 import io.perigee.client.consumer.AllocateMessageQueueStrategy;
+import io.perigee.client.internal.classic.consumer.dispatch.ConcurrentDispatcher;
 import io.perigee.client.internal.classic.consumer.dispatch.MessageDispatcher;
+import io.perigee.client.internal.shared.Gap;
 import io.perigee.client.internal.shared.OrderlyLeases;
 import io.perigee.client.internal.shared.TopicRoutes;
 import io.perigee.common.consumer.ConsumeFromWhere;
@@ -38,6 +41,7 @@ final class GroupSubscription
     private final String strategyName;
     private final boolean isBroadcasting;
     private final boolean readsRetries;
+    private final Set<Gap> skippedGaps;
     private final ConsumeFromWhere fromWhere;
     private final long fromTimestampMs;
     private final QueueAllocation allocation;
@@ -63,6 +67,7 @@ final class GroupSubscription
         this.context = context;
         this.group = settings.getConsumerGroup();
         this.readsRetries = settings.readsRetries();
+        this.skippedGaps = skippedGaps(settings, dispatcher, context);
         this.strategyName = readsRetries ? strategy.getName() : WITHOUT_RETRIES + strategy.getName();
         this.isBroadcasting = settings.isBroadcasting();
         this.fromWhere = settings.getConsumeFromWhere();
@@ -160,7 +165,8 @@ final class GroupSubscription
     Subscription at(final String brokerName, final Map<String, SubscriptionExpression> topics)
     {
         final Subscription ofBroker =
-            subscription(topics).broker(brokerName).returnsCredit(true).decompress(false).tracksMinOffsets(true);
+            subscription(topics).broker(brokerName).returnsCredit(true).decompress(false).tracksMinOffsets(true)
+                .skipGaps(skippedGaps);
         // Until then the start can throw, and so can each pull from a queue that the application has chosen.
         ofBroker.topics().forEach((topic) -> topic.isRefusedAlone(() -> isStarted && !isAssigned()));
         if (!isBroadcasting)
@@ -172,6 +178,18 @@ final class GroupSubscription
             }
         }
         return ofBroker;
+    }
+
+    private static Set<Gap> skippedGaps(
+        final ConsumerOptions settings, final MessageDispatcher dispatcher, final ClientContext context)
+    {
+        if (GapPolicy.SKIP == context.get(ClientContext.GAPS))
+        {
+            return Set.of(Gap.values());
+        }
+        // A repair can bring a damaged message back. A pull consumer reports a loss as an illegal offset.
+        return dispatcher instanceof ConcurrentDispatcher ? Set.of(Gap.RETENTION, Gap.LOSS, Gap.DELETION) :
+            settings.namesOffsets() ? Set.of(Gap.LOSS, Gap.DELETION) : Set.of();
     }
 
     private void select(final Set<String> topics, final long nowNs)

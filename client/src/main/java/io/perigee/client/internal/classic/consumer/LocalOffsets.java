@@ -1,12 +1,14 @@
 package io.perigee.client.internal.classic.consumer;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.classic.consumer.dispatch.QueueWindow;
 import io.perigee.client.internal.shared.testing.ClientObserver;
 import io.perigee.client.internal.shared.thread.ClientRuntime;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 
 import java.io.FileOutputStream;
@@ -54,7 +56,7 @@ final class LocalOffsets implements AutoCloseable
     private String stored = "";
     private volatile boolean isChanged;
 
-    private LocalOffsets(final String group, final Path directory, final FileChannel lock)
+    private LocalOffsets(final String group, final Path directory, final FileChannel lock) throws MQClientException
     {
         this.group = group;
         this.file = directory.resolve("offsets");
@@ -66,7 +68,8 @@ final class LocalOffsets implements AutoCloseable
     /**
      * Read the offsets of a consumer, and keep others from using them.
      *
-     * @throws MQClientException if another consumer has the same client id and group, or the directory cannot be used.
+     * @throws MQClientException if another consumer has the same client id and group, the directory cannot be used,
+     *                           or the file is damaged.
      */
     static synchronized LocalOffsets open(final ClientContext context, final String clientId, final String group)
         throws MQClientException
@@ -91,6 +94,11 @@ final class LocalOffsets implements AutoCloseable
         catch (final OverlappingFileLockException ignored)
         {
             // By a consumer of another class loader.
+        }
+        catch (final MQClientException ex)
+        {
+            CloseHelper.quietClose(lock);
+            throw ex;
         }
         catch (final IOException | InvalidPathException ex)
         {
@@ -187,7 +195,7 @@ final class LocalOffsets implements AutoCloseable
         }
     }
 
-    private void load()
+    private void load() throws MQClientException
     {
         final Path source = Files.exists(file) ? file : fileOfOtherAddress();
         if (null == source)
@@ -212,8 +220,10 @@ final class LocalOffsets implements AutoCloseable
         }
         catch (final IOException | IllegalArgumentException ex)
         {
-            LOGGER.log(System.Logger.Level.WARNING, "the offsets of group " + group + " in " + source +
-                " are damaged, and it starts as a new group: " + ex.getMessage());
+            throw new MQClientException("the offsets of group " + group + " in " + source + " cannot be read (" +
+                ex.getMessage() + "). Restore that file, or delete it to start as a new group: with " +
+                "CONSUME_FROM_FIRST_OFFSET no message is skipped",
+                new PerigeeException(ErrorCode.FILE_UNREADABLE, source.toString(), ex));
         }
     }
 

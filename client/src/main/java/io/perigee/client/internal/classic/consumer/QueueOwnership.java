@@ -10,6 +10,7 @@ import io.perigee.client.internal.classic.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.classic.consumer.dispatch.QueueWindow;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.WaitingQueue;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.Map;
@@ -238,6 +239,11 @@ final class QueueOwnership implements SubscriptionListener
     public void onQueueRefused(final String topic, final int queueId, final ErrorCode code, final String explanation)
     {
         log.onQueueRefused(queue(topic, queueId), code, explanation);
+        if (WaitingQueue.isReason(code))
+        {
+            dispatcher.onWait(queue(topic, queueId), subscriber.nextOffset(subscriber.topicId(topic), queueId),
+                new PerigeeException(code, explanation));
+        }
     }
 
     @Override

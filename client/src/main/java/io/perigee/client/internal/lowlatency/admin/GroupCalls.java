@@ -14,6 +14,9 @@ import io.perigee.protocol.GroupDescribeEncoder;
 import io.perigee.protocol.GroupInfoDecoder;
 import io.perigee.protocol.GroupLeaveEncoder;
 import io.perigee.protocol.GroupQueryEncoder;
+import io.perigee.protocol.WaitListDecoder;
+import io.perigee.protocol.WaitQueryEncoder;
+import io.perigee.protocol.WaitingQueue;
 import io.perigee.protocol.access.Right;
 
 import java.util.ArrayList;
@@ -95,6 +98,29 @@ public final class GroupCalls
         }
 
         return groups;
+    }
+
+    /** @param rows of the earlier pages. */
+    static Call<List<WaitingQueue>> waits(final List<WaitingQueue> rows)
+    {
+        final int firstRow = rows.size();
+        return Call.of((out) -> out.write(out.frame(new WaitQueryEncoder()::wrapAndApplyHeader)
+            .firstRow(firstRow).encodedLength()), (answer) -> readWaits(answer, rows, firstRow))
+            .then((hasMore) -> hasMore ? waits(rows) : Call.value(rows));
+    }
+
+    /** Returns whether more rows follow. A call can be repeated, so it first drops what it has added before. */
+    private static boolean readWaits(final Answer answer, final List<WaitingQueue> rows, final int firstRow)
+    {
+        final WaitListDecoder reply = answer.as(new WaitListDecoder()::wrapAndApplyHeader);
+        rows.subList(firstRow, rows.size()).clear();
+        for (final WaitListDecoder.RowsDecoder row : reply.rows())
+        {
+            final String topic = row.topicName();
+            rows.add(
+                new WaitingQueue(row.groupName(), topic, row.queueId(), row.queueOffset(), ErrorCode.of(row.reason())));
+        }
+        return rows.size() > firstRow && rows.size() < reply.rowCount();
     }
 
     private static Group complete(final BlockingCalls calls, final Page first)

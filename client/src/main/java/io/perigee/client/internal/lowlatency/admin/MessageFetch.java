@@ -3,6 +3,7 @@ package io.perigee.client.internal.lowlatency.admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.MessageLocation;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
@@ -34,6 +35,7 @@ final class MessageFetch implements SubscriptionListener, MessageHandler
     private MessageLocation wanted;
     private StoredMessage found;
     private boolean isGone;
+    private PerigeeException damage;
     private boolean isCut;
 
     MessageFetch(
@@ -106,10 +108,21 @@ final class MessageFetch implements SubscriptionListener, MessageHandler
         isGone |= null != wanted && queueId == wanted.queueId() && toOffset != wanted.queueOffset();
     }
 
+    @Override
+    public void onMessageDamaged(
+        final String damagedTopic, final int queueId, final long queueOffset, final long position, final String file)
+    {
+        if (null != wanted && position == wanted.position())
+        {
+            damage = new PerigeeException(ErrorCode.CORRUPT,
+                "offset " + queueOffset + " of queue " + queueId + " of '" + topic + "' in " + file);
+        }
+    }
+
     private Subscription subscription()
     {
         final Subscription subscription = new Subscription().decompress(false).topic(topic).fromLatest()
-            .listener(this).creditBytes(CREDIT_BYTES);
+            .listener(this).skipGaps(true).creditBytes(CREDIT_BYTES);
         for (final MessageLocation location : locations)
         {
             subscription.queue(location.queueId());
@@ -126,6 +139,10 @@ final class MessageFetch implements SubscriptionListener, MessageHandler
         while (null == found && !isGone && !isPassed())
         {
             final int workCount = subscriber.poll(this, 1);
+            if (null != damage)
+            {
+                throw damage;
+            }
             if (null == found && !isGone)
             {
                 final boolean isArriving = ErrorCode.OK == subscriber.fault() && subscriber.isConnected();

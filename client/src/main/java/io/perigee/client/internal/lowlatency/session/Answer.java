@@ -23,6 +23,7 @@ import io.perigee.protocol.SettingsReplyDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.protocol.TransactionInfoDecoder;
 import io.perigee.protocol.TransactionReplyDecoder;
+import io.perigee.protocol.WaitListDecoder;
 import org.agrona.DirectBuffer;
 
 import java.nio.ByteOrder;
@@ -181,6 +182,7 @@ public final class Answer
             case AccessReplyDecoder.TEMPLATE_ID -> AccessReplyDecoder.statusEncodingOffset();
             case PolicyPartDecoder.TEMPLATE_ID -> PolicyPartDecoder.statusEncodingOffset();
             case SettingsReplyDecoder.TEMPLATE_ID -> SettingsReplyDecoder.statusEncodingOffset();
+            case WaitListDecoder.TEMPLATE_ID -> WaitListDecoder.statusEncodingOffset();
             case ClientRowsDecoder.TEMPLATE_ID -> ClientRowsDecoder.statusEncodingOffset();
             case ErrorReplyDecoder.TEMPLATE_ID -> ErrorReplyDecoder.statusEncodingOffset();
             case LatencyReplyDecoder.TEMPLATE_ID, RecordsReplyDecoder.TEMPLATE_ID -> NO_STATUS;

@@ -3,7 +3,9 @@ package io.perigee.client.internal.lowlatency.subscribe;
 import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.shared.FaultReporter;
+import io.perigee.client.internal.shared.Gap;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.WaitingQueue;
 
 import java.util.EnumSet;
 import java.util.Set;
@@ -33,6 +35,24 @@ public final class ReportingListener implements SubscriptionListener
             subscription : subscription.copy().listener(new ReportingListener(subscription.listener(), reporter));
     }
 
+    /** Whether the application's listener overrides the method that reports a kind of gap. */
+    static boolean takes(final SubscriptionListener listener, final Gap gap)
+    {
+        final String method = switch (gap)
+        {
+            case DAMAGE -> "onMessageDamaged";
+            case RETENTION, LOSS -> "onOffsetMoved";
+            case DELETION -> "onQueueEnded";
+        };
+        return overrides(listener, method);
+    }
+
+    /** Whether it overrides the method that reports a new snapshot of the last values. */
+    static boolean takesSnapshots(final SubscriptionListener listener)
+    {
+        return overrides(listener, "onSnapshotStart");
+    }
+
     @Override
     public void onOffsetMoved(
         final String topic, final int queueId, final long fromOffset, final long toOffset, final ErrorCode code)
@@ -60,7 +80,7 @@ public final class ReportingListener implements SubscriptionListener
     @Override
     public void onQueueRefused(final String topic, final int queueId, final ErrorCode code, final String explanation)
     {
-        if (needsLine("onQueueRefused", code, topic))
+        if (WaitingQueue.isReason(code) ? reporter.isNew(code, topic) : needsLine("onQueueRefused", code, topic))
         {
             reporter.log(code, join(queue(topic, queueId) + " is not read", explanation));
         }
@@ -196,6 +216,12 @@ public final class ReportingListener implements SubscriptionListener
     public void onQueueLost(final String topic, final int queueId)
     {
         listener.onQueueLost(topic, queueId);
+    }
+
+    private static boolean overrides(final SubscriptionListener listener, final String method)
+    {
+        final SubscriptionListener own = listener instanceof ReportingListener wrapper ? wrapper.listener : listener;
+        return !FaultReporter.ignores(SubscriptionListener.class, own, method);
     }
 
     private boolean needsLine(final String method, final ErrorCode code, final String subject)

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.lowlatency.subscribe;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.GapPolicy;
 import io.perigee.client.GroupAssignment;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscription;
@@ -14,16 +15,22 @@ import io.perigee.client.internal.lowlatency.subscribe.delivery.QueueStream;
 import io.perigee.client.internal.lowlatency.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.lowlatency.subscribe.queue.OffsetCommits;
 import io.perigee.client.internal.lowlatency.subscribe.queue.PlainCommits;
+import io.perigee.client.internal.lowlatency.subscribe.queue.QueueGaps;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueRefusals;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
 import io.perigee.client.internal.shared.CounterTable;
+import io.perigee.client.internal.shared.Gap;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupMembersDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
+
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import static io.perigee.client.ClientContext.COMMIT_INTERVAL;
 import static io.perigee.client.ClientContext.ROUTE_INTERVAL;
@@ -63,7 +70,10 @@ final class SubscriberSessions extends SessionPair
         this.commits = null != steps ? steps.create(connection, membership, topics, this::pulls) :
             new PlainCommits(calls, membership, topics, context.get(COMMIT_INTERVAL), requestPollNs);
         this.refusals = new QueueRefusals(topics, subscription.listener(), connection.namespace());
-        this.delivery = new QueueStream(context, subscription, topics, membership, commits, refusals);
+        final QueueGaps gaps = new QueueGaps(skippedGaps(context, subscription, null != steps),
+            null == subscription.skippedGaps() && ReportingListener.takesSnapshots(subscription.listener()),
+            refusals, connection.namespace(), subscription.group());
+        this.delivery = new QueueStream(context, subscription, topics, membership, commits, refusals, gaps);
         this.isPaced = subscription.hasGroup() && !subscription.returnsCredit();
         if (isPaced)
         {
@@ -161,6 +171,20 @@ final class SubscriberSessions extends SessionPair
         }
         leases.onMembers(membersDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
         return FrameAction.CONTINUE;
+    }
+
+    /** A processor promises each input exactly once, so its listener does not count as a request to skip. */
+    private static Set<Gap> skippedGaps(
+        final ClientContext context, final Subscription subscription, final boolean makesSteps)
+    {
+        if (null != subscription.skippedGaps())
+        {
+            return subscription.skippedGaps();
+        }
+        final boolean skipsAll = GapPolicy.SKIP == context.get(ClientContext.GAPS);
+        return Stream.of(Gap.values())
+            .filter((gap) -> skipsAll || !makesSteps && ReportingListener.takes(subscription.listener(), gap))
+            .collect(Collectors.toSet());
     }
 
     private Pulls pulls()

@@ -119,6 +119,6 @@ public final class ReplyInbox implements AutoCloseable
     {
         subscriber = subscribers.apply(
             new Subscription().broker(brokerName).topic(Replies.TOPIC).queue(Replies.QUEUE_ID).tags(tag).fromLatest()
-            .decompress(false));
+            .skipGaps(true).decompress(false));
     }
 }

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.classic.consumer.dispatch;
 
+import io.perigee.client.PerigeeException;
 import io.perigee.common.message.MessageQueue;
 
 import java.util.List;
@@ -148,6 +149,11 @@ public interface MessageDispatcher
      * A queue continues at another offset, as the application wants.
      */
     default void onSeek(final MessageQueue queue)
+    {
+    }
+
+    /** The queue waits at an offset, because it would otherwise skip messages. */
+    default void onWait(final MessageQueue queue, final long queueOffset, final PerigeeException reason)
     {
     }
 

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.classic.consumer.dispatch;
 
+import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.client.internal.shared.thread.ClientRuntime;
 import io.perigee.common.message.MessageExt;
@@ -46,6 +47,8 @@ public final class PollDispatcher implements MessageDispatcher
     private final Map<MessageQueue, Integer> topicIds = new ConcurrentHashMap<>();
     /** The logs to which they belong, up to these positions. */
     private final Map<MessageQueue, Subscriber.Position> readPositions = new ConcurrentHashMap<>();
+    /** Until the next seek, or the next message. */
+    private final Map<MessageQueue, Wait> waits = new ConcurrentHashMap<>();
     /** Queue of the last poll, whose messages the application is consuming; null if none. */
     private QueueWindow polled;
     private boolean isClosed;
@@ -54,6 +57,11 @@ public final class PollDispatcher implements MessageDispatcher
     @Override
     public void submit(final QueueWindow window, final List<CachedMessage> messages)
     {
+        if (!waits.isEmpty())
+        {
+            final long lastOffset = messages.get(messages.size() - 1).queueOffset();
+            waits.computeIfPresent(window.queue(), (queue, wait) -> lastOffset < wait.queueOffset ? wait : null);
+        }
         lock.lock();
         try
         {
@@ -114,6 +122,7 @@ public final class PollDispatcher implements MessageDispatcher
     @Override
     public void onSeek(final MessageQueue queue)
     {
+        waits.remove(queue);
         lock.lock();
         try
         {
@@ -153,6 +162,19 @@ public final class PollDispatcher implements MessageDispatcher
     public void onTakenBack(final MessageQueue queue, final long queueOffset)
     {
         validOffsets.merge(queue, queueOffset, Math::min);
+    }
+
+    @Override
+    public void onWait(final MessageQueue queue, final long queueOffset, final PerigeeException reason)
+    {
+        waits.put(queue, new Wait(queueOffset, reason));
+    }
+
+    /** Why a queue waits at an offset; null if it does not. */
+    public PerigeeException waitAt(final MessageQueue queue, final long queueOffset)
+    {
+        final Wait wait = waits.get(queue);
+        return null != wait && queueOffset == wait.queueOffset ? wait.reason : null;
     }
 
     /** The application is about to get an offset of the topic with this id. */
@@ -440,5 +462,9 @@ public final class PollDispatcher implements MessageDispatcher
         window.done(taken);
         whenConsumed.run();
         return result;
+    }
+
+    private record Wait(long queueOffset, PerigeeException reason)
+    {
     }
 }

@@ -110,9 +110,14 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
     /** Called before the status is applied. After OFFSET_NOT_AVAILABLE the next pull should wait. */
     abstract void onPullEnd(C queue, ErrorCode status);
 
+    /** A pull has ended in order, and the queue has moved past the messages that its filter has left out. */
+    void onPassed(final C queue)
+    {
+    }
+
     abstract void onRefused(C queue, ErrorCode status);
 
-    /** The queue has skipped a message. */
+    /** The message at an offset is damaged. The queue has not moved, and the filter has left out the earlier ones. */
     abstract void onDamaged(C queue, long offset, long position, String file);
 
     /** The position of the queue, which is unchanged, is not in the broker's log. */
@@ -453,11 +458,11 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
                 readRange(queue, end);
                 queue.onConfirmed();
                 queue.onReadTo(toOffset);
+                onPassed(queue);
                 break;
 
             case CORRUPT:
                 readRange(queue, end);
-                queue.onMoved(toOffset);
                 onDamaged(queue, toOffset - 1, end.damagedPosition(),
                     String.format(Locale.ROOT, "commitlog/%020d", end.damagedFile()));
                 break;

@@ -4,10 +4,12 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.internal.lowlatency.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.lowlatency.subscribe.queue.Pull;
 import io.perigee.client.internal.lowlatency.subscribe.queue.PullCursor;
+import io.perigee.client.internal.lowlatency.subscribe.queue.QueueGaps;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueRefusals;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.WaitingQueue;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.NanoClock;
@@ -30,6 +32,7 @@ public final class Pulls
     private final SubscriberProxy requests;
     private final GroupMembership membership;
     private final QueueRefusals refusals;
+    private final QueueGaps gaps;
     private final DirectPulls direct;
     private final NanoClock clock;
     private final int creditBytes;
@@ -56,6 +59,7 @@ public final class Pulls
         final BrokerSession session,
         final GroupMembership membership,
         final QueueRefusals refusals,
+        final QueueGaps gaps,
         final NanoClock clock,
         final int creditBytes,
         final int longPollMs)
@@ -63,6 +67,7 @@ public final class Pulls
         this.session = session;
         this.membership = membership;
         this.refusals = refusals;
+        this.gaps = gaps;
         this.requests = new SubscriberProxy(session);
         this.direct = new DirectPulls(requests, creditBytes);
         this.clock = clock;
@@ -167,6 +172,13 @@ public final class Pulls
             "it allows " + maxPulls() + " queues that a client reads at once (perigee.broker.max.pulls)");
     }
 
+    /** A queue continues after messages that the broker cannot send. */
+    void onSkipped(final QueueSubscription queue, final long count)
+    {
+        queue.onMissed(count);
+        requests.reportSkipped(queue, gaps.group(), count);
+    }
+
     /** A broker has named the replica for the next messages of a queue; 0 or less is the master. */
     void onSuggestion(final QueueSubscription queue, final int brokerId)
     {
@@ -247,6 +259,10 @@ public final class Pulls
                 requests(queue).reportProgress(pull.id(), queue.position().nextOffset() - pull.keptMessages());
             }
             stoppedLag += queue.isStopped() ? queue.lag() : 0;
+            if (WaitingQueue.isReason(queue.refusal()))
+            {
+                requests.reportWait(queue, gaps.group(), queue.refusal());
+            }
         }
         if (stoppedLag > 0)
         {
@@ -274,15 +290,12 @@ public final class Pulls
         {
             final int index = membership.queueIndex(i, queues.length);
             final QueueSubscription queue = queues[index];
-            if (isDue(queue) && ErrorCode.OK != queue.topic().sqlRefusal())
-            {
-                refusals.refuse(queue, queue.topic().sqlRefusal(), queue.topic().sqlRefusalDetail());
-            }
-            else if (isDue(queue) && !hasPlace(queue) && room-- <= 0)
+            final boolean isDue = isDue(queue) && mayPull(queue);
+            if (isDue && !hasPlace(queue) && room-- <= 0)
             {
                 onRefused(queue, ErrorCode.LIMIT_REACHED);
             }
-            else if (isDue(queue))
+            else if (isDue)
             {
                 isRequestDue = !pull(queue, index);
             }
@@ -292,6 +305,17 @@ public final class Pulls
             }
         }
         areAllPulled |= !isRequestDue;
+    }
+
+    /** Refuses the queue if it waits after a loss, or the broker has refused its SQL filter. */
+    private boolean mayPull(final QueueSubscription queue)
+    {
+        if (ErrorCode.OK == queue.topic().sqlRefusal())
+        {
+            return !gaps.waitsAfterLoss(queue);
+        }
+        refusals.refuse(queue, queue.topic().sqlRefusal(), queue.topic().sqlRefusalDetail());
+        return false;
     }
 
     private boolean tryStopInterrupted()

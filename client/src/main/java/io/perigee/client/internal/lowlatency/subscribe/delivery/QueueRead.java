@@ -22,7 +22,7 @@ public final class QueueRead extends PullCursor
 
         void onRefused(ErrorCode status);
 
-        /** The read has skipped a damaged message. */
+        /** The read is at a damaged message. */
         void onDamaged(long offset, long position, String file);
 
         /** The offset of the read is not in the queue, perhaps because the log was cut. The read has not moved. */

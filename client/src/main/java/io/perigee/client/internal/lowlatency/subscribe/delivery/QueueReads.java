@@ -168,6 +168,8 @@ public final class QueueReads extends PullStream<QueueRead>
     @Override
     void onDamaged(final QueueRead read, final long offset, final long position, final String file)
     {
+        read.onConfirmed();
+        read.onReadTo(offset);
         read.listener.onDamaged(offset, position, file);
     }
 

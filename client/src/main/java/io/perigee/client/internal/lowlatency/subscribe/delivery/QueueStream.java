@@ -6,9 +6,12 @@ import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.lowlatency.subscribe.queue.OffsetCommits;
+import io.perigee.client.internal.lowlatency.subscribe.queue.QueueGaps;
+import io.perigee.client.internal.lowlatency.subscribe.queue.QueueLoss;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueRefusals;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
+import io.perigee.client.internal.shared.Gap;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.SnapshotMarkDecoder;
@@ -41,11 +44,14 @@ public final class QueueStream extends PullStream<QueueSubscription>
     private final SubscriberTopics topics;
     private final OffsetCommits commits;
     private final Pulls pulls;
+    private final QueueGaps gaps;
     private final WatchMarkDecoder watchMarkDecoder = new WatchMarkDecoder();
     /** Null in the session with the slave itself. */
     private final SlaveDelivery slave;
     /** Null in the session with the slave. */
     private final DirectReader direct;
+    /** Of the queue whose pull has ended last, before the broker has named its new end. */
+    private long unreadCount;
 
     public QueueStream(
         final ClientContext context,
@@ -53,17 +59,20 @@ public final class QueueStream extends PullStream<QueueSubscription>
         final SubscriberTopics topics,
         final GroupMembership membership,
         final OffsetCommits commits,
-        final QueueRefusals refusals)
+        final QueueRefusals refusals,
+        final QueueGaps gaps)
     {
         super(context, subscription, topics.topics(), List.of(topics.topics()), commits, false);
         this.context = context;
         this.subscription = subscription;
         this.topics = topics;
         this.commits = commits;
+        this.gaps = gaps;
         this.pulls = new Pulls(
             session,
             membership,
             refusals,
+            gaps,
             context.nanoClock(),
             0 == subscription.creditBytes() ? context.get(CREDIT) : subscription.creditBytes(),
             (int)TimeUnit.NANOSECONDS.toMillis(context.get(LONG_POLL)));
@@ -81,6 +90,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
         this.topics = master.topics;
         this.commits = master.commits;
         this.pulls = master.pulls;
+        this.gaps = master.gaps;
         this.slave = null;
         this.direct = null;
     }
@@ -285,10 +295,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
     @Override
     void onProgress(final QueueSubscription queue, final int suggestedBrokerId)
     {
-        if (queue.topic().hasSql() && subscription.commitsDelivered())
-        {
-            commits.commit(queue, queue.position().nextOffset());
-        }
+        onPassed(queue);
         if (queue.keys().onProgress(queue.position().nextOffset(), queue.maxOffset()))
         {
             pulls.interrupt(queue);
@@ -323,7 +330,19 @@ public final class QueueStream extends PullStream<QueueSubscription>
     @Override
     void onPullEnd(final QueueSubscription queue, final ErrorCode status)
     {
+        unreadCount = queue.unreadCount();
         pulls.onPullEnd(queue, status);
+    }
+
+    /** Otherwise the group would later wait at messages that it does not want, once retention has removed them. */
+    @Override
+    void onPassed(final QueueSubscription queue)
+    {
+        if (subscription.commitsDelivered() && queue.topic().hasGaps() && !queue.topic().readsLastValues() &&
+            !isDropping)
+        {
+            commits.commit(queue, queue.position().nextOffset());
+        }
     }
 
     @Override
@@ -335,18 +354,61 @@ public final class QueueStream extends PullStream<QueueSubscription>
     @Override
     void onDamaged(final QueueSubscription queue, final long offset, final long position, final String file)
     {
-        queue.onMissed(1);
-        subscription.listener().onMessageDamaged(queue.topic().name(), queue.queueId(), offset, position, file);
+        if (gaps.skips(queue, Gap.DAMAGE))
+        {
+            queue.onMoved(offset + 1);
+            pulls.onSkipped(queue, 1);
+            subscription.listener().onMessageDamaged(queue.topic().name(), queue.queueId(), offset, position, file);
+            return;
+        }
+
+        queue.onBlockedAt(offset);
+        onPassed(queue);
+        gaps.waitAtDamage(queue, position, file);
     }
 
     @Override
     void onMoved(final QueueSubscription queue, final long toOffset, final ErrorCode status)
     {
-        final long fromOffset = queue.position().nextOffset();
-        queue.onMissed(ErrorCode.OFFSET_TOO_SMALL == status ? toOffset - fromOffset : 0);
+        if (ErrorCode.OFFSET_TOO_SMALL == status)
+        {
+            onRemoved(queue, toOffset);
+            return;
+        }
+
         // The group may have committed offsets in this log.
-        queue.onMoved(ErrorCode.LOG_CHANGED == status ? Math.max(queue.groupOffset(), toOffset) : toOffset);
-        subscription.listener().onOffsetMoved(
-            queue.topic().name(), queue.queueId(), fromOffset, queue.position().nextOffset(), status);
+        move(queue, ErrorCode.LOG_CHANGED == status ? Math.max(queue.groupOffset(), toOffset) : toOffset, status);
+        if (null == queue.loss())
+        {
+            queue.loss(QueueLoss.of(Gap.LOSS, unreadCount));
+        }
+    }
+
+    private void onRemoved(final QueueSubscription queue, final long firstOffset)
+    {
+        final long reachedOffset = queue.position().reachedOffset();
+        if (firstOffset <= reachedOffset && !queue.readsLastValues())
+        {
+            // The filter had left out all removed messages.
+            queue.onConfirmed();
+            queue.onReadTo(firstOffset);
+        }
+        else if (queue.isAtStart() || gaps.skips(queue, Gap.RETENTION))
+        {
+            pulls.onSkipped(queue, queue.isAtStart() ? 0 : firstOffset - reachedOffset);
+            move(queue, firstOffset, ErrorCode.OFFSET_TOO_SMALL);
+        }
+        else
+        {
+            queue.onBlockedAt(reachedOffset);
+            gaps.waitAtGap(queue, firstOffset);
+        }
+    }
+
+    private void move(final QueueSubscription queue, final long toOffset, final ErrorCode status)
+    {
+        final long fromOffset = queue.position().nextOffset();
+        queue.onMoved(toOffset);
+        subscription.listener().onOffsetMoved(queue.topic().name(), queue.queueId(), fromOffset, toOffset, status);
     }
 }

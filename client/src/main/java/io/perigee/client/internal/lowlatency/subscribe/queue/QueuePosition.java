@@ -14,6 +14,8 @@ public final class QueuePosition
 
     private long nextOffset = UNKNOWN;
     private long resumeOffset = UNKNOWN;
+    /** The highest next offset of the earlier sessions since the last move. */
+    private long passedOffset = UNKNOWN;
     private long lastReadOffset = UNKNOWN;
     private long lastReadTerm;
     private long logId;
@@ -33,6 +35,7 @@ public final class QueuePosition
     {
         readFrom(newBrokerLogId, newBrokerTerm);
         logId = 0 == logId || !isKnown() ? brokerLogId : logId;
+        passedOffset = reachedOffset();
         nextOffset = resumeOffset;
 
         final boolean isConfirmable = 0 == brokerLogId ? lastReadTerm > 0 : term > 0;
@@ -71,6 +74,12 @@ public final class QueuePosition
         return nextOffset;
     }
 
+    /** Each message before this offset was read or left out by the filter, perhaps in an earlier session. */
+    public long reachedOffset()
+    {
+        return Math.max(passedOffset, nextOffset);
+    }
+
     /** Term of the record before the next offset; 0 if that record was not read. */
     long lastTerm()
     {
@@ -95,6 +104,7 @@ public final class QueuePosition
         confirm();
         nextOffset = queueOffset;
         resumeOffset = queueOffset;
+        passedOffset = UNKNOWN;
         lastReadOffset = UNKNOWN;
         lastReadTerm = 0;
     }

@@ -52,6 +52,9 @@ public final class QueueSubscription extends PullCursor
     private int resetEpoch = -1;
     private long resetEpochLogId;
     private boolean isSought;
+    /** From the answer about its start until the broker has confirmed that offset, or the session ends. */
+    private boolean isAtStart;
+    private QueueLoss loss;
     private long missedMessages;
     private long queriedEnd;
     private ErrorCode refusal = ErrorCode.OK;
@@ -186,6 +189,40 @@ public final class QueueSubscription extends PullCursor
             (isPaused() || ErrorCode.OK != refusal);
     }
 
+    /** The messages that the broker has announced, and the application has not handled. */
+    public long unreadCount()
+    {
+        final StepInput input = StepInput.lastOf(this);
+        final long handledOffset = null == input ? position.reachedOffset() : input.handledOffset();
+        return handledOffset < 0 ? 0 : Math.max(0, maxOffset - handledOffset) + pull.keptMessages();
+    }
+
+    /** Whether its position is the start of the queue as the broker has just named it, which retention may move. */
+    public boolean isAtStart()
+    {
+        return isAtStart;
+    }
+
+    /** Null unless {@link QueueGaps} must decide about a loss before the next pull. */
+    public QueueLoss loss()
+    {
+        return loss;
+    }
+
+    public void loss(final QueueLoss newLoss)
+    {
+        loss = newLoss;
+    }
+
+    /** The broker has checked the position, and left out the messages up to an offset that it cannot send. */
+    public void onBlockedAt(final long queueOffset)
+    {
+        final ErrorCode reported = refusal;
+        onConfirmed();
+        onReadTo(queueOffset);
+        refusal = reported;
+    }
+
     public long missedMessages()
     {
         return missedMessages;
@@ -205,6 +242,7 @@ public final class QueueSubscription extends PullCursor
         groupOffset = UNKNOWN;
         isPaused = false;
         wasPulled = false;
+        isAtStart = false;
         keys.selectAtBroker();
         startAtFixedOffset();
         transition(membership.isMember() ? State.NOT_OWNED : afterGroupOffset(), "session opened");
@@ -271,6 +309,8 @@ public final class QueueSubscription extends PullCursor
         isLocating = false;
         groupOffset = queueOffset;
         resetEpoch = newResetEpoch;
+        // Another member may have read on.
+        loss = isReset || null != loss && queueOffset > loss.queueOffset() ? null : loss;
         if (isReset)
         {
             isSought = false;
@@ -293,6 +333,7 @@ public final class QueueSubscription extends PullCursor
         if (State.START_OFFSET_DUE == state)
         {
             position.moveTo(Math.max(0, queueOffset));
+            isAtStart = true;
             transition(State.PULL_DUE, "start offset " + queueOffset);
         }
     }
@@ -306,9 +347,11 @@ public final class QueueSubscription extends PullCursor
     public void seek(final Subscriber.Position newPosition)
     {
         position.moveTo(newPosition);
+        isAtStart = false;
         keys.onMoved();
         kind.onSought(newPosition.queueOffset());
         isSought = true;
+        loss = null;
         clearRefusal();
         pull.end();
         transition(State.NOT_OWNED == state ? state : State.PULL_DUE, "sought");
@@ -324,6 +367,7 @@ public final class QueueSubscription extends PullCursor
             commit.moveBackTo(position.nextOffset());
         }
         commit.release();
+        isAtStart = false;
         refusal = ErrorCode.OK;
     }
 

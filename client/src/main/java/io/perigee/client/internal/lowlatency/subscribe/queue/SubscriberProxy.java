@@ -5,6 +5,8 @@ import io.perigee.client.internal.shared.Namespace;
 import io.perigee.client.internal.shared.start.StartPoint;
 import io.perigee.protocol.CreditEncoder;
 import io.perigee.protocol.DirectReportEncoder;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.GapReportEncoder;
 import io.perigee.protocol.GroupPollEncoder;
 import io.perigee.protocol.GroupStartAction;
 import io.perigee.protocol.GroupStartEncoder;
@@ -239,5 +241,33 @@ public final class SubscriberProxy extends RequestProxy
     {
         write(directReportEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
             .pullId(pullId).nextQueueOffset(handledOffset).messageCount(0).creditLimitBytes(-1).encodedLength());
+    }
+
+    /**
+     * Report why a reader waits at the position of a queue, if there is room.
+     *
+     * @param group as the broker knows it; empty for none.
+     */
+    public void reportWait(final PullCursor queue, final String group, final ErrorCode reason)
+    {
+        reportGap(queue, group, reason, 0);
+    }
+
+    /** The same for messages that it has skipped. */
+    public void reportSkipped(final PullCursor queue, final String group, final long count)
+    {
+        reportGap(queue, group, ErrorCode.OK, count);
+    }
+
+    private void reportGap(final PullCursor queue, final String group, final ErrorCode reason, final long skippedCount)
+    {
+        write(new GapReportEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .queueOffset(queue.position().nextOffset())
+            .skippedCount(skippedCount)
+            .topicId(queue.selection().topicId())
+            .queueId(queue.queueId())
+            .status(reason.status())
+            .groupName(group)
+            .encodedLength());
     }
 }

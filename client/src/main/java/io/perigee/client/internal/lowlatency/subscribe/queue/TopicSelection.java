@@ -40,7 +40,7 @@ public class TopicSelection
         return false;
     }
 
-    boolean readsLastValues()
+    public boolean readsLastValues()
     {
         return filter.readsLastValues();
     }

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.lowlatency.subscribe.queue;
 
 import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.shared.Gap;
 import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.client.internal.shared.TopicFilter;
 import io.perigee.platform.invariant.Transitions;
@@ -50,6 +51,8 @@ public final class TopicSubscription extends TopicSelection
     /** Whether the topic of these queues is deleted. */
     private boolean isDeleted;
     private boolean wasRecreated;
+    /** By the index of a queue: its messages that were not handled when the topic was deleted. */
+    private long[] unreadCounts = {};
     private State state = State.UNKNOWN;
 
     /** @param index among the topics of the subscriber. */
@@ -288,6 +291,7 @@ public final class TopicSubscription extends TopicSelection
         if (!isDeleted && 0 != topicId)
         {
             isDeleted = true;
+            unreadCounts = Arrays.stream(queues).mapToLong(QueueSubscription::unreadCount).toArray();
             Arrays.stream(knownQueues).forEach((queue) -> queue.end(ErrorCode.TOPIC_NOT_FOUND, listener));
         }
     }
@@ -306,6 +310,7 @@ public final class TopicSubscription extends TopicSelection
         for (int i = knownCount; i < count; i++)
         {
             knownQueues[i] = new QueueSubscription(this, filter.hasAllQueues() ? i : queueIds[i]);
+            knownQueues[i].loss(QueueLoss.of(Gap.DELETION, i < unreadCounts.length ? unreadCounts[i] : 0));
         }
         queues = Arrays.copyOf(knownQueues, count);
     }
