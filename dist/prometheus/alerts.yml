@@ -127,6 +127,18 @@ groups:
         expr: max by (broker, group) (perigee_group_expired_messages and on (instance) perigee_leader == 1) > 0
         labels: {severity: critical}
         annotations: {summary: "Retention has removed messages that group {{ $labels.group }} has not read."}
+      - alert: PerigeeReaderWaiting
+        expr: max by (broker, group, topic, cause) (perigee_reader_waiting) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A reader of {{ $labels.topic }} waits at missing messages ({{ $labels.cause }})."
+          description: "To give them up, run: perigee groups skip {{ $labels.group }} --topic {{ $labels.topic }}"
+      - alert: PerigeeMessagesSkipped
+        expr: |
+          increase(perigee_reader_skipped_messages_total{group!=""}[1d]) > 0
+          or (perigee_reader_skipped_messages_total{group!=""} unless perigee_reader_skipped_messages_total offset 1d)
+        labels: {severity: critical}
+        annotations: {summary: "Group {{ $labels.group }} has skipped messages that were removed or damaged."}
       - alert: PerigeeDeadLetters
         expr: sum by (group) (perigee_group_dead_letters and on (instance) perigee_leader == 1) > 0
         labels: {severity: warning}

@@ -1092,6 +1092,38 @@
     <field name="handledNs" id="6" type="int64" description="When its handler has returned from the message"/>
   </sbe:message>
 
+  <sbe:message name="GapReport" id="165" description="A reader waits at messages that it cannot get, and repeats this each second; or it has skipped them">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="queueOffset" id="3" type="int64" description="At which it waits"/>
+    <field name="skippedCount" id="4" type="int64" description="0 while it waits"/>
+    <field name="topicId" id="5" type="int32"/>
+    <field name="queueId" id="6" type="int32"/>
+    <field name="status" id="7" type="int32" description="WAITS_AT_DAMAGE, WAITS_AT_GAP or WAITS_AFTER_LOSS; 0 after a skip"/>
+    <data name="groupName" id="8" type="text" description="Empty without a group"/>
+  </sbe:message>
+
+  <sbe:message name="WaitQuery" id="166" description="Lists the queues in which readers wait; answered by WaitList">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="firstRow" id="3" type="int32" description="Rows to skip"/>
+  </sbe:message>
+
+  <sbe:message name="WaitList" id="167" description="As many waiting queues as fit the frame">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="requestSequence" id="3" type="int64"/>
+    <field name="status" id="4" type="int32"/>
+    <field name="rowCount" id="5" type="int32" description="Rows of all frames"/>
+    <group name="rows" id="6" dimensionType="groupSizeEncoding">
+      <field name="queueOffset" id="7" type="int64"/>
+      <field name="queueId" id="8" type="int32"/>
+      <field name="reason" id="9" type="int32" description="The status of the GapReport"/>
+      <data name="topicName" id="10" type="text"/>
+      <data name="groupName" id="11" type="text"/>
+    </group>
+  </sbe:message>
+
   <sbe:message name="SettingsQuery" id="148" description="Lists the settings of the broker's process; answered by SettingsReply">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>

@@ -65,6 +65,9 @@ public final class ClientContext extends Settings<ClientContext>
         "perigee.client.links", LinkSharing.AUTO,
         "Links of each Publisher, Subscriber and Admin: own, shared by the process, or auto (shared if /dev/shm is " +
         "smaller than 256 MiB; otherwise own, except that many subscribers over UDP share).");
+    public static final Setting<GapPolicy> GAPS = choice(
+        "perigee.client.gaps", GapPolicy.WAIT,
+        "What a queue does at messages that are damaged, removed or lost: wait for a repair or an operator, or skip.");
     public static final Setting<Long> SESSION_TIMEOUT = duration(
         "perigee.client.session.timeout", "5s", "10ms", "1h", "Silence of the broker after which a session ends.");
     public static final Setting<Long> ORDERLY_LEASE = duration(

@@ -308,7 +308,7 @@ public enum ErrorCode
     PULL_STOPPED(2105, "the pull was stopped", "Pull again."),
     /** The message at that offset is damaged. */
     CORRUPT(2106, "a stored message is damaged and cannot be served",
-        "Skip the message or send it again; restore the file that the broker names from a backup or a replica."),
+        "Restore the file that the broker names from a backup or a replica, or skip the message."),
     /** The offset belongs to another log. */
     LOG_CHANGED(2107, "the broker has another log than before",
         "Continue at the committed offset of the group in this log."),
@@ -337,6 +337,15 @@ public enum ErrorCode
     /** Each broker has a log of its own. */
     BROKER_NOT_NAMED(2116, "there are several brokers, and a client without a broker's name reaches only one",
         "Open one for each broker, and name it with Subscription.broker, admin(name) or --broker."),
+    /** A reader does not skip a damaged message unless its program has asked for that. */
+    WAITS_AT_DAMAGE(2120, "a queue waits at a damaged message",
+        "Restore the named file from a backup. To give the message up, run 'perigee groups skip'."),
+    /** The same for messages that retention has removed. */
+    WAITS_AT_GAP(2121, "a queue waits, because retention has removed its next messages",
+        "To give them up, run 'perigee groups skip'. To prevent it, keep the log for longer."),
+    /** The same after a restore, a promotion, a power loss or the deletion of a topic. */
+    WAITS_AFTER_LOSS(2122, "a queue waits, because the broker no longer has messages that were not read",
+        "To give them up, run 'perigee groups skip'."),
     /** The broker keeps the transaction, and goes on checking it. */
     TRANSACTION_OVERDUE(2130, "a transaction stays open, because no producer has decided it",
         "Start a producer that can decide it, or run 'perigee transactions commit --group GROUP' or its rollback."),

@@ -4,6 +4,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.SystemTopics;
+import io.perigee.server.command.admin.GapSkip;
 import io.perigee.server.command.admin.GroupReport;
 import io.perigee.server.command.admin.GroupSum;
 import io.perigee.server.command.admin.OffsetReset;
@@ -152,5 +153,20 @@ final class GroupsCommand implements Callable<Integer>
     {
         return options.request(
             terminal, topic, (brokers) -> new OffsetReset(group, topic, target).apply(brokers, options.isJson()));
+    }
+
+    @Command(
+        name = "skip",
+        description = "Move a group past the damaged or removed messages at which it waits, and past no others.")
+    int skip(
+        @Mixin final ClientOptions options,
+        @Parameters(paramLabel = "GROUP", description = "Name of the group.") final String group,
+        @Option(names = "--topic", paramLabel = "T", required = true, description = "Topic that it consumes.")
+        final String topic,
+        @Option(names = "--force", description = "Also skip where the group has not committed the earlier messages.")
+        final boolean isForced)
+    {
+        return options.request(
+            terminal, topic, (brokers) -> new GapSkip(group, topic, isForced).apply(brokers, options.isJson()));
     }
 }

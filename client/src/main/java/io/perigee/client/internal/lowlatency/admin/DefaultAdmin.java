@@ -37,6 +37,7 @@ import io.perigee.protocol.Permission;
 import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.RecordSearch;
 import io.perigee.protocol.ReplicaAction;
+import io.perigee.protocol.WaitingQueue;
 import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Right;
@@ -401,6 +402,12 @@ public final class DefaultAdmin implements Admin
     public boolean disconnectClient(final ClientInfo client)
     {
         return calls.get(ClientCalls.disconnect(client), "", NEEDS_ADMIN);
+    }
+
+    @Override
+    public List<WaitingQueue> listWaitingQueues()
+    {
+        return calls.get(GroupCalls.waits(new ArrayList<>()), "", "");
     }
 
     @Override
