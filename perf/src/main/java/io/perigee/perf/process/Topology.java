@@ -127,7 +127,10 @@ public final class Topology
     {
         final List<String> plain = List.of(command, "--port", Integer.toString(port));
         final List<String> bound = HOST.equals(hosts.apply(id)) ? plain : with(plain, "--bind", hosts.apply(id));
-        return null == credentials ?
-            with(bound, "--security", "off") : with(bound, "--credentials", credentials.file(kind).toString());
+        if (null != credentials)
+        {
+            return with(bound, "--credentials", credentials.file(kind).toString());
+        }
+        return HOST.equals(hosts.apply(id)) ? bound : with(bound, "--security", "off");
     }
 }
