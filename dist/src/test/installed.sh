@@ -148,7 +148,11 @@ expect "a setting turns it off" 'demo.*exit 0$' perigee topics
 sed -i '/^perigee.security.mode/d' /etc/perigee/{broker,nameserver}.conf
 rm /etc/perigee/*-access.conf
 apt-get install -y --reinstall ./newer.deb > /dev/null
-expect "an upgrade without credentials locks out no client" 'demo.*exit 0$' perigee topics
+journalctl --sync
+expect "secured data is not opened without credentials" 'PG-2151' journalctl -u perigee-broker
+echo 'perigee.security.mode = off' >> /etc/perigee/broker.conf
+systemctl restart perigee-broker
+expect "an upgrade issues no credentials, and locks out no client" 'demo.*exit 0$' perigee topics
 systemctl disable --quiet --now perigee-nameserver
 apt-get install -y --reinstall ./newer.deb > /dev/null
 expect "a disabled service stays off" '^inactive' systemctl is-active perigee-nameserver
