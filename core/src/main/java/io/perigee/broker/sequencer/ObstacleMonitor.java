@@ -2,12 +2,14 @@ package io.perigee.broker.sequencer;
 
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.state.AccessState;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.pipeline.RingStage;
 import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.Permission;
+import io.perigee.protocol.access.SecurityMode;
 import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.concurrent.TimeUnit;
@@ -32,6 +34,8 @@ public final class ObstacleMonitor
     private final RingStage stage;
     private final RecordWriter writer;
     private final TopicTable topics;
+    /** Null without access control. */
+    private final AccessState access;
     private final int maxSessions;
     private long sampleNs;
     private long stalledNs;
@@ -46,6 +50,7 @@ public final class ObstacleMonitor
         replica = ctx.replica();
         positions = ctx.positions();
         sessions = ctx.counters().sessions();
+        access = SecurityMode.OFF == ctx.securityMode() ? null : ctx.access();
         maxSessions = ctx.get(BrokerContext.MAX_SESSIONS);
         sampleNs = ctx.nanoClock().nanoTime();
     }
@@ -70,6 +75,7 @@ public final class ObstacleMonitor
             Obstacle.STALLED.bit(stalledNs >= STALL_NS) |
             Obstacle.DRAINED.bit(!Permission.isWritable(topics.permission())) |
             Obstacle.LACKS_SLAVES.bit(replica.lacksSlaves) |
+            Obstacle.NO_USERS.bit(null != access && access.policy().isWithdrawn()) |
             Obstacle.SESSIONS_FULL.bit(sessions.get() >= maxSessions);
         if (obstacles != replica.obstacles)
         {

@@ -161,6 +161,10 @@ final class Admission
             return deny(session, principal + (Lane.REQUEST == lane ? " is no user or admin" : " is no replica here"));
         }
 
+        if (null != session.user && stored.isWithdrawn())
+        {
+            return deny(session, "it has no " + principal + " and no other, as after a restore; run 'access apply'");
+        }
         if (null != session.user && !stored.policy().hasUser(principal.name()))
         {
             return deny(session, 0 == stored.version() ? "the broker has no policy yet" : "it has no " + principal);

@@ -21,4 +21,10 @@ public record StoredPolicy(long version, long appliedMs, EncodedPolicy policy, b
     {
         return new StoredPolicy(version, appliedMs, new EncodedPolicy(bytes), bytes, Policy.digest(bytes));
     }
+
+    /** Whether the log has a policy, but one without users, as after a restore. */
+    public boolean isWithdrawn()
+    {
+        return version > 0 && !policy.hasUsers();
+    }
 }

@@ -6,9 +6,13 @@ import io.perigee.client.Admin;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
+import io.perigee.journal.inspect.InspectionListener;
+import io.perigee.journal.inspect.JournalBackup;
+import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Principal;
@@ -25,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +69,33 @@ class AccessReplicaTest
             assertEquals(OPEN, slave.broker().policy().decode());
 
             assertRevocationReaches(set, slave);
+        }
+
+        @Test
+        void shouldAdmitNoUserAfterARestoreUntilThePolicyIsApplied()
+        {
+            secure(set);
+            apply(set, OPEN);
+            final SimulatedStorageIo source = master.storage.copy();
+            final Path backup = Path.of("/sim/backup");
+            new JournalBackup(source, SimulatedServer.DIRECTORY, backup, InspectionListener.NONE).run();
+            apply(set, WITHOUT_ANN);
+            master.die(false, 0);
+            master.storage = source.copyDirectory(backup, SimulatedServer.DIRECTORY);
+
+            for (int start = 0; start < 2; start++)
+            {
+                set.await(master::isReady, "the master does not start");
+                assertEquals(ErrorCode.ACCESS_DENIED, connect(set, ANN, master, Lane.DELIVERY).endCode());
+                assertEquals(List.of(Obstacle.NO_USERS), master.context().obstacles());
+                master.die(false, 0);
+            }
+
+            apply(set, OPEN);
+            master.die(false, 0);
+            set.await(master::isReady, "the master does not start");
+            assertTrue(connect(set, ANN, master, Lane.DELIVERY).isOpen());
+            assertEquals(List.of(), master.context().obstacles());
         }
 
         @Test

@@ -73,6 +73,11 @@ public final class EncodedPolicy
         return find(serialOffsets, serial) > 0;
     }
 
+    public boolean hasUsers()
+    {
+        return !userOffsets.isEmpty();
+    }
+
     public boolean hasUser(final String name)
     {
         return find(userOffsets, name) > 0;
