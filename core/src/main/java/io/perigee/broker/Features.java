@@ -3,6 +3,7 @@ package io.perigee.broker;
 import io.perigee.broker.access.AccessQueryRequest;
 import io.perigee.broker.access.PolicyApplyRequest;
 import io.perigee.broker.access.PolicyReadRequest;
+import io.perigee.broker.access.PolicyWithdrawal;
 import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
@@ -88,7 +89,8 @@ final class Features
         Stream.of(drain, timers, transactions).forEach(writer.waiting()::add);
         gaps = new ReaderGaps(tables.topics);
         connections = new ConnectionTable(tables.groups, ctx.epochClock());
-        all = List.of(groups, topics, retries, drain, searches, timers, transactions, connections,
+        all = List.of(new PolicyWithdrawal(ctx, log, writer),
+            groups, topics, retries, drain, searches, timers, transactions, connections,
             new PlacementCoordinator(writer, tables.placements));
     }
 
