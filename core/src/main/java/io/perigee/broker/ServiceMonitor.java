@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Reads the state of services from the ends of their topics, in the manner of {@link BrokerMonitor}. No other part of
- * the broker distinguishes them from ordinary clients.
+ * Reads the state of services from the ends of their topics, in the manner of {@link BrokerMonitor}. Only
+ * retention also distinguishes them from ordinary clients.
  * <p>
  * An alert must not end because its message is gone. A removed message therefore counts as stored at time 0 and
  * position 0, and a message that cannot be read now has the values of the last one that was read.
@@ -131,7 +131,7 @@ public final class ServiceMonitor
         final boolean isKnown = snapshot.position >= 0;
         return new State(name, instances, ageMs(step), ageMs(snapshot),
             isKnown ? Math.max(UNKNOWN, ctx.positions().append().get() - snapshot.position) : UNKNOWN,
-            isKnown && snapshot.position < log.minPosition());
+            isKnown && snapshot.position + 1 < log.minPosition());
     }
 
     private long ageMs(final Reading message)

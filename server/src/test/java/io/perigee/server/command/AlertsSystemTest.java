@@ -184,6 +184,7 @@ class AlertsSystemTest
             "ServiceDown", "DeadLetters", "TransactionOpen", "TransactionsGivenUp", "Errors");
 
         run(broker, "transactions rollback " + run(broker, "transactions").get(1).strip().split(" ")[0]);
+        run(broker, "pub prices missed");
         fill(broker);
         final Scrape removed = await((it) ->
         {
@@ -193,7 +194,7 @@ class AlertsSystemTest
                 it.max("perigee_group_expired_messages") > 0 && it.max("perigee_log_segments_removed_early_total") > 0;
         });
         final String[] alerts = {"ServiceDown", "TransactionsGivenUp", "RemovedEarly", "MessagesExpired",
-            "DeadLettersExpired", "ServiceSnapshotExpired", "ServiceStale", "Errors"};
+            "DeadLettersExpired", "ServiceSnapshotExpired", "Errors"};
         cases.add("early removal", healthy, removed, alerts);
         cases.add("early removal before the first scrape", removed, removed, alerts);
     }

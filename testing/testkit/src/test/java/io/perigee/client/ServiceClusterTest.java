@@ -5,6 +5,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Quotas;
 import io.perigee.protocol.access.UserRules;
+import io.perigee.testkit.Node;
 import io.perigee.testkit.PerigeeSimulation;
 import io.perigee.testkit.SimulatedCluster;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +26,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ServiceClusterTest
 {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final String MESSAGE = "perigee.broker.max.message.length=64k";
+    private static final String SEGMENT = "perigee.journal.segment.length=1m";
+    private static final String CHECKPOINT = "perigee.broker.checkpoint.length=1m";
+    private static final String RETENTION = "perigee.journal.retention.time=3s";
 
     private final List<PerigeeClient> clients = new ArrayList<>();
 
@@ -89,6 +94,80 @@ class ServiceClusterTest
 
         grant(cluster, List.of("orders", "counter%*"), List.of("counter%*", "fills"));
         cluster.await(TIMEOUT, () -> Role.ACTIVE == instance.role() && ErrorCode.OK == instance.fault());
+    }
+
+    @PerigeeSimulation(topics = { "orders:2", "fills:1", "other:1" }, seeds = 2, settings = {
+        MESSAGE, SEGMENT, CHECKPOINT, RETENTION })
+    void shouldKeepTheStateOfAKilledServicePastRetentionAndElections(final SimulatedCluster cluster)
+    {
+        final PerigeeClient user = runAndKill(cluster);
+        for (int i = 0; i < 3; i++)
+        {
+            outlastSnapshot(cluster, user);
+            final Node leader = cluster.leader();
+            cluster.kill(leader);
+            cluster.advance(Duration.ofSeconds(2));
+            cluster.restart(leader);
+        }
+
+        send(cluster, user, "orders", 1, "c");
+        final ServiceInstance next = start(null, "");
+        cluster.poll(clients.get(2), next::poll);
+        final Subscriber fills = user.addSubscriber(new Subscription().topic("fills"));
+        cluster.await(
+            TIMEOUT, () -> fills.poll((fill) -> assertEquals("3c", ClientFixture.body(fill)), 1) > 0);
+    }
+
+    @PerigeeSimulation(topics = { "orders:2", "fills:1", "other:1" }, replicas = 1, settings = {
+        MESSAGE, SEGMENT, CHECKPOINT, RETENTION })
+    void shouldCopyNoInputsToWhereAUserWithoutTheRightCouldReadThem(final SimulatedCluster cluster)
+    {
+        grant(cluster, List.of("counter%*"), List.of());
+        final PerigeeClient user = runAndKill(cluster);
+        outlastSnapshot(cluster, user);
+
+        ClientFixture.assertCode(ErrorCode.BOOKMARK_EXPIRED, () -> start(null, ""));
+    }
+
+    /** Returns another client. */
+    private PerigeeClient runAndKill(final SimulatedCluster cluster)
+    {
+        final ServiceInstance first = start(null, "");
+        cluster.poll(clients.get(0), first::poll);
+        final PerigeeClient user = connect(null);
+        send(cluster, user, "orders", 1, "a");
+        send(cluster, user, "orders", 0, "b");
+        cluster.advance(Duration.ofSeconds(1));
+        assertTrue(first.isConfirmed());
+        cluster.kill(cluster.node(clients.get(0)));
+
+        return user;
+    }
+
+    /** Send to another topic until retention has removed the chunks that are stored now. */
+    private static void outlastSnapshot(final SimulatedCluster cluster, final PerigeeClient user)
+    {
+        try (Admin admin = user.admin("b0").timeout(TIMEOUT))
+        {
+            final long end = admin.queueOffsets("counter%snapshots", 0).maxOffset();
+            for (int i = 0; admin.queueOffsets("counter%snapshots", 0).minOffset() < end; i++)
+            {
+                assertTrue(i < 1_000, "retention does not go on");
+                send(cluster, user, "other", 0, "x".repeat(60_000));
+                cluster.advance(Duration.ofMillis(200));
+            }
+        }
+    }
+
+    private static void send(
+        final SimulatedCluster cluster, final PerigeeClient user, final String topic, final int id, final String text)
+    {
+        try (Publisher publisher = user.addIdempotentPublisher(topic, "", id))
+        {
+            cluster.await(TIMEOUT,
+                () -> publisher.poll() >= 0 && publisher.offer(ClientFixture.bytes(text), 0, text.length()) > 0);
+            assertTrue(publisher.awaitAnswers(TIMEOUT));
+        }
     }
 
     private static void grant(final SimulatedCluster cluster, final List<String> read, final List<String> write)

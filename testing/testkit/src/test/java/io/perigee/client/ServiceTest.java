@@ -5,7 +5,9 @@ import io.perigee.broker.ServiceMonitor;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.ServiceInstance.Role;
 import io.perigee.journal.JournalContext;
+import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.PullLogDecoder;
@@ -258,7 +260,7 @@ class ServiceTest extends ClientFixture
     }
 
     @Test
-    void shouldOutliveRetentionOnlyWhileItRuns()
+    void shouldOutliveRetentionWhetherItRunsOrNot()
     {
         shortenRetention();
         context.set(ClientContext.SERVICE_SNAPSHOT_DISTANCE, 4_096L);
@@ -273,9 +275,87 @@ class ServiceTest extends ClientFixture
 
         second.close();
         flood();
-        assertTrue(monitored().isExpired() && monitored().snapshotAgeMs() > 4_000 &&
-            monitored().progressAgeMs() > 4_000 && monitored().replayBytes() > 3_000_000, monitored().toString());
-        assertStops(ErrorCode.SNAPSHOT_MISSING, "removed by retention", () -> start(new CountingService()));
+        assertTrue(!monitored().isExpired() && monitored().progressAgeMs() > 4_000, monitored().toString());
+        start(new CountingService());
+        apply("c");
+        assertEquals(List.of("3c"), fills());
+    }
+
+    @Test
+    void shouldKeepTheInputsAfterTheSnapshotOfAnInstanceThatHasDied()
+    {
+        shortenRetention();
+        final CountingService large = new CountingService();
+        large.paddingLength = 100_000;
+        running.remove(runAndApply(large, "a", "quiet", "x".repeat(70_000), "b"));
+        for (int i = 0; i < 3; i++)
+        {
+            flood();
+            broker.restart(this::shortenRetention);
+        }
+        assertEquals(4, broker.admin().queueOffsets("orders", 0).minOffset());
+
+        final CountingService changed = CountingService.with("a", (service, out) -> service.send(out, "A"));
+        changed.paddingLength = large.paddingLength;
+        assertStops(ErrorCode.SERVICE_DIVERGED, "kept with its snapshot", () -> start(changed));
+        running.clear();
+        final CountingService next = new CountingService();
+        next.paddingLength = large.paddingLength;
+        broker.store(0, "c");
+        runAndApply(next, "d");
+        assertEquals(List.of("5c", "6d"), fills());
+    }
+
+    @Test
+    void shouldStopIfRetentionHasRemovedAnInputThatItNeverHad()
+    {
+        shortenRetention();
+        runAndApply(new CountingService(), "a").close();
+        broker.store(0, "missed");
+        flood();
+        flood();
+
+        assertTrue(monitored().isExpired());
+        assertStops(ErrorCode.BOOKMARK_EXPIRED, "", () -> start(new CountingService()));
+    }
+
+    @Test
+    void shouldHoldRetentionAtADamagedInputUntilTheServiceIsDeleted()
+    {
+        shortenRetention();
+        runAndApply(new CountingService(), "a").close();
+        final long position = broker.stored("orders").get(0).record().position();
+        final List<String> errors = new ArrayList<>();
+        broker.restart((ctx) -> shortenRetention(ctx.errorHandler((error) -> errors.add(error.getMessage()))));
+        broker.disk.files().stream().filter((file) -> file.endsWith(DirectoryLayout.WINDOW_FILE) ||
+            file.endsWith(DirectoryLayout.COMMIT_LOG + "/00000000000000000000"))
+            .forEach((file) -> broker.disk.flipBit(file, position + RecordLayout.TOPIC_ID_OFFSET, 4));
+        flood();
+        passMs(11_000);
+        assertEquals(0, broker.admin().queueOffsets("other", 0).minOffset());
+        assertEquals(1, errors.stream().filter(
+            (error) -> error.matches("PG-2131.* " + position + " is damaged.*delete counter%progress.*")).count());
+
+        broker.admin().deleteTopic(NAMES.progress());
+        await(() -> broker.admin().queueOffsets("other", 0).minOffset() > 0);
+    }
+
+    @Test
+    void shouldNotCountMessagesWithOtherTagsAsMissedInputs()
+    {
+        shortenRetention();
+        final ServiceInstance first = client.addService(NAMES.service(), inputs().tags("buy"), new CountingService());
+        running.add(first);
+        broker.store("orders", message(0, "a").tag("buy"));
+        await(() -> first.position() > 0 && first.isConfirmed());
+        first.close();
+        broker.store("orders", message(0, "b").tag("sell"));
+        flood();
+        broker.store("orders", message(0, "c").tag("buy"));
+
+        running.add(client.addService(NAMES.service(), inputs().tags("buy"), new CountingService()));
+        await(() -> 2 == broker.admin().queueOffsets("fills", 0).maxOffset());
+        assertEquals(List.of("2c"), fills());
     }
 
     @Test
@@ -452,7 +532,7 @@ class ServiceTest extends ClientFixture
     }
 
     @Test
-    void shouldTakeASnapshotBeforeRetentionReachesTheLastOne()
+    void shouldNeverLetRetentionPassTheSnapshotOfARunningService()
     {
         shortenRetention();
         flood();
@@ -471,7 +551,7 @@ class ServiceTest extends ClientFixture
     }
 
     @Test
-    void shouldReplaceASnapshotThatRetentionHasRemoved()
+    void shouldReplaceASnapshotThatTheBrokerHasMoved()
     {
         shortenRetention();
         final ServiceInstance first = start(new CountingService());
@@ -481,9 +561,11 @@ class ServiceTest extends ClientFixture
             broker.store("other", message(0, "x".repeat(200_000)));
             passMs(100, this::poll);
         }
-        await(() -> ErrorCode.SNAPSHOT_MISSING == first.fault());
+        await(() -> first.snapshotPosition() > 0 && 3 == manifestCount());
 
-        start(new CountingService());
+        final CountingService second = new CountingService();
+        start(second);
+        assertEquals(0, second.callCount);
         assertEquals(ErrorCode.OK, first.fault());
         first.close();
         apply("b");
@@ -523,7 +605,7 @@ class ServiceTest extends ClientFixture
         shortenRetention();
         flood();
         start(new CountingService()).close();
-        while (!monitored().isExpired())
+        while (0 == broker.admin().queueOffsets(NAMES.snapshots(), 0).minOffset())
         {
             broker.store("other", message(0, "x".repeat(200_000)));
             passMs(300);
@@ -712,9 +794,26 @@ class ServiceTest extends ClientFixture
 
     private void shortenRetention()
     {
-        broker.restart((ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, 50_000_000L)
-            .journal().set(JournalContext.RETENTION_LENGTH, 8L * MAX_MESSAGE_LENGTH));
+        broker.restart(this::shortenRetention);
         broker.admin().createTopic("other", 1);
+    }
+
+    private void shortenRetention(final BrokerContext ctx)
+    {
+        ctx.set(BrokerContext.CHECKPOINT_INTERVAL, 50_000_000L)
+            .journal().set(JournalContext.RETENTION_LENGTH, 8L * MAX_MESSAGE_LENGTH);
+    }
+
+    private ServiceInstance runAndApply(final Service service, final String... texts)
+    {
+        final ServiceInstance instance = start(service);
+        apply(texts);
+        return instance;
+    }
+
+    private long manifestCount()
+    {
+        return broker.admin().queueOffsets(NAMES.progress(), ServiceNames.MANIFEST_QUEUE).maxOffset();
     }
 
     private ServiceMonitor.State monitored()

@@ -1,6 +1,5 @@
 package io.perigee.client.internal.lowlatency.service;
 
-import io.perigee.client.Bookmark;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
@@ -8,6 +7,8 @@ import io.perigee.client.internal.lowlatency.relay.OriginMark;
 import io.perigee.client.internal.lowlatency.session.Deadline;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Manifest;
+import io.perigee.protocol.ProgressLayout;
 import io.perigee.protocol.ServiceNames;
 
 import java.io.ByteArrayOutputStream;
@@ -87,13 +88,14 @@ public final class ArchiveReplay
         manifest = Manifest.decode(message.buffer(), message.bodyOffset(), message.bodyLength());
         final ByteArrayOutputStream stored = null == manifest ? null : chunks.remove(manifest.id());
         // The first snapshot of a service precedes its inputs, so an archive can have all of them and nothing older.
-        if (null != stored && (0 == message.queueOffset() || manifest.bookmark().position() >= firstPosition))
+        if (null != stored && 0 == manifest.inputs().tailLength() &&
+            (0 == message.queueOffset() || manifest.bookmark().position() >= firstPosition))
         {
             final byte[] bytes = stored.toByteArray();
             if (manifest.length() == bytes.length && manifest.crc() == Manifest.crcOf(bytes, bytes.length))
             {
                 decompresses = setup.inputs().decompressesOr(0 != (Manifest.DECOMPRESSES & message.userFlag()));
-                state = new StateMachine(setup).load(bytes);
+                state = new StateMachine(setup).load(bytes, bytes.length);
             }
         }
     }
@@ -124,11 +126,11 @@ public final class ArchiveReplay
     /** Returns false for a message that the snapshot includes, or that is no progress message. */
     private boolean readProgress(final RecordView message)
     {
-        if (message.queueOffset() < manifest.progressEnd() || !Progress.isProgress(message.userFlag()))
+        if (message.queueOffset() < manifest.progressEnd() || !ProgressLayout.isProgress(message.userFlag()))
         {
             return false;
         }
-        if (Progress.FORMAT != message.userFlag() ||
+        if (ProgressLayout.FORMAT != message.userFlag() ||
             !progress.read(message.buffer(), message.bodyOffset(), message.bodyLength()) ||
             progress.firstNumber() > state.outputs().removedCount())
         {
@@ -141,12 +143,11 @@ public final class ArchiveReplay
     /** Apply the inputs that the progress message covers. They precede it in the archive. */
     private void apply(final Reader inputs, final long stepPosition)
     {
-        final Bookmark start = manifest.bookmark();
         inputPositions.headMap(state.outputs().position(state.outputs().head())).clear();
         while (state.position() < progress.lastPosition() && inputs.next(stepPosition))
         {
             final long position = inputs.original.position();
-            if (position > start.position() || position == start.position() && 0 == start.term())
+            if (position >= manifest.bookmark().nextPosition())
             {
                 final boolean isTick = setup.names().ticks().equals(inputs.topic);
                 inputPositions.put(position, inputs.position);

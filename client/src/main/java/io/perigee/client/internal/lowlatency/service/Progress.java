@@ -1,39 +1,23 @@
 package io.perigee.client.internal.lowlatency.service;
 
 import io.perigee.client.OutgoingMessage;
+import io.perigee.protocol.ProgressLayout;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
+import static io.perigee.protocol.ProgressLayout.FIRST_OFFSET;
+import static io.perigee.protocol.ProgressLayout.FORMAT;
+import static io.perigee.protocol.ProgressLayout.HEADER_LENGTH;
+import static io.perigee.protocol.ProgressLayout.ROW_LENGTH;
+import static io.perigee.protocol.ProgressLayout.THROUGH_OFFSET;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-/**
- * The last message of each step, reusable. Its flag is {@link #FORMAT}, and its body is little-endian:
- * <pre>
- *   tenure i64     random, and the same from a takeover to the next refusal
- *   through i64    all outputs of the inputs up to this position are stored now
- *   first i64      number of outputs before this step
- *   for each output of the step: position of its input i64, running hash i64
- * </pre>
- */
+/** Reads and writes the {@linkplain ProgressLayout progress message} of a step. Reusable. */
 final class Progress
 {
-    /** "PGP" and the version. */
-    static final int FORMAT = 0x50475001;
-
-    private static final int THROUGH_OFFSET = 8;
-    private static final int FIRST_OFFSET = 16;
-    private static final int HEADER_LENGTH = 24;
-    private static final int ROW_LENGTH = 16;
-
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final OutgoingMessage message = new OutgoingMessage().userFlag(FORMAT);
     private int count;
-
-    /** Whether a flag is that of any version. */
-    static boolean isProgress(final int flag)
-    {
-        return FORMAT >>> Byte.SIZE == flag >>> Byte.SIZE;
-    }
 
     void begin(final long tenure, final long firstNumber)
     {
@@ -58,7 +42,7 @@ final class Progress
     /** Copy a body; false if it is not valid. */
     boolean read(final DirectBuffer source, final int offset, final int length)
     {
-        if (length < HEADER_LENGTH || 0 != (length - HEADER_LENGTH) % ROW_LENGTH)
+        if (!ProgressLayout.isValidLength(length))
         {
             return false;
         }
@@ -80,7 +64,7 @@ final class Progress
     /** Up to which the inputs must be read to check this step. */
     long lastPosition()
     {
-        return 0 == count ? throughPosition() : Math.max(throughPosition(), position(count - 1));
+        return ProgressLayout.lastPosition(buffer, 0, rowOffset(count));
     }
 
     long firstNumber()

@@ -7,6 +7,8 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.internal.shared.CompressedRecords;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Manifest;
+import io.perigee.protocol.ProgressLayout;
 import io.perigee.protocol.ServiceNames;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -37,6 +39,10 @@ final class Replica implements AutoCloseable
     private final long startEnd;
     private final String ticksTopic;
     private MessageHandler tickHandler = (tick) -> {};
+    /** Null once it is applied. */
+    private SnapshotTail tail;
+    /** Outputs before the end of the last step that was read from the tail. */
+    private long storedCount;
     private Manifest newest;
     private long newestNs;
     private long manifestEnd;
@@ -79,7 +85,8 @@ final class Replica implements AutoCloseable
         chunksTopicId = snapshot.chunksTopicId();
         decompresses = setup.inputs().decompressesOr(snapshot.decompresses());
         warnsOfCompression = setup.inputs().decompressesOr(true);
-        state = new StateMachine(setup).load(snapshot.bytes());
+        state = new StateMachine(setup).load(snapshot.bytes(), snapshot.manifest().stateLength());
+        tail = 0 == snapshot.manifest().inputs().tailLength() ? null : new SnapshotTail(setup, snapshot, decompresses);
         outputs = state.outputs();
         loaded = snapshot.manifest();
         loadedTerm = new ConfirmedTerm(snapshot.nextManifest().logId(), snapshot.nextManifest().term());
@@ -92,8 +99,10 @@ final class Replica implements AutoCloseable
         confirmedPosition = state.position();
         ticksTopic = setup.names().ticks();
 
+        final Manifest.Mark mark = loaded.bookmark();
+        final int lastTopicId = setup.topicsHash() == loaded.topicsHash() ? mark.lastTopicId() : 0;
         inputs = setup.subscribe(setup.selection(broker).topic(ticksTopic).decompress(decompresses)
-            .from(setup.topicsHash() == loaded.topicsHash() ? loaded.bookmark() : loaded.bookmark().forAnyTopics()));
+            .from(new Bookmark(mark.logId(), mark.term(), mark.position(), lastTopicId)));
         setup.guard().topics(inputs::topic);
         records = new ProgressReader(setup, broker, snapshot);
     }
@@ -107,6 +116,10 @@ final class Replica implements AutoCloseable
     {
         try
         {
+            if (null != tail)
+            {
+                return null == interruption ? pollTail(maxCount) : 0;
+            }
             final int limit = outputs.isFull() || null != state.failure() ? 0 : maxCount;
             return null == interruption ? inputs.poll(inputHandler, limit) : 0;
         }
@@ -123,7 +136,7 @@ final class Replica implements AutoCloseable
         try
         {
             while (count < POLL_LIMIT && null == interruption &&
-                records.poll(recordHandler, !isHolding || check() ? 1 : 0) > 0)
+                records.poll(recordHandler, null == tail && (!isHolding || check()) ? 1 : 0) > 0)
             {
                 count++;
             }
@@ -162,7 +175,7 @@ final class Replica implements AutoCloseable
     /** Whether it has checked the outputs that were stored at its start. */
     boolean isCaughtUp()
     {
-        return inputs.isConnected() && (progressEnd >= startEnd || records.endsBy(progressEnd));
+        return null == tail && inputs.isConnected() && (progressEnd >= startEnd || records.endsBy(progressEnd));
     }
 
     /**
@@ -182,7 +195,7 @@ final class Replica implements AutoCloseable
     /** Whether a stored step is read, but not checked yet. */
     boolean isHolding()
     {
-        return isHolding;
+        return isHolding || null != tail;
     }
 
     boolean isConfirmed()
@@ -203,7 +216,7 @@ final class Replica implements AutoCloseable
         final boolean isAtStart =
             0 == loaded.bookmark().term() && inputs.bookmarkPosition() == loaded.bookmark().position();
 
-        return isAtStart || null != state.failure() ? state.position() : inputs.bookmarkPosition();
+        return isAtStart || null != tail || null != state.failure() ? state.position() : inputs.bookmarkPosition();
     }
 
     long progressEnd()
@@ -264,6 +277,11 @@ final class Replica implements AutoCloseable
         return inputs.bookmark();
     }
 
+    Manifest.Inputs manifestInputs()
+    {
+        return setup.manifestInputs(inputs);
+    }
+
     /** Queue offset of the first progress message that concerns inputs after the mark. */
     long markedProgressEnd()
     {
@@ -275,6 +293,64 @@ final class Replica implements AutoCloseable
     {
         inputs.closeNow();
         records.close();
+    }
+
+    /** The subscriber is needed for the names of the topics. */
+    private int pollTail(final int maxCount)
+    {
+        inputs.poll(inputHandler, 0);
+        int count = 0;
+        while (count < maxCount && null != tail && inputs.isConnected() && null == state.failure() &&
+            null == interruption)
+        {
+            onTailRecord(tail.next());
+            tail = tail.hasNext() || null != state.failure() ? tail : null;
+            count++;
+        }
+        if (null == tail && null == interruption && outputs.removedCount() < storedCount)
+        {
+            divergeInTail();
+        }
+
+        return count;
+    }
+
+    /** The hash is a running one, so that of the last stored output covers all before it. */
+    private void onTailRecord(final RecordView record)
+    {
+        final String topic = inputs.topic(record.topicId());
+        final RecordView input = null == topic ? null : tail.select(record, topic);
+        if (null != input)
+        {
+            onInput(input);
+        }
+        else if (null == topic && ProgressLayout.FORMAT == record.userFlag() &&
+            progress.read(record.buffer(), record.bodyOffset(), record.bodyLength()))
+        {
+            storedCount = progress.firstNumber() + progress.count();
+            confirmedPosition = Math.max(confirmedPosition, progress.throughPosition());
+        }
+
+        while (outputs.removedCount() < storedCount && !outputs.isEmpty() && null == interruption)
+        {
+            if (outputs.removedCount() == storedCount - 1 && progress.count() > 0 &&
+                outputs.hash(outputs.head()) != progress.hash(progress.count() - 1))
+            {
+                divergeInTail();
+            }
+            outputs.removeFirst();
+        }
+        if (outputs.position(outputs.head()) <= confirmedPosition && null == interruption)
+        {
+            divergeInTail();
+        }
+    }
+
+    private void divergeInTail()
+    {
+        divergence = new Divergence(loaded.bookmark().logId(), state.position(), outputs.removedCount(), 0, 0, true);
+        interruption = setup.failure(ErrorCode.SERVICE_DIVERGED, "at position " + state.position() + " or before: " +
+            "the outputs of the inputs that are kept with its snapshot differ from those that were stored", null);
     }
 
     private void onInput(final RecordView input)
@@ -320,12 +396,12 @@ final class Replica implements AutoCloseable
     private void onProgress(final RecordView message)
     {
         final boolean isNext = message.queueOffset() == progressEnd;
-        if (isNext && !Progress.isProgress(message.userFlag()))
+        if (isNext && !ProgressLayout.isProgress(message.userFlag()))
         {
             // A stray message only moves the end of the queue.
             advance(0, 0);
         }
-        else if (isNext && Progress.FORMAT == message.userFlag() &&
+        else if (isNext && ProgressLayout.FORMAT == message.userFlag() &&
             progress.read(message.buffer(), message.bodyOffset(), message.bodyLength()) &&
             progress.firstNumber() <= outputs.removedCount())
         {

@@ -9,6 +9,7 @@ import io.perigee.client.internal.shared.CallGuard;
 import io.perigee.client.internal.shared.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterLimits;
+import io.perigee.protocol.Manifest;
 import io.perigee.protocol.ServiceNames;
 
 import java.util.Arrays;
@@ -101,6 +102,15 @@ public record ServiceSetup(
         }
         return inputs.topics().stream().anyMatch((topic) -> TopicFilter.LATEST == topic.startOffset()) ?
             all.fromLatest() : all;
+    }
+
+    /** The inputs and ticks, for the broker that keeps them with a snapshot. The subscriber must know their ids. */
+    Manifest.Inputs manifestInputs(final Subscriber subscriber)
+    {
+        return new Manifest.Inputs(0, false, selection(inputs.broker()).topic(names.ticks()).topics().stream()
+            .map((topic) -> new Manifest.Topic(subscriber.topicId(topic.name()),
+            Arrays.stream(topic.queueIds()).boxed().toList(), topic.tags().stream().map(String::hashCode).toList()))
+            .toList());
     }
 
     /** Equal for the same input topics in any order. */

@@ -5,6 +5,7 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.internal.shared.FencedQueue;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Manifest;
 import io.perigee.protocol.ServiceNames;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -25,6 +26,7 @@ final class SnapshotPublisher
     /** Null for the first snapshot of a service. */
     private final Replica replica;
     private final Bookmark bookmark;
+    private final Manifest.Inputs inputs;
     private final ConfirmedTerm term;
     private final SavedState bytes;
     private final long position;
@@ -43,6 +45,7 @@ final class SnapshotPublisher
         final ServicePublisher publisher,
         final Replica replica,
         final Bookmark bookmark,
+        final Manifest.Inputs inputs,
         final ConfirmedTerm term,
         final SavedState bytes)
     {
@@ -50,6 +53,7 @@ final class SnapshotPublisher
         this.publisher = publisher;
         this.replica = replica;
         this.bookmark = bookmark;
+        this.inputs = inputs;
         this.term = term;
         this.bytes = bytes;
         crc = bytes.crc();
@@ -62,12 +66,14 @@ final class SnapshotPublisher
     static SnapshotPublisher first(
         final ServiceSetup setup, final ServicePublisher publisher, final Subscriber inputs, final SavedState bytes)
     {
-        return new SnapshotPublisher(setup, publisher, null, inputs.bookmark(), ConfirmedTerm.of(inputs), bytes);
+        return new SnapshotPublisher(
+            setup, publisher, null, inputs.bookmark(), setup.manifestInputs(inputs), ConfirmedTerm.of(inputs), bytes);
     }
 
     static SnapshotPublisher of(final ServiceSetup setup, final ServicePublisher publisher, final Replica replica)
     {
-        return new SnapshotPublisher(setup, publisher, replica, replica.mark(), replica.term(), replica.state().save());
+        return new SnapshotPublisher(setup, publisher, replica, replica.mark(), replica.manifestInputs(), replica.term(),
+            replica.state().save());
     }
 
     /** Whether it is stored or abandoned. */
@@ -138,8 +144,10 @@ final class SnapshotPublisher
 
     private int sendManifest()
     {
-        final UnsafeBuffer body = new Manifest(bookmark, null == replica ? 0 : replica.markedProgressEnd(),
-            firstChunk, lastChunk, id, bytes.length(), crc, setup.topicsHash()).encode();
+        final Manifest.Mark mark =
+            new Manifest.Mark(bookmark.logId(), bookmark.term(), bookmark.position(), bookmark.lastTopicId());
+        final UnsafeBuffer body = new Manifest(mark, null == replica ? 0 : replica.markedProgressEnd(),
+            firstChunk, lastChunk, id, bytes.length(), crc, setup.topicsHash(), inputs).encode();
         // A start takes the last manifest, so this one must not follow a newer one that is still unread.
         final FencedQueue manifests =
             publisher.fenced(ServiceNames.MANIFEST_QUEUE, term, null == replica ? 0 : replica.manifestEnd());

@@ -7,6 +7,7 @@ import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Manifest;
 import io.perigee.protocol.ServiceNames;
 
 /** Reads one manifest, and then its chunks. */

@@ -5,6 +5,7 @@ import io.perigee.client.internal.lowlatency.session.BoundCalls;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.RequestProxy;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Manifest;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
@@ -54,15 +55,9 @@ final class SnapshotWatch
         }
     }
 
-    /** 0 until retention has removed a segment. */
-    long logStart()
-    {
-        return logStart;
-    }
-
     boolean isExpired(final Manifest snapshot)
     {
-        return snapshot.bookmark().position() < logStart;
+        return snapshot.bookmark().nextPosition() < logStart;
     }
 
     /** Whether no chunk has arrived for a while. */

@@ -3,13 +3,15 @@ package io.perigee.client.internal.lowlatency.service;
 import io.perigee.client.ClientContext;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Manifest;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
- * Decides when an instance takes a snapshot: by time, by distance, and when retention nears or has passed the newest
- * one. The active instance waits twice as long, and while chunks arrive, so that a standby comes first.
+ * Decides when an instance takes a snapshot: by time, by distance, and when the broker has moved the newest one or
+ * retention has passed it. The active instance waits twice as long, and while chunks arrive, so that a standby comes
+ * first.
  */
 final class Snapshots
 {
@@ -116,14 +118,15 @@ final class Snapshots
     private boolean isDue(final long nowNs, final int factor)
     {
         final Manifest newest = replica.newestSnapshot();
-        // Retention removes the log before the snapshot about as fast as the log after it grows.
-        final long marginBytes =
-            0 == watch.logStart() ? Long.MAX_VALUE : newest.bookmark().position() - watch.logStart();
-        final long dueBytes = Math.max(Math.min(distanceBytes, marginBytes), (long)SPACING * newest.length());
+        final long dueBytes = Math.max(distanceBytes, (long)SPACING * newest.length());
         final long readBytes = readBytes();
 
-        return readBytes > 0 && (isExpired() || nowNs - replica.newestSnapshotNs() >= factor * intervalNs ||
-            readBytes >= factor * dueBytes);
+        // A tail would grow with each move, and the broker holds no inputs that are unknown or have waited.
+        final Manifest.Inputs inputs = newest.inputs();
+        final boolean isOutdated = inputs.topics().isEmpty() || inputs.areWaiting() || inputs.tailLength() > 0;
+
+        return readBytes > 0 && (isOutdated || isExpired() ||
+            nowNs - replica.newestSnapshotNs() >= factor * intervalNs || readBytes >= factor * dueBytes);
     }
 
     private long readBytes()

@@ -174,9 +174,9 @@ final class StateMachine implements Outputs
     }
 
     /** Only before the first input. */
-    StateMachine load(final byte[] snapshot)
+    StateMachine load(final byte[] snapshot, final int length)
     {
-        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(snapshot)))
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(snapshot, 0, length)))
         {
             position = in.readLong();
             timeMs = in.readLong();

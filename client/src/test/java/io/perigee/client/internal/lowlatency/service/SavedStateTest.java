@@ -1,5 +1,6 @@
 package io.perigee.client.internal.lowlatency.service;
 
+import io.perigee.protocol.Manifest;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 

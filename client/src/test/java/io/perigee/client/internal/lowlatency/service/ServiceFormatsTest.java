@@ -1,8 +1,8 @@
 package io.perigee.client.internal.lowlatency.service;
 
-import io.perigee.client.Bookmark;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.journal.record.PropertiesCodec;
+import io.perigee.protocol.Manifest;
 import io.perigee.protocol.ServiceNames;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 /** The stored formats of services, and their timers. */
 class ServiceFormatsTest
 {
-    private static final Manifest MANIFEST = new Manifest(new Bookmark(1, 2, 3, 4), 5, 6, 7, 8, 9, 10, 11);
+    private static final Manifest MANIFEST =
+        new Manifest(new Manifest.Mark(1, 2, 3, 4), 5, 6, 7, 8, 9, 10, 11, Manifest.Inputs.UNKNOWN);
 
     private final Random random = new Random(1);
 
@@ -83,6 +84,14 @@ class ServiceFormatsTest
             body.byteArray()[bit / Byte.SIZE] ^= (byte)(1 << bit % Byte.SIZE);
             assertNull(Manifest.decode(body, 0, length));
         }
+    }
+
+    @Test
+    void shouldReadTheInputsOfAManifest()
+    {
+        final Manifest moved = new Manifest(MANIFEST.bookmark(), 5, 6, 7, 8, 9, 10, 11, new Manifest.Inputs(3, true,
+            List.of(new Manifest.Topic(2, List.of(0, 3), List.of()), new Manifest.Topic(4, List.of(), List.of(-7)))));
+        assertEquals(moved, Manifest.decode(moved.encode(), 0, moved.encode().capacity()));
     }
 
     @Test

@@ -1,0 +1,295 @@
+package io.perigee.broker.service;
+
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.queue.ConsumeQueue;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.Manifest;
+import io.perigee.protocol.ProgressLayout;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+
+/**
+ * Copies one snapshot to the end of the log, in bounded steps:
+ * <ol>
+ * <li>Copy its chunks.</li>
+ * <li>Add the last progress message to the tail, if one follows the snapshot.</li>
+ * <li>Add the inputs that this message covers, and ticks.</li>
+ * <li>Append a manifest. Its bookmark is before the next input, or else before the first new chunk.</li>
+ * </ol>
+ * A record that cannot be read makes it wait, so that nothing is lost which a repair could bring back.
+ */
+final class SnapshotMove
+{
+    private static final int CHUNK_LENGTH = 64 * 1024;
+    private static final int STEP_COUNT = 64;
+
+    private enum Stage
+    {
+        CHUNKS, PROGRESS, INPUTS, MANIFEST, APPENDING
+    }
+
+    final KeptSnapshot snapshot;
+
+    private final ExpandableArrayBuffer unsent = new ExpandableArrayBuffer();
+    private final CRC32C crc = new CRC32C();
+    private final Manifest old;
+    private final CommitLog log;
+    private final TopicTable topics;
+    private final QueueReader reader;
+    private final SnapshotAppender appender;
+    private final SnapshotAppender.Copies copies;
+    private final int chunkLength;
+    private final boolean copiesInputs;
+    private final long logStart;
+    private Stage stage = Stage.CHUNKS;
+    private int unsentOffset;
+    private int unsentEnd;
+    private long length;
+    private long stateEnd;
+    private boolean isIntact;
+    private long nextChunk;
+    private long progressEnd;
+    private long progressOffset;
+    private long appliedPosition = -1;
+    private InputMerge inputs;
+    private Manifest.Mark bookmark;
+    private boolean areWaiting = true;
+    private String obstacle;
+
+    SnapshotMove(
+        final KeptSnapshot snapshot,
+        final boolean copiesInputs,
+        final CommitLog log,
+        final TopicTable topics,
+        final QueueReader reader,
+        final SnapshotAppender appender)
+    {
+        this.snapshot = snapshot;
+        this.copiesInputs = copiesInputs;
+        this.log = log;
+        this.topics = topics;
+        this.reader = reader;
+        this.appender = appender;
+        old = snapshot.manifest();
+        copies = appender.begin(snapshot, 31 * old.id() + Long.hashCode(log.appendPosition()));
+        chunkLength = Math.min(CHUNK_LENGTH, appender.maxBodyLength());
+        logStart = log.minPosition();
+        nextChunk = old.firstChunk();
+        bookmark = old.bookmark();
+        progressEnd = copiesInputs ?
+            Math.max(old.progressEnd(), snapshot.steps().consumeQueue().maxOffset()) : old.progressEnd();
+        progressOffset = progressEnd - 1;
+    }
+
+    /** Whether its manifest or a newer one is in the queue, or the move must begin again. */
+    boolean isEnded()
+    {
+        return appender.isOver(copies) || logStart != log.minPosition() ||
+            snapshot.manifests().consumeQueue().maxOffset() != snapshot.manifestEnd() ||
+            null == topics.byId(snapshot.progress().id()) || null == topics.byId(snapshot.chunks().topicId());
+    }
+
+    void cancel()
+    {
+        copies.isCancelled = true;
+    }
+
+    /** Why the last step has done nothing. */
+    String obstacle()
+    {
+        return obstacle;
+    }
+
+    int step()
+    {
+        obstacle = "because the disk is full or a replica is missing";
+        int count = 0;
+        while (count < STEP_COUNT && advance())
+        {
+            count++;
+        }
+
+        return count;
+    }
+
+    private boolean advance()
+    {
+        if (unsentEnd - unsentOffset >= chunkLength)
+        {
+            return sendChunk();
+        }
+
+        return switch (stage)
+        {
+            case CHUNKS -> nextChunk <= old.lastChunk() ? copyChunk() : endChunks();
+            case PROGRESS -> copyProgress();
+            case INPUTS -> inputs.isLocated() ? copyInput(inputs.first()) : inputs.locate();
+            case MANIFEST -> unsentEnd > unsentOffset ? sendChunk() : sendManifest();
+            case APPENDING -> false;
+        };
+    }
+
+    private boolean copyChunk()
+    {
+        if (!read(snapshot.chunks().consumeQueue(), nextChunk))
+        {
+            return false;
+        }
+
+        final RecordView chunk = reader.message.view();
+        if (old.id() == chunk.userFlag() && length + chunk.bodyLength() <= old.length())
+        {
+            final byte[] body = new byte[chunk.bodyLength()];
+            chunk.buffer().getBytes(chunk.bodyOffset(), body);
+            add(body);
+        }
+        nextChunk++;
+
+        return true;
+    }
+
+    /** The search for inputs ends at the first new chunk, so all messages before that must be in their queues. */
+    private boolean endChunks()
+    {
+        if (0 == length)
+        {
+            add(new byte[1]);
+        }
+        if (unsentEnd > unsentOffset)
+        {
+            return sendChunk();
+        }
+        if (!copies.areAppended() || snapshot.chunks().consumeQueue().maxOffset() <= copies.firstChunk)
+        {
+            return false;
+        }
+
+        isIntact = length == old.length() && (int)crc.getValue() == old.crc();
+        stateEnd = isIntact ? old.stateLength() : length;
+        stage = copiesInputs && isIntact ? Stage.PROGRESS : Stage.MANIFEST;
+
+        return true;
+    }
+
+    private boolean copyProgress()
+    {
+        if (progressOffset >= old.progressEnd())
+        {
+            if (!read(snapshot.steps().consumeQueue(), progressOffset))
+            {
+                return false;
+            }
+            progressOffset--;
+            final RecordView step = reader.message.view();
+            if (!ProgressLayout.isProgress(step.userFlag()) || !ProgressLayout.isValidLength(step.bodyLength()))
+            {
+                return true;
+            }
+            appliedPosition = ProgressLayout.lastPosition(step.buffer(), step.bodyOffset(), step.bodyLength());
+            addMessage();
+        }
+        inputs = new InputMerge(old, copies.firstPosition, topics, reader);
+        stage = Stage.INPUTS;
+
+        return true;
+    }
+
+    /** A tick that no instance has applied only advances the time, and must not count as a missed input. */
+    private boolean copyInput(final InputMerge.Input input)
+    {
+        if (null == input)
+        {
+            areWaiting = false;
+            return continueAt(copies.firstPosition, copies.term);
+        }
+        if (!read(input.queue, input.offset))
+        {
+            return false;
+        }
+        if (input.position > appliedPosition && snapshot.ticksId() != input.topicId)
+        {
+            return continueAt(input.position, reader.message.term());
+        }
+        if (length + reader.message.length() > Manifest.MAX_LENGTH)
+        {
+            obstacle = "because its snapshot and the later inputs are longer than 2 GiB";
+            return false;
+        }
+
+        addMessage();
+        inputs.passFirst();
+
+        return true;
+    }
+
+    /** A bookmark one byte before a message has the term of that message. */
+    private boolean continueAt(final long position, final long term)
+    {
+        bookmark = new Manifest.Mark(log.logId(), term, position - 1, bookmark.lastTopicId());
+        stage = Stage.MANIFEST;
+
+        return true;
+    }
+
+    /** Chunks that do not fit their manifest get one that does not fit either. */
+    private boolean sendManifest()
+    {
+        if (!copies.areAppended())
+        {
+            return false;
+        }
+
+        final UnsafeBuffer body = new Manifest(bookmark, progressEnd, copies.firstChunk, copies.lastChunk, copies.id,
+            (int)length, (int)crc.getValue() + (isIntact ? 0 : 1), old.topicsHash(),
+            new Manifest.Inputs((int)(length - stateEnd), areWaiting, old.inputs().topics())).encode();
+        stage = Stage.APPENDING;
+
+        return copies.offer(body.byteArray(), true);
+    }
+
+    private boolean read(final ConsumeQueue queue, final long offset)
+    {
+        final boolean isRead = reader.read(queue, offset);
+        if (!isRead)
+        {
+            obstacle = "because the record at position " + reader.entry.recordPosition() + " is damaged";
+        }
+
+        return isRead;
+    }
+
+    private void addMessage()
+    {
+        final byte[] record = new byte[reader.message.length()];
+        reader.message.copyTo(new UnsafeBuffer(record));
+        add(record);
+    }
+
+    private void add(final byte[] bytes)
+    {
+        if (unsentOffset > 0)
+        {
+            System.arraycopy(unsent.byteArray(), unsentOffset, unsent.byteArray(), 0, unsentEnd - unsentOffset);
+            unsentEnd -= unsentOffset;
+            unsentOffset = 0;
+        }
+        unsent.putBytes(unsentEnd, bytes);
+        unsentEnd += bytes.length;
+        length += bytes.length;
+        crc.update(bytes);
+    }
+
+    private boolean sendChunk()
+    {
+        final int end = Math.min(unsentEnd, unsentOffset + chunkLength);
+        final boolean isSent =
+            copies.hasRoom() && copies.offer(Arrays.copyOfRange(unsent.byteArray(), unsentOffset, end), false);
+        unsentOffset = isSent ? end : unsentOffset;
+
+        return isSent;
+    }
+}

@@ -1,0 +1,257 @@
+package io.perigee.broker.service;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.queue.ConsumeQueue;
+import io.perigee.journal.record.RecordView;
+import io.perigee.pipeline.Duty;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Manifest;
+import io.perigee.protocol.ServiceNames;
+import io.perigee.protocol.access.Right;
+import io.perigee.protocol.access.SecurityMode;
+import io.perigee.protocol.access.SystemTopics;
+import io.perigee.transport.TransportException;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import static io.perigee.platform.idle.WaitPlan.FOREVER;
+import static io.perigee.platform.idle.WaitPlan.TICK_NS;
+
+/**
+ * Finds the position from which services need the log. At the leader it moves their snapshots, the oldest first. Runs
+ * on the thread of retention, and waits for the disk.
+ */
+public final class SnapshotRetention implements Duty
+{
+    private static final long SEARCH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long STALL_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long REPORT_INTERVAL_NS = TimeUnit.MINUTES.toNanos(10);
+    /** The last messages of a queue among which an intact manifest is searched. */
+    private static final int MAX_MANIFESTS = 8;
+
+    private final BrokerContext ctx;
+    private final CommitLog log;
+    private final TopicTable topics;
+    private final SnapshotAppender appender;
+    private final QueueReader reader;
+    /** Null without services. */
+    private KeptSnapshot oldest;
+    /** False if the search has met a consume queue whose file is not open yet. */
+    private boolean isSearchComplete;
+    private boolean isSearchDue = true;
+    private long nextSearchNs;
+    private SnapshotMove move;
+    private long reportNs;
+
+    public SnapshotRetention(
+        final BrokerContext ctx, final CommitLog log, final TopicTable topics, final SnapshotAppender appender)
+    {
+        this.ctx = ctx;
+        this.log = log;
+        this.topics = topics;
+        this.appender = appender;
+        reader = new QueueReader(log.newReader());
+    }
+
+    /** Start of the first record that retention must keep. */
+    public long oldestPosition()
+    {
+        if (isSearchDue || !isSearchComplete)
+        {
+            search();
+        }
+        if (!isSearchComplete)
+        {
+            return log.minPosition();
+        }
+
+        return null == oldest ? Long.MAX_VALUE : oldest.position();
+    }
+
+    @Override
+    public void onStart(final long nowNs)
+    {
+        nextSearchNs = nowNs;
+    }
+
+    @Override
+    public int perform(final long nowNs)
+    {
+        if (nowNs - nextSearchNs >= 0)
+        {
+            nextSearchNs = nowNs + SEARCH_INTERVAL_NS;
+            isSearchDue = true;
+            beginMove(nowNs);
+        }
+
+        return null == move ? 0 : continueMove(nowNs);
+    }
+
+    @Override
+    public long dueInNs(final long nowNs)
+    {
+        return null == move ? FOREVER : TICK_NS;
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "services";
+    }
+
+    private void beginMove(final long nowNs)
+    {
+        // The search tells the appender the length of the snapshots, so the first position may be too high.
+        final long movePosition = appender.movePosition();
+        if (null == move && movePosition > log.minPosition())
+        {
+            final long lengthBefore = appender.lengthBytes;
+            if (oldestPosition() < movePosition && isSearchComplete && appender.lengthBytes <= lengthBefore)
+            {
+                move = new SnapshotMove(oldest, mayCopyInputs(oldest), log, topics, reader, appender);
+                reportNs = nowNs + STALL_NS;
+            }
+        }
+    }
+
+    private int continueMove(final long nowNs)
+    {
+        if (move.isEnded())
+        {
+            move.cancel();
+            move = null;
+            isSearchDue = true;
+            return 1;
+        }
+
+        final int workCount = move.step();
+        reader.release();
+        if (workCount > 0)
+        {
+            reportNs = nowNs + STALL_NS;
+        }
+        else if (nowNs - reportNs >= 0)
+        {
+            final ErrorCode code = ErrorCode.SERVICE_HOLDS_LOG;
+            final String service = move.snapshot.names().service();
+            reportNs = nowNs + REPORT_INTERVAL_NS;
+            ctx.errorHandler().onError(new TransportException(code, code.label() + " " + code.sentence() +
+                ": service '" + service + "', " + move.obstacle() + ". " + code.hint().replace("SERVICE", service)));
+        }
+
+        return workCount;
+    }
+
+    private void search()
+    {
+        isSearchDue = false;
+        isSearchComplete = true;
+        oldest = null;
+        long lengthBytes = 0;
+        // The table's own index by name belongs to the sequencer.
+        final Map<String, Topic> byName = new LinkedHashMap<>();
+        for (final Topic topic : topics.all())
+        {
+            if (topic.name().indexOf('%') > 0)
+            {
+                byName.put(topic.name(), topic);
+            }
+        }
+        for (final Topic topic : byName.values())
+        {
+            final ServiceNames names = ServiceNames.ofTopic(topic.name(), topic.storedQueueCount());
+            final Topic chunks = null == names ? null : byName.get(names.snapshots());
+            final KeptSnapshot kept =
+                null == chunks ? null : newestSnapshot(names, topic, chunks, byName.get(names.ticks()));
+            if (null != kept)
+            {
+                lengthBytes += kept.manifest().length();
+                oldest = null == oldest || kept.position() < oldest.position() ? kept : oldest;
+            }
+        }
+        reader.release();
+        appender.lengthBytes = lengthBytes;
+    }
+
+    /** Null if the log has none that is whole. A relay's copy of a snapshot belongs to another log. */
+    private KeptSnapshot newestSnapshot(
+        final ServiceNames names, final Topic progress, final Topic chunks, final Topic ticks)
+    {
+        final ConsumeQueue manifests = progress.queue(ServiceNames.MANIFEST_QUEUE).consumeQueue();
+        final long end = manifests.maxOffset();
+        for (long offset = end - 1; offset >= Math.max(0, end - MAX_MANIFESTS); offset--)
+        {
+            final long position = positionOf(manifests, offset);
+            final RecordView message = reader.read(manifests, offset) ? reader.message.view() : null;
+            final Manifest manifest =
+                null == message ? null : Manifest.decode(message.buffer(), message.bodyOffset(), message.bodyLength());
+            final ConsumeQueue chunkQueue = chunks.queue(0).consumeQueue();
+            if (null != manifest && 0 != log.lastSharedTerm(manifest.bookmark().logId()) &&
+                manifest.bookmark().position() < position &&
+                manifest.firstChunk() >= chunkQueue.minOffset() && manifest.lastChunk() < chunkQueue.maxOffset())
+            {
+                final ConsumeQueue steps = progress.queue(ServiceNames.PROGRESS_QUEUE).consumeQueue();
+                final boolean hasInputs = manifest.progressEnd() >= steps.minOffset() && hasInputs(manifest);
+                final long inputsPosition = hasInputs && !manifest.inputs().areWaiting() ?
+                    Math.min(manifest.bookmark().nextPosition(), positionOf(steps, manifest.progressEnd())) : position;
+                final long chunkPosition = positionOf(chunkQueue, manifest.firstChunk());
+
+                return new KeptSnapshot(names, progress, chunks.queue(0), null == ticks ? 0 : ticks.id(), end,
+                    manifest, message.userFlag(), hasInputs,
+                    Math.max(log.minPosition(), Math.min(position, Math.min(inputsPosition, chunkPosition))));
+            }
+        }
+
+        return null;
+    }
+
+    /** The highest number for a message that is removed or not stored yet. */
+    private long positionOf(final ConsumeQueue queue, final long offset)
+    {
+        final int result = queue.read(offset, reader.entry);
+        isSearchComplete &= ConsumeQueue.NOT_READY != result;
+
+        return ConsumeQueue.FOUND == result ? reader.entry.recordPosition() : Long.MAX_VALUE;
+    }
+
+    private boolean hasInputs(final Manifest manifest)
+    {
+        final long position = manifest.bookmark().nextPosition();
+        final List<Manifest.Topic> inputs = manifest.inputs().topics();
+
+        return !inputs.isEmpty() && inputs.stream().map((input) -> topics.byId(input.topicId())).allMatch(
+            (topic) -> null != topic && (position >= log.minPosition() ||
+            topic.consumeQueues().stream().allMatch((queue) -> queue.isCompleteFrom(position))));
+    }
+
+    /** Any writer of a manifest can name any topic, so the copies must not reach a user who may not read that. */
+    private boolean mayCopyInputs(final KeptSnapshot kept)
+    {
+        if (!kept.hasInputs() || SecurityMode.OFF == ctx.securityMode())
+        {
+            return kept.hasInputs();
+        }
+
+        final String snapshots = kept.names().snapshots();
+        final List<String> inputs = kept.manifest().inputs().topics().stream()
+            .map((input) -> topics.nameOf(input.topicId())).toList();
+        final List<String> strangers = ctx.access().policy().policy().decode().users().entrySet().stream()
+            .filter((user) -> user.getValue().allows(Right.READ, snapshots) && !inputs.stream().allMatch((input) ->
+            null != input && !SystemTopics.REPLY.equals(input) && user.getValue().allows(Right.READ, input)))
+            .map((user) -> user.getKey()).sorted().toList();
+        if (!strangers.isEmpty())
+        {
+            ctx.noticeHandler().accept("service '" + kept.names().service() + "' keeps its snapshot past retention, " +
+                "but not the inputs after it, because user " + strangers.get(0) + " may read " + snapshots +
+                " and not all of " + inputs + ": start the service, and correct the policy");
+        }
+
+        return strangers.isEmpty();
+    }
+}
