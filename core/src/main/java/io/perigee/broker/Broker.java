@@ -37,6 +37,7 @@ import io.perigee.broker.sequencer.LogSequencer;
 import io.perigee.broker.sequencer.SendAdmission;
 import io.perigee.broker.sequencer.SendAppenders;
 import io.perigee.broker.sequencer.SendPayloads;
+import io.perigee.broker.service.SnapshotRetention;
 import io.perigee.broker.session.SessionPublisher;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.DeferredReporter;
@@ -474,7 +475,7 @@ public final class Broker implements AutoCloseable
         final Duty preparer = new Preparer(
             ctx, commitLog.preparer(), space, commitLog.retention()::refusesMessages, housekeeping::isFull);
         keyIndex = new KeyIndex(commitLog);
-        checkpointer = newCheckpointer(recovery, checkpointed);
+        checkpointer = newCheckpointer(recovery, checkpointed, features.serviceSnapshots);
 
         final Duty prefetcher = delivery.prefetcher(ctx.signals()::wakePrefetcher);
         final Duty evaluator = delivery.evaluator(threads::signalEvaluator);
@@ -488,14 +489,15 @@ public final class Broker implements AutoCloseable
         final Duty searcher = new Searcher(ctx, features.searches, keyIndex,
             checkpointer::followedPosition, commitLog, topics, startPosition);
         role.start(threads, flusher, housekeeping, checkpointer, searcher,
-            features.timerLoader, features.transactions.reporter(), audit);
+            features.timerLoader, features.transactions.reporter(), features.serviceSnapshots, audit);
         threads.startPrefetcher(prefetcher, shipper.loader(), features.loader);
         threads.startPreparer(preparer);
         threads.startEvaluator(evaluator);
         allocations.watch(threads.byName());
     }
 
-    private Checkpointer newCheckpointer(final BrokerRecovery recovery, final Metadata checkpointed)
+    private Checkpointer newCheckpointer(
+        final BrokerRecovery recovery, final Metadata checkpointed, final SnapshotRetention services)
     {
         final LogFollower follower = new LogFollower(commitLog, ctx.positions(), checkpointed, keyIndex);
         recovery.begin(follower);
@@ -505,7 +507,7 @@ public final class Broker implements AutoCloseable
         final CheckpointWriter checkpoints = commitLog.checkpoints();
         final CheckpointTask task = new CheckpointTask(checkpointed, follower,
             new ConsumeQueueCheckpoint(consumeQueues), snapshots, checkpoints, recovery.snapshotPosition());
-        commitLog.retention().limit(task::removablePosition);
+        commitLog.retention().limit(() -> Math.min(task.removablePosition(), services.oldestPosition()));
 
         return new Checkpointer(ctx, follower, task,
             new DurableMarks(checkpoints, ctx.positions().durable(), ctx.counters().durableMarks()),

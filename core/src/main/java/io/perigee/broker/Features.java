@@ -22,6 +22,8 @@ import io.perigee.broker.retry.OldRetryDrain;
 import io.perigee.broker.retry.RetryCoordinator;
 import io.perigee.broker.search.SearchRequestPool;
 import io.perigee.broker.sequencer.LogSequencer;
+import io.perigee.broker.service.SnapshotAppender;
+import io.perigee.broker.service.SnapshotRetention;
 import io.perigee.broker.status.LatencyQueryRequest;
 import io.perigee.broker.status.ReaderGaps;
 import io.perigee.broker.status.ReplicaRequest;
@@ -42,6 +44,7 @@ final class Features
 {
     final SearchRequestPool searches;
     final ServiceMonitor services;
+    final SnapshotRetention serviceSnapshots;
     final RecordLoader loader;
     final TimerLoader timerLoader;
     final TimerCoordinator timers;
@@ -82,6 +85,8 @@ final class Features
         final TopicCoordinator topics = new TopicCoordinator(
             ctx, writer, tables.topics, uncommitted, groups, (topicId) -> null != tables.lastValues.topic(topicId));
         services = new ServiceMonitor(ctx, tables, groups::memberCount, log);
+        final SnapshotAppender snapshotCopies = new SnapshotAppender(writer);
+        serviceSnapshots = new SnapshotRetention(ctx, log, tables.topics, snapshotCopies);
         final RetryCoordinator retries =
             new RetryCoordinator(ctx, writer, groups, tables.oldRetries, timers, topics, loader);
         transactions = new TransactionCoordinator(ctx, log, writer, tables.transactions, tables.topics, topics, loader);
@@ -90,7 +95,7 @@ final class Features
         gaps = new ReaderGaps(tables.topics);
         connections = new ConnectionTable(tables.groups, ctx.epochClock());
         all = List.of(new PolicyWithdrawal(ctx, log, writer),
-            groups, topics, retries, drain, searches, timers, transactions, connections,
+            groups, topics, retries, drain, searches, timers, transactions, snapshotCopies, connections,
             new PlacementCoordinator(writer, tables.placements));
     }
 

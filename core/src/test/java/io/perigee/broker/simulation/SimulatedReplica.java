@@ -327,7 +327,7 @@ public final class SimulatedReplica extends SimulatedServer
     {
         if (error instanceof TransportException refused)
         {
-            final boolean isReport =
+            final boolean isReport = ErrorCode.SERVICE_HOLDS_LOG == refused.code() ||
                 ErrorCode.SESSION_TOO_SLOW == refused.code() || ErrorCode.TRANSACTION_GIVEN_UP == refused.code();
             refusal = isReport ? refusal : refused;
         }
