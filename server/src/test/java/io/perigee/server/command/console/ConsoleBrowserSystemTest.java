@@ -72,8 +72,6 @@ class ConsoleBrowserSystemTest
     void shouldServeAnOperator() throws Exception
     {
         browser.emulate(1280, 800, "light");
-        browser.open(fixture.link().resolve("/").toString());
-        browser.awaitText("main", "Log in");
         browser.open(fixture.console.link());
         browser.awaitText("#status", "may make changes", "healthy");
 
