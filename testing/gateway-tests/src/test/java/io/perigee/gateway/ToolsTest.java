@@ -153,7 +153,8 @@ class ToolsTest
     @Test
     void shouldResetOnlyReadQueuesAndMoveNamedQueueForward() throws Exception
     {
-        update(new TopicConfig(topic, 1, 2, 6));
+        assertThrows(MQClientException.class, () -> update(new TopicConfig(topic, 1, 2, 6)));
+        fixture.admin((admin) -> admin.forceAlterTopic(topic, 1, 2, 6));
         send(0, 2);
         assertEquals(ResultCode.SUBSCRIPTION_GROUP_NOT_EXIST, reset(9).code());
         api.createSubscriptionGroup(broker, groupConfig(), WAIT_MS);

@@ -97,6 +97,7 @@ final class AdminEdgeCases extends AdminSteps
             config.getAttributes().put("+cleanup.policy", "DELETE");
         }));
         create("negative", (config) -> config.setReadQueueNums(-1));
+        create("unreadable", (config) -> config.setWriteQueueNums(2));
         create("tooMany", (config) -> config.setReadQueueNums(1025));
         create("retention", (config) -> config.getAttributes().put("+reserve.time", "1"));
         create("mixed", (config) -> config.setAttributes(Map.of("+message.type", "MIXED")));
