@@ -13,6 +13,7 @@ import io.perigee.gateway.admin.OffsetReports;
 import io.perigee.gateway.admin.StoredSettings;
 import io.perigee.gateway.admin.TopicAdmin;
 import io.perigee.gateway.client.ClientTable;
+import io.perigee.gateway.client.StandIns;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.consume.Consuming;
 import io.perigee.gateway.loop.Loop;
@@ -46,12 +47,13 @@ final class GatewayFeatures
 
         clients = new ClientTable(loop);
         clients.addRequests(requests);
+        requests.chooseBrokerBy(new StandIns(loop, cluster, clients));
         if (GatewayMode.ELECTED == context.get(GatewayContext.MODE))
         {
             requests.requireOfAll(new Standby(loop, cluster, clients));
         }
 
-        new Routes(cluster, access::isAbsent, access::whenAllReady).addRequests(requests);
+        new Routes(cluster, access::whenAllReady).addRequests(requests);
 
         consuming = new Consuming(loop, cluster, clients, new ReadAhead(server::isShortOfMemory));
         final StoredSettings settings = new StoredSettings(loop, cluster);
@@ -75,6 +77,6 @@ final class GatewayFeatures
         new OffsetReports(clients, settings, consuming, traffic).addRequests(requests);
         new OffsetAdmin(groups, consuming).addRequests(requests);
         new ClientAdmin(loop, clients).addRequests(requests);
-        MessageAdmin.addRequests(requests);
+        new MessageAdmin(cluster).addRequests(requests);
     }
 }

@@ -21,10 +21,11 @@ import java.util.TreeMap;
  * @param producers       by broker and group.
  * @param consumers       by broker and group.
  * @param isStale         by broker: whether its consumers may be missing new messages.
+ * @param isAway          by broker: whether its requests are refused, because it does not answer.
  */
 public record GatewayStatus(
     int brokerCount, int connectionCount, long requestCount, Map<String, Long> oneWayRefusals,
-    List<Group> producers, List<Group> consumers, Map<String, Boolean> isStale)
+    List<Group> producers, List<Group> consumers, Map<String, Boolean> isStale, Map<String, Boolean> isAway)
 {
     /**
      * A group of RocketMQ clients.
@@ -46,8 +47,10 @@ public record GatewayStatus(
         final List<Group> producers = new ArrayList<>();
         final List<Group> consumers = new ArrayList<>();
         final Map<String, Boolean> isStale = new TreeMap<>();
+        final Map<String, Boolean> isAway = new TreeMap<>();
         for (final Broker broker : cluster.brokers())
         {
+            isAway.put(broker.name(), broker.isAbsent());
             isStale.put(broker.name(), ErrorCode.OK != features.consuming.at(broker).session().source().fault());
             clients.producerGroups(broker).forEach(
                 (name) -> producers.add(new Group(broker.name(), name, clients.producers(broker, name).size())));
@@ -57,6 +60,6 @@ public record GatewayStatus(
         final int brokerCount = (int)cluster.brokers().stream().filter(features.access::isReachable).count();
         return new GatewayStatus(
             brokerCount, server.connectionCount(), features.requests.requestCount(), features.requests.oneWayRefusals(),
-            producers, consumers, isStale);
+            producers, consumers, isStale, isAway);
     }
 }

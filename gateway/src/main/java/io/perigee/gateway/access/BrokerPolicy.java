@@ -1,6 +1,7 @@
 package io.perigee.gateway.access;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.internal.lowlatency.admin.FailoverCalls;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.RemotingConnection;
@@ -31,8 +32,10 @@ final class BrokerPolicy
     private static final long POLL_INTERVAL_MS = 250;
     /** Unused time that a user may catch up on, as at a broker. */
     private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(250);
-    /** Longer than a failover or a quick restart. */
-    private static final long ABSENCE_NS = TimeUnit.SECONDS.toNanos(10);
+    /** Longer than a failover. Silence is counted in checks, so that a pause of the gateway does not count. */
+    private static final int ABSENT_CHECKS = 40;
+    /** The same for a broker that the NameServers report as away. */
+    private static final int AWAY_CHECKS = 4;
     private static final Quotas DEFAULTS = new Quotas(Quotas.UNLIMITED, Quotas.UNLIMITED, 1_000_000);
 
     /** Completes after the first attempt to read the policy, whatever its outcome. */
@@ -55,7 +58,7 @@ final class BrokerPolicy
     private long maxWaitingBytes = Long.MAX_VALUE;
     /** Since the last answer. Each is reported once, so that a timeout does not hide the refusal after it. */
     private final Set<ErrorCode> failures = new HashSet<>();
-    private long lastAnswerNs;
+    private long silentChecks;
 
     /** @param hasUsers whether the gateway has secrets or credentials, without which it needs only the mode. */
     BrokerPolicy(final Loop loop, final ClientContext client, final Broker broker, final boolean hasUsers)
@@ -64,10 +67,11 @@ final class BrokerPolicy
         this.broker = broker;
         this.brokerName = broker.name();
         this.hasUsers = hasUsers;
-        lastAnswerNs = loop.nowNs();
         session = new PolicySession(client, brokerName);
         loop.add(session::poll);
         loop.onClose(session::close);
+        loop.every(POLL_INTERVAL_MS, this::checkSilence);
+        checkSilence();
         poll();
     }
 
@@ -79,12 +83,7 @@ final class BrokerPolicy
 
     boolean isReachable()
     {
-        return null != mode && failures.isEmpty();
-    }
-
-    boolean isAbsent()
-    {
-        return !failures.isEmpty() && loop.nowNs() - lastAnswerNs >= ABSENCE_NS;
+        return null != mode && failures.isEmpty() && !broker.isAbsent();
     }
 
     /** Any thread. */
@@ -163,7 +162,6 @@ final class BrokerPolicy
         session.status().thenCompose(this::onStatus).whenComplete((done, failure) ->
         {
             loop.after(POLL_INTERVAL_MS, this::poll);
-            firstAttempt.complete(null);
             if (null == failure)
             {
                 failures.clear();
@@ -172,12 +170,38 @@ final class BrokerPolicy
             {
                 loop.notice("cannot read the policy of " + brokerName + ": " + Futures.cause(failure).getMessage());
             }
+            if (null == mode)
+            {
+                // A broker that refuses the gateway is not absent.
+                silentChecks = FailoverCalls.isTemporary(Futures.code(failure)) ? ABSENT_CHECKS : 0;
+                updateAbsence();
+            }
+            firstAttempt.complete(null);
         });
+    }
+
+    private void checkSilence()
+    {
+        silentChecks++;
+        updateAbsence();
+    }
+
+    private void updateAbsence()
+    {
+        final boolean isAbsent = silentChecks >= ABSENT_CHECKS ||
+            broker.info().isAway() && (null == mode || silentChecks >= AWAY_CHECKS);
+        if (isAbsent != broker.isAbsent())
+        {
+            broker.isAbsent(isAbsent);
+            loop.notice(isAbsent ? "refusing the requests for a broker: " + broker.absence().getMessage() :
+                "broker " + brokerName + " answers again");
+            firstAttempt.complete(null);
+        }
     }
 
     private CompletableFuture<Void> onStatus(final PolicySession.Status status)
     {
-        lastAnswerNs = loop.nowNs();
+        silentChecks = 0;
         broker.autoQueueCount(status.autoQueues());
         maxWaitingBytes = status.maxUserBytes();
         if (mode != status.mode())
@@ -185,6 +209,7 @@ final class BrokerPolicy
             mode = status.mode();
             warnOfMismatch();
         }
+        updateAbsence();
         if (!hasUsers || SecurityMode.OFF == mode || digest == status.policyDigest())
         {
             return CompletableFuture.completedFuture(null);

@@ -118,7 +118,7 @@ public final class Assignments
         {
             final SettingsTable table = tables.at(request.broker());
             final List<MessageQueue> queues = queuesOf(query.topic, route);
-            if (queues.isEmpty() && ErrorCode.OK != status || !table.isRead())
+            if (ErrorCode.ROUTE_INCOMPLETE == status || queues.isEmpty() && ErrorCode.OK != status || !table.isRead())
             {
                 keepAssignment(request);
             }

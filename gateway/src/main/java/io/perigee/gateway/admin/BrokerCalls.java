@@ -28,7 +28,7 @@ public final class BrokerCalls
         this.access = access;
     }
 
-    /** As in RocketMQ, dead brokers are left out. If all are dead they stay, so that the client gets an error. */
+    /** The brokers that answer. If none does all stay, so that the client gets an error. */
     List<Broker> reachable()
     {
         final List<Broker> reachable = cluster.brokers().stream().filter(access::isReachable).toList();
@@ -36,8 +36,19 @@ public final class BrokerCalls
         return reachable.isEmpty() ? List.copyOf(cluster.brokers()) : reachable;
     }
 
+    /** For a result that would be wrong without one of them. */
+    List<Broker> all()
+    {
+        return List.copyOf(cluster.brokers());
+    }
+
     RequestUser caller(final Request request, final Broker broker)
     {
+        if (broker.isAbsent())
+        {
+            throw broker.absence();
+        }
+
         return access.authenticate(request.connection(), request.command(), broker);
     }
 

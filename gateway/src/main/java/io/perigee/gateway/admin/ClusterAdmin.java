@@ -50,7 +50,7 @@ public final class ClusterAdmin
             RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER, Need.right(Right.MONITOR), this::onSystemTopics);
         requests.atNameServer(RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_NS, Need.USER, this::onSystemTopics);
         requests.atNameServer(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, Need.USER,
-            (request) -> listTopics(request, calls.reachable()));
+            (request) -> listTopics(request, calls.all()));
         requests.atNameServer(RequestCode.GET_TOPICS_BY_CLUSTER, Need.USER, this::onTopicsOfCluster);
         requests.atNameServer(RequestCode.WIPE_WRITE_PERM_OF_BROKER, Need.USER, (request) -> onDrain(request, true));
         requests.atNameServer(RequestCode.ADD_WRITE_PERM_OF_BROKER, Need.USER, (request) -> onDrain(request, false));
@@ -96,7 +96,7 @@ public final class ClusterAdmin
     private void onTopicsOfCluster(final Request request)
     {
         final String name = request.command().text("cluster");
-        listTopics(request, calls.reachable().stream().filter((one) -> name.equals(one.info().cluster())).toList());
+        listTopics(request, calls.all().stream().filter((one) -> name.equals(one.info().cluster())).toList());
     }
 
     private void listTopics(final Request request, final List<Broker> brokers)

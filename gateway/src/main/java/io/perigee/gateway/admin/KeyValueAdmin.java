@@ -95,13 +95,13 @@ public final class KeyValueAdmin
         });
     }
 
-    /** Checks all brokers before it changes one. A null value deletes the key. */
+    /** Checks the brokers before it changes one. A null value deletes the key, at all brokers, or it would return. */
     private void write(final Request request, final String value)
     {
         final String namespace = namespace(request);
         final String key = request.command().text("key");
         final String name = NameChecks.checkTopic(nameInPolicy(namespace, key));
-        final List<Broker> brokers = brokers();
+        final List<Broker> brokers = null == value ? calls.all() : brokers();
         brokers.forEach((broker) -> calls.caller(request, broker).require(Right.MANAGE, name));
 
         final Map<Broker, String> users = brokers.stream()

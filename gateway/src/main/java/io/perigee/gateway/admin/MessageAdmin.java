@@ -1,9 +1,11 @@
 package io.perigee.gateway.admin;
 
 import io.perigee.client.Admin;
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.FoundMessages;
 import io.perigee.client.StoredMessage;
 import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.message.Compression;
 import io.perigee.gateway.message.StoredFormat;
 import io.perigee.gateway.remoting.Command;
@@ -27,17 +29,42 @@ public final class MessageAdmin
     /** A search ends after the message that reaches this length, so that the response fits into a frame. */
     public static final long MAX_FOUND_BYTES = 8 * 1024 * 1024;
 
-    private MessageAdmin()
+    private final Cluster cluster;
+
+    public MessageAdmin(final Cluster cluster)
     {
+        this.cluster = cluster;
     }
 
-    public static void addRequests(final HandlerTable requests)
+    public void addRequests(final HandlerTable requests)
     {
-        requests.atBroker(RequestCode.QUERY_MESSAGE, Need.right(Right.READ, "topic"), MessageAdmin::onSearch);
+        requests.atBroker(RequestCode.QUERY_MESSAGE, Need.right(Right.READ, "topic"), this::onSearch);
         requests.atBroker(RequestCode.VIEW_MESSAGE_BY_ID, Need.USER, MessageAdmin::onView);
     }
 
-    private static void onSearch(final Request request)
+    /** Clients ignore the error of one broker, and would report the messages of the others as all of that key. */
+    private void onSearch(final Request request)
+    {
+        if (request.command().isTrue("_UNIQUE_KEY_QUERY"))
+        {
+            answerSearch(request);
+            return;
+        }
+
+        cluster.routeSoFar(request.command().text("topic"), (code, route) -> request.attempt(() ->
+        {
+            for (final BrokerInfo info : route)
+            {
+                if (info.isAway() || cluster.broker(info.name()).isAbsent())
+                {
+                    throw cluster.broker(info.name()).absence();
+                }
+            }
+            answerSearch(request);
+        }));
+    }
+
+    private static void answerSearch(final Request request)
     {
         request.admin((admin) -> search(admin, request.broker(), request.command()), (found) ->
         {

@@ -32,7 +32,7 @@ final class RouteChanges
 
     private void poll(final Broker broker, final String topic, final Predicate<BrokerInfo> isDone, final Runnable then)
     {
-        cluster.route(topic, (code, route) ->
+        cluster.routeSoFar(topic, (code, route) ->
         {
             if (isDone.test(route.stream().filter((info) -> info.name().equals(broker.name())).findAny().orElse(null)))
             {

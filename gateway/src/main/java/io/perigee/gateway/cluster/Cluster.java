@@ -21,7 +21,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The brokers that are registered at the NameServers. Each gets its ports when it is first seen, and keeps them.
+ * The brokers that the NameServers name, registered or away. Each gets its ports when it is first seen, and keeps them.
  */
 public final class Cluster
 {
@@ -33,6 +33,8 @@ public final class Cluster
     private static final int MAX_TOPIC_LENGTH = 255;
     private static final long REFRESH_INTERVAL_MS = 1_000;
     private static final long SEARCH_INTERVAL_MS = 100;
+    /** A route is partial for 1.5 s after the creation of its topic. A client's query times out after 3 s. */
+    private static final long PARTIAL_WAIT_MS = 2_000;
 
     private final Map<String, Broker> brokerByName = new TreeMap<>();
     private final Set<String> withoutPort = new HashSet<>();
@@ -103,11 +105,25 @@ public final class Cluster
     }
 
     /**
-     * Query the NameServers for the brokers of a topic. Each broker of the answer is known to {@link #broker}.
+     * Query the NameServers for the brokers of a topic. Each broker of the answer is known to {@link #broker}. An
+     * answer that may lack a broker has the code ROUTE_INCOMPLETE.
      *
      * @param topic empty for all brokers.
      */
     public void route(final String topic, final BiConsumer<ErrorCode, List<BrokerInfo>> onRoute)
+    {
+        route(topic, PARTIAL_WAIT_MS, onRoute);
+    }
+
+    /**
+     * The same, without a wait for the rest of a partial route.
+     */
+    public void routeSoFar(final String topic, final BiConsumer<ErrorCode, List<BrokerInfo>> onRoute)
+    {
+        route(topic, 0, onRoute);
+    }
+
+    private void route(final String topic, final long waitMs, final BiConsumer<ErrorCode, List<BrokerInfo>> onRoute)
     {
         if (topic.length() > MAX_TOPIC_LENGTH)
         {
@@ -115,17 +131,18 @@ public final class Cluster
             return;
         }
 
-        lookups.add(topic, (code, route) ->
+        lookups.add(topic, waitMs, (code, route) ->
         {
             if (ErrorCode.OK == code && ALL_BROKERS.equals(topic))
             {
                 route.forEach(this::update);
                 registered = served(route).stream().map((info) -> broker(info.name())).toList();
             }
-            else if (served(route).size() < route.size())
+            else if (ErrorCode.OK == code && served(route).size() < route.size())
             {
                 // Ports are given in the order of all brokers, whichever topic is queried first.
-                route(ALL_BROKERS, (ignore, all) -> onRoute.accept(code, served(route)));
+                route(ALL_BROKERS, waitMs, (ignore, all) -> onRoute.accept(
+                    served(route).size() < route.size() ? ErrorCode.ROUTE_INCOMPLETE : code, served(route)));
                 return;
             }
             onRoute.accept(code, served(route));

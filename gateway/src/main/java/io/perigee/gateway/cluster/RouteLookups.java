@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 /**
  * Queries the NameServers for routes, several at a time. Callers that wait for the same topic share a query. Nothing
@@ -26,8 +26,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 final class RouteLookups implements LoopDuty
 {
     private static final int MAX_QUERIES = 16;
-    /** A route is partial while its topic is being created, and after the start of the NameServers. */
-    private static final long PARTIAL_WAIT_NS = SECONDS.toNanos(1);
     private static final long PARTIAL_RETRY_MS = 20;
 
     private final Map<String, List<Waiter>> waitersByTopic = new LinkedHashMap<>();
@@ -45,9 +43,10 @@ final class RouteLookups implements LoopDuty
         loop.onClose(() -> running.forEach((lookup) -> lookup.query.close()));
     }
 
-    void add(final String topic, final BiConsumer<ErrorCode, List<BrokerInfo>> onRoute)
+    /** @param waitMs for a complete route. After it, a partial one is reported with ROUTE_INCOMPLETE. */
+    void add(final String topic, final long waitMs, final BiConsumer<ErrorCode, List<BrokerInfo>> onRoute)
     {
-        enqueue(topic, new Waiter(onRoute, loop.nowNs()));
+        enqueue(topic, new Waiter(onRoute, loop.nowNs() + MILLISECONDS.toNanos(waitMs)));
     }
 
     @Override
@@ -82,13 +81,12 @@ final class RouteLookups implements LoopDuty
 
     private void finish(final Lookup lookup, final long nowNs)
     {
-        final ErrorCode code = lookup.query.result();
-        final boolean isPartial = lookup.query.isPartial() || ErrorCode.ROUTE_INCOMPLETE == code;
+        final ErrorCode code = lookup.query.isPartial() ? ErrorCode.ROUTE_INCOMPLETE : lookup.query.result();
         final List<BrokerInfo> brokers = BrokerInfo.onePerName(lookup.query.brokers()).stream()
             .sorted(Comparator.comparing(BrokerInfo::name)).toList();
         for (final Waiter waiter : lookup.waiters)
         {
-            if (isPartial && nowNs - waiter.sinceNs < PARTIAL_WAIT_NS)
+            if (ErrorCode.ROUTE_INCOMPLETE == code && nowNs - waiter.deadlineNs < 0)
             {
                 loop.after(PARTIAL_RETRY_MS, () -> enqueue(lookup.topic, waiter));
             }
@@ -99,7 +97,7 @@ final class RouteLookups implements LoopDuty
         }
     }
 
-    private record Waiter(BiConsumer<ErrorCode, List<BrokerInfo>> onRoute, long sinceNs)
+    private record Waiter(BiConsumer<ErrorCode, List<BrokerInfo>> onRoute, long deadlineNs)
     {
     }
 

@@ -52,7 +52,7 @@ final class KeyRoutes
      */
     boolean place(final Send send, final PublishedTopic target)
     {
-        if (send.broker != send.request.broker())
+        if (send.isAtBrokerOfKey)
         {
             return true;
         }
@@ -100,7 +100,13 @@ final class KeyRoutes
     {
         if (null != broker)
         {
+            if (broker.isAbsent())
+            {
+                throw broker.absence();
+            }
+
             send.request.caller().at(broker).require(Right.WRITE, send.topic);
+            send.isAtBrokerOfKey = broker != send.broker;
             send.broker = broker;
             send.queueId = queueId;
         }

@@ -35,6 +35,7 @@ public final class Producing
     private final RequestReply requestReply;
     private final GroupTopics groupTopics;
     private final Loop loop;
+    private final SilentBrokers silentBrokers;
     private final Function<Broker, GroupSession> sessions;
 
     /**
@@ -61,7 +62,7 @@ public final class Producing
         this.sessions = sessions;
         this.groupTopics = groupTopics;
         this.requestReply = new RequestReply(loop, cluster, sends::get);
-        final SilentBrokers silentBrokers = new SilentBrokers(loop, cluster);
+        this.silentBrokers = new SilentBrokers(loop, cluster);
         final KeyRoutes keyRoutes = new KeyRoutes(loop, cluster, lastValueQueue);
         cluster.onBroker((broker) ->
         {
@@ -78,6 +79,7 @@ public final class Producing
         final Need write =
             (request) -> request.caller().require(Right.WRITE, IncomingMessage.topicOf(request.command()));
         final Need reply = (request) -> request.caller().require(Right.WRITE, SystemTopics.REPLY);
+        requests.onAbsentSend(silentBrokers::refuseAbsent);
         requests.atBroker(RequestCode.SEND_MESSAGE, write, this::onSend);
         requests.atBroker(RequestCode.SEND_MESSAGE_V2, write, this::onSend);
         requests.atBroker(RequestCode.SEND_BATCH_MESSAGE, write, this::onSend);
@@ -101,7 +103,7 @@ public final class Producing
         request.caller().charge(message.lengthBytes());
         if (message.isBatch())
         {
-            add(new BatchSend(request, message, loop, sessions, batchEntries));
+            add(silentBrokers.address(new BatchSend(request, message, loop, sessions, batchEntries)));
         }
         else if (SystemTopics.groupStart(message.topic()) > 0)
         {
@@ -118,7 +120,7 @@ public final class Producing
         }
         else
         {
-            add(new MessageSend(request, message));
+            add(silentBrokers.address(new MessageSend(request, message)));
         }
     }
 

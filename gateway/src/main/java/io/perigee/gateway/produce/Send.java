@@ -20,10 +20,12 @@ abstract class Send implements SendQueue.Entry
     final Request request;
     final String topic;
     /** Negative for any queue. */
-    final int namedQueueId;
-    /** Those of the request, unless {@link KeyRoutes} has chosen others. */
+    int namedQueueId;
+    /** Those of the request, unless the gateway has chosen others. */
     Broker broker;
     int queueId;
+    /** Whether {@link KeyRoutes} has changed its broker. */
+    boolean isAtBrokerOfKey;
 
     /** The state of {@link GatewaySends}. */
     long startNs;

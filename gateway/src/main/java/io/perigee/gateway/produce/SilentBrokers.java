@@ -5,20 +5,27 @@ import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.message.IncomingMessage;
+import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.request.Refusals;
+import io.perigee.gateway.request.Request;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
+import io.perigee.protocol.access.Right;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 /**
  * Finds the sends that a client should repeat at another broker. The session of a killed broker outlasts a client's
- * timeout, but its keep-alives stop. Those of a broker that is only slow continue.
+ * timeout, but its keep-alives stop. Those of a broker that is only slow continue. An absent, drained or read-only
+ * broker stays in the routes, so its sends are repeated too. Only the client can move a send, because the request does
+ * not show whether a selector has chosen its queue.
  */
 final class SilentBrokers
 {
@@ -28,6 +35,9 @@ final class SilentBrokers
     /** Silence is counted in checks, so that a pause of the gateway is not taken for one of a broker. */
     private static final int SILENT_CHECKS = 10;
     private static final int MAX_ROUTES = 4096;
+    /** A refusal waits this long for the route, which leaves the client time for another broker. */
+    private static final long ROUTE_WAIT_MS = 500;
+    private static final CompletableFuture<List<BrokerInfo>> NO_ROUTE = CompletableFuture.completedFuture(List.of());
 
     private final Map<String, Silence> silenceByBroker = new HashMap<>();
     private final Loop loop;
@@ -43,44 +53,78 @@ final class SilentBrokers
 
     Silence watch(final Broker broker, final DefaultPublisher publisher)
     {
-        final Silence silence = new Silence();
+        final Silence silence = new Silence(broker, publisher);
         silenceByBroker.put(broker.name(), silence);
-        loop.every(CHECK_INTERVAL_MS, () -> silence.check(broker, publisher));
+        loop.every(CHECK_INTERVAL_MS, silence::check);
         return silence;
     }
 
-    private boolean hasTaker(final List<BrokerInfo> route)
+    void refuseAbsent(final Request send)
     {
-        return route.stream().anyMatch(this::takesSends);
+        silenceByBroker.get(send.broker().name())
+            .failOrRedirect(send, IncomingMessage.topicOf(send.command()), send.broker().absence());
     }
 
-    private boolean takesSends(final BrokerInfo other)
+    /**
+     * A send can name another broker than that of its port. If the client has moved it, its queue id is that of the
+     * first broker. Otherwise a restart of the gateway has changed the ports, and its key belongs to the named broker.
+     */
+    Send address(final Send send)
     {
-        return Permission.isWritable(other.permission()) && other.writeQueueCount() > 0 &&
-            0 == silenceByBroker.get(other.name()).checkCount;
+        final Command command = send.request.command();
+        final Silence named = silenceByBroker.get(command.text("n", command.text("bname", "")));
+        if (null == named || named.broker == send.broker)
+        {
+            return send;
+        }
+
+        if (send.request.awaitsResponse() && (named.hasRedirected || named.broker.isServedElsewhere()))
+        {
+            send.namedQueueId = -1;
+        }
+        else if (named.broker.isAbsent())
+        {
+            throw named.broker.absence();
+        }
+        else
+        {
+            send.request.caller().at(named.broker).require(Right.WRITE, send.topic);
+            send.broker = named.broker;
+        }
+
+        return send;
     }
 
     /** Of one broker. */
     final class Silence
     {
-        /** Each is empty until the answer. One without another broker is queried every second. */
-        private final Map<String, List<BrokerInfo>> routeByTopic = new HashMap<>();
+        /** One without another broker is queried every second. */
+        private final Map<String, CompletableFuture<List<BrokerInfo>>> routeByTopic = new HashMap<>();
+        private final Broker broker;
+        private final DefaultPublisher publisher;
         private long checkCount;
-        /** Never true of a Raft group, whose next leader stores the unanswered sends once. */
+        /** Not true during the failover of a Raft group, whose next leader stores the unanswered sends once. */
         private boolean isLasting;
+        private boolean hasRedirected;
+
+        private Silence(final Broker broker, final DefaultPublisher publisher)
+        {
+            this.broker = broker;
+            this.publisher = publisher;
+        }
 
         boolean shouldMove(final Send send)
         {
-            return isLasting && send.request.awaitsResponse() && !(send instanceof Recall) &&
-                hasTaker(route(send.topic));
+            return isLasting && canMove(send) && hasTaker(route(send.topic).getNow(List.of()));
         }
 
         void fail(final Send send, final ErrorCode code)
         {
-            final Refusal refusal = Refusals.of(code, send.broker.name());
+            final Refusal refusal =
+                ErrorCode.BROKER_UNREACHABLE == code && isLasting ? broker.absence() : Refusals.of(code, broker.name());
             if (shouldMove(send))
             {
-                redirects.fail(send.request, refusal);
+                redirect(send.request, refusal);
             }
             else
             {
@@ -88,26 +132,76 @@ final class SilentBrokers
             }
         }
 
-        private List<BrokerInfo> route(final String topic)
+        /** End a send that the broker has refused. */
+        void refuse(final Send send, final ErrorCode code, final Refusal refusal)
         {
-            if (routeByTopic.size() < MAX_ROUTES && null == routeByTopic.putIfAbsent(topic, List.of()))
+            if ((ErrorCode.BROKER_DRAINED == code || ErrorCode.TOPIC_NOT_WRITABLE == code) && canMove(send))
             {
-                cluster.route(topic, (code, route) -> routeByTopic.replace(topic, route));
+                failOrRedirect(send.request, send.topic, refusal);
             }
-            return routeByTopic.getOrDefault(topic, List.of());
+            else
+            {
+                send.request.fail(refusal);
+            }
         }
 
-        private void check(final Broker broker, final DefaultPublisher publisher)
+        private boolean canMove(final Send send)
+        {
+            return send.request.awaitsResponse() && !(send instanceof Recall) && broker == send.request.broker();
+        }
+
+        private void failOrRedirect(final Request send, final String topic, final Refusal refusal)
+        {
+            route(topic).thenAccept((route) ->
+            {
+                if (hasTaker(route))
+                {
+                    redirect(send, refusal);
+                }
+                else
+                {
+                    send.fail(refusal);
+                }
+            });
+        }
+
+        private void redirect(final Request send, final Refusal refusal)
+        {
+            hasRedirected = true;
+            redirects.fail(send, refusal);
+        }
+
+        private boolean hasTaker(final List<BrokerInfo> route)
+        {
+            return route.stream().anyMatch((other) -> Permission.isWritable(other.permission()) &&
+                other.writeQueueCount() > 0 && !other.isAway() && !other.name().equals(broker.name()) &&
+                silenceByBroker.get(other.name()).publisher.hasHeardWithin(QUIET_NS));
+        }
+
+        private CompletableFuture<List<BrokerInfo>> route(final String topic)
+        {
+            if (routeByTopic.size() < MAX_ROUTES && !routeByTopic.containsKey(topic))
+            {
+                final CompletableFuture<List<BrokerInfo>> answer = new CompletableFuture<>();
+                routeByTopic.put(topic, answer);
+                cluster.routeSoFar(topic, (code, route) -> answer.obtrudeValue(route));
+                loop.after(ROUTE_WAIT_MS, () -> answer.complete(List.of()));
+            }
+
+            return routeByTopic.getOrDefault(topic, NO_ROUTE);
+        }
+
+        private void check()
         {
             checkCount = publisher.hasHeardWithin(QUIET_NS) ? 0 : checkCount + 1;
-            isLasting = checkCount >= SILENT_CHECKS && 0 == broker.info().memberId();
+            isLasting = broker.isAbsent() || checkCount >= SILENT_CHECKS && 0 == broker.info().memberId();
             if (!isLasting)
             {
-                routeByTopic.clear();
+                routeByTopic.values().removeIf(CompletableFuture::isDone);
             }
             else if (0 == checkCount % SILENT_CHECKS)
             {
-                routeByTopic.values().removeIf((route) -> !hasTaker(route));
+                routeByTopic.values().removeIf((route) -> route.isDone() && !hasTaker(route.join()));
             }
         }
     }

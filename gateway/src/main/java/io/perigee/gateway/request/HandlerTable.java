@@ -27,6 +27,12 @@ public final class HandlerTable
         RequestCode.QUERY_CONSUMER_OFFSET, RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, RequestCode.GET_MAX_OFFSET,
         RequestCode.GET_MIN_OFFSET, RequestCode.POP_MESSAGE, RequestCode.ACK_MESSAGE,
         RequestCode.CHANGE_MESSAGE_INVISIBLETIME);
+    /** Requests that need no broker, or wait for it. */
+    private static final Set<Integer> DESPITE_ABSENCE = Set.of(RequestCode.HEART_BEAT, RequestCode.UNREGISTER_CLIENT,
+        RequestCode.UNLOCK_BATCH_MQ, RequestCode.END_TRANSACTION, RequestCode.SEND_REPLY_MESSAGE,
+        RequestCode.SEND_REPLY_MESSAGE_V2);
+    private static final Set<Integer> SENDS =
+        Set.of(RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE);
 
     private final Map<Integer, Entry> atNameServer = new HashMap<>();
     private final Map<Integer, Entry> atBroker = new HashMap<>();
@@ -37,6 +43,8 @@ public final class HandlerTable
     private Need commonNeed = Need.USER;
     private BiConsumer<Request, Command> observer = (request, response) -> {};
     private Consumer<Request> startObserver = (request) -> {};
+    private BrokerChoice brokerChoice = (broker, connection, command) -> broker;
+    private Handler absentSends = (request) -> request.fail(request.broker().absence());
     private long requestCount;
 
     public HandlerTable(final Loop loop, final Cluster cluster, final Access access)
@@ -68,6 +76,19 @@ public final class HandlerTable
         startObserver = startObserver.andThen(newObserver);
     }
 
+    public void chooseBrokerBy(final BrokerChoice choice)
+    {
+        brokerChoice = choice;
+    }
+
+    /**
+     * The handler must refuse the sends for an absent broker. They have no user, because its policy may be unknown.
+     */
+    public void onAbsentSend(final Handler handler)
+    {
+        absentSends = handler;
+    }
+
     public void atNameServer(final int code, final Need need, final Handler handler)
     {
         add(atNameServer, code, new Entry(need, handler));
@@ -88,7 +109,8 @@ public final class HandlerTable
         server.listen(socket, access::initChannel, (connection, command) ->
         {
             requestCount++;
-            final Broker target = null == broker ? namedBroker(command) : broker;
+            final Broker target =
+                null == broker ? namedBroker(command) : brokerChoice.choose(broker, connection, command);
             final Request request = new Request(loop, connection, command, target, refusalLog);
             request.attempt(() -> dispatch(request));
             // A request that waits can outlive its connection, and with it the count of its memory.
@@ -129,6 +151,19 @@ public final class HandlerTable
             throw new Refusal(ResultCode.REQUEST_CODE_NOT_SUPPORTED, "Perigee's gateway does not serve request " +
                 code + " at the port of a " + (null == request.broker() ? "NameServer" : "broker"));
         }
+        if (null != request.broker() && request.broker().isAbsent() && !DESPITE_ABSENCE.contains(code))
+        {
+            if (!SENDS.contains(code))
+            {
+                throw request.broker().absence();
+            }
+            if (request.awaitsResponse())
+            {
+                absentSends.handle(request);
+                return;
+            }
+        }
+
         request.authenticate(access);
         commonNeed.check(request);
         entry.need.check(request);

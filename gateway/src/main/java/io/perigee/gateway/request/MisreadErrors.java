@@ -4,6 +4,8 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 
+import java.util.Map;
+
 /**
  * The errors after which some of RocketMQ's clients would skip messages.
  */
@@ -28,6 +30,12 @@ final class MisreadErrors
         if (RequestCode.QUERY_CONSUMER_OFFSET == request.code() && ResultCode.QUERY_NOT_FOUND != response.code())
         {
             return ofOffsetQuery(request, response);
+        }
+
+        if (RequestCode.QUERY_ASSIGNMENT == request.code() && ResultCode.SERVICE_NOT_AVAILABLE == response.code())
+        {
+            // The client keeps its queues and queries again. After an error it would switch to its own rebalancing.
+            return Command.success().json(Map.of());
         }
 
         // The Go client takes any response for a stored retry, and commits the message.

@@ -126,6 +126,11 @@ public final class Request
             {
                 connection.send(safe.answering(command));
             }
+            else if (!command.isOneWay() && null != broker && broker.isAbsent())
+            {
+                // A timeout for each queue would keep a consumer from the other brokers. A close ends the wait.
+                loop.execute(connection::close);
+            }
             observer.accept(this, response);
         }
     }

@@ -16,18 +16,20 @@ import io.perigee.protocol.Permission;
 import io.perigee.protocol.access.SystemTopics;
 
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 
 /**
  * Answers the queries for routes and brokers. A broker appears as one master at its port of the gateway, so a
  * failover changes no route.
+ * <p>
+ * Clients map keys to the writable queues of a route, and keep offsets only for its readable ones. So a route is
+ * complete or refused, and a broker stays in it while it is absent or takes no sends.
  */
 public final class Routes
 {
@@ -38,18 +40,16 @@ public final class Routes
 
     private final Map<RemotingConnection, Integer> waitingCounts = new HashMap<>();
     private final Cluster cluster;
-    private final Predicate<Broker> isAbsent;
     private final Executor afterFirstContact;
     private int waitingBytes;
 
     /**
      * @param afterFirstContact runs a task once each broker has answered the gateway, or failed to.
      */
-    public Routes(final Cluster cluster, final Predicate<Broker> isAbsent, final Executor afterFirstContact)
+    public Routes(final Cluster cluster, final Executor afterFirstContact)
     {
         this.afterFirstContact = afterFirstContact;
         this.cluster = cluster;
-        this.isAbsent = isAbsent;
     }
 
     public void addRequests(final HandlerTable requests)
@@ -69,6 +69,12 @@ public final class Routes
         final int permission = Permission.READ_WRITE | (Cluster.DEFAULT_TOPIC.equals(topic) ? INHERIT : 0);
         lookUp(request, topic, (code, route) ->
         {
+            if (ErrorCode.ROUTE_INCOMPLETE == code)
+            {
+                request.refuse(code, String.format("%.255s", topic));
+                return;
+            }
+
             final Map<String, Object> queuesByBroker = new TreeMap<>();
             for (final Broker broker : cluster.brokers())
             {
@@ -78,14 +84,18 @@ public final class Routes
                     queuesByBroker.put(broker.name(), queueData(broker.name(), count, count, permission));
                 }
             }
+            final int write =
+                route.stream().anyMatch((info) -> Permission.isWritable(info.permission())) ? Permission.WRITE : 0;
             route.forEach((info) -> queuesByBroker.put(info.name(),
-                queueData(info.name(), info.readQueueCount(), info.writeQueueCount(), info.permission())));
+                queueData(info.name(), info.readQueueCount(), info.writeQueueCount(), info.permission() | write)));
             if (queuesByBroker.isEmpty())
             {
                 request.refuse(ErrorCode.OK == code ? ErrorCode.NO_BROKER : code, String.format("%.255s", topic));
                 return;
             }
-            final Collection<Broker> brokers = present(queuesByBroker.keySet().stream().map(cluster::broker).toList());
+            // Tools visit the brokers in this order, so a reset fails before it has moved a part of its group.
+            final List<Broker> brokers = queuesByBroker.keySet().stream().map(cluster::broker)
+                .sorted(Comparator.comparing((broker) -> !broker.isAbsent() && !broker.info().isAway())).toList();
             request.reply(Command.success().json(Map.of(
                 "brokerDatas", brokers.stream().map(Routes::brokerData).toList(),
                 "queueDatas", brokers.stream().map(Broker::name).map(queuesByBroker::get).toList(),
@@ -97,25 +107,21 @@ public final class Routes
     {
         lookUp(request, "", (code, route) ->
         {
+            if (ErrorCode.ROUTE_INCOMPLETE == code)
+            {
+                request.refuse(code, "");
+                return;
+            }
+
             final Map<String, Object> brokers = new TreeMap<>();
             final Map<String, List<String>> clusters = new TreeMap<>();
-            for (final Broker broker : present(cluster.brokers()))
+            for (final Broker broker : cluster.brokers())
             {
                 brokers.put(broker.name(), brokerData(broker));
                 clusters.computeIfAbsent(broker.info().cluster(), (name) -> new ArrayList<>()).add(broker.name());
             }
             request.reply(Command.success().json(Map.of("brokerAddrTable", brokers, "clusterAddrTable", clusters)));
         });
-    }
-
-    /**
-     * The NameServers keep a killed broker for minutes. If all brokers of a topic are absent they stay, because a
-     * producer without a route would create the topic elsewhere.
-     */
-    private Collection<Broker> present(final Collection<Broker> brokers)
-    {
-        final List<Broker> present = brokers.stream().filter(isAbsent.negate()).toList();
-        return present.isEmpty() ? brokers : present;
     }
 
     private void lookUp(
@@ -149,7 +155,7 @@ public final class Routes
     {
         if (isMissing && Cluster.DEFAULT_TOPIC.equals(topic))
         {
-            return broker.autoQueueCount();
+            return broker.isAbsent() ? 0 : broker.autoQueueCount();
         }
 
         return topic.startsWith(SystemTopics.RETRY_PREFIX) || topic.equals(broker.name()) ||

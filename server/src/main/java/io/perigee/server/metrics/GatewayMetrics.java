@@ -18,6 +18,8 @@ public final class GatewayMetrics
         out.metric("perigee_gateway_brokers", "Brokers that have a port.").series().value(status.brokerCount());
         out.metric("perigee_gateway_stale", "1 while the consumers of a broker may be missing new messages.");
         status.isStale().forEach((broker, isStale) -> out.series().label("broker", broker).value(isStale ? 1 : 0));
+        out.metric("perigee_gateway_broker_away", "1 while a broker does not answer, and its requests are refused.");
+        status.isAway().forEach((broker, isAway) -> out.series().label("broker", broker).value(isAway ? 1 : 0));
         out.metric("perigee_gateway_connections", "Connections of RocketMQ clients.").series()
             .value(status.connectionCount());
         out.metric("perigee_gateway_requests_total", "Requests of RocketMQ clients.").series()

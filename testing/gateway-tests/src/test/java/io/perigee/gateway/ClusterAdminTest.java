@@ -13,7 +13,6 @@ import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
-import org.apache.rocketmq.remoting.protocol.route.QueueData;
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.AfterEach;
@@ -72,8 +71,9 @@ class ClusterAdminTest
         verify();
 
         servers.remove(1).close();
-        Await.until(() -> 2 == tool.examineBrokerClusterInfo().getBrokerAddrTable().size());
-        assertTrue(tool.fetchAllTopicList().getTopicList().contains(TOPIC));
+        Await.until(() -> fixture.gateway().status().isAway().containsValue(true));
+        assertThrows(MQClientException.class, tool::fetchAllTopicList);
+        assertThrows(MQClientException.class, () -> tool.deleteKvConfig("space", "key"));
         tool.createAndUpdateKvConfig("space", "key", "missed");
         startBroker(1);
         Await.until(() -> 3 == fixture.gateway().status().brokerCount());
@@ -166,8 +166,7 @@ class ClusterAdminTest
     private void drainAndDelete(final String drained) throws Exception
     {
         tool.wipeWritePermOfBroker(fixture.address(), drained);
-        assertEquals(List.of(drained), tool.examineTopicRouteInfo(TOPIC).getQueueDatas().stream()
-            .filter((queues) -> 6 != queues.getPerm()).map(QueueData::getBrokerName).toList());
+        assertEquals(2 * addresses.size(), fixture.producer().fetchPublishMessageQueues(TOPIC).size());
         assertThrows(MQClientException.class, () -> tool.createAndUpdateKvConfig("space", "key", "refused"));
         assertEquals("value", tool.getKVConfig("space", "key"));
 

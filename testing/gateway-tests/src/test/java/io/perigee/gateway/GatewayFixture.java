@@ -21,6 +21,8 @@ import org.agrona.IoUtil;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendCallback;
+import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageDecoder;
 
@@ -30,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -242,6 +245,26 @@ public final class GatewayFixture implements AutoCloseable
             producer.start();
         }
         return producer;
+    }
+
+    public CompletableFuture<SendResult> sendAsynchronously(final Message message) throws Exception
+    {
+        final CompletableFuture<SendResult> result = new CompletableFuture<>();
+        producer().send(message, new SendCallback()
+        {
+            @Override
+            public void onSuccess(final SendResult sent)
+            {
+                result.complete(sent);
+            }
+
+            @Override
+            public void onException(final Throwable failure)
+            {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
     }
 
     /**

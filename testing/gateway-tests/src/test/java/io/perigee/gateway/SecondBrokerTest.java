@@ -27,7 +27,6 @@ import java.time.Duration;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -60,6 +59,7 @@ class SecondBrokerTest
                 assertTrue(Stream.generate(() -> timeToRefuseQuery(raw)).limit(6).anyMatch((t) -> t.toSeconds() < 2));
 
                 second = launch(fixture, port, "127.0.0.1");
+                Await.until(() -> !fixture.gateway().status().isAway().get("a-late"));
                 assertEquals(1, sendUntilAvailable(raw).intValue("queueOffset"));
             }
             finally
@@ -70,20 +70,20 @@ class SecondBrokerTest
     }
 
     @Test
-    void shouldLeaveOutRegisteredBrokerThatDoesNotAnswer()
+    void shouldNotListTopicsWithoutRegisteredBrokerThatDoesNotAnswer()
     {
         try (GatewayFixture fixture = overUdp(); RawClient raw = fixture.rawNameServer())
         {
-            final String topic = fixture.newTopic(1);
             Await.until(() -> 1 == fixture.gateway().status().brokerCount());
             final PerigeeServer unreachable = launch(fixture, FreePorts.find("127.0.0.1", 2), "127.0.0.2");
             try (unreachable)
             {
                 awaitRoute(fixture);
+                Await.until(() -> fixture.gateway().status().isAway().get("a-late"));
                 final Command list = raw.call(Command.request(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER));
 
-                assertEquals(ResultCode.SUCCESS, list.code());
-                assertTrue(new String(list.body(), UTF_8).contains(topic));
+                assertEquals(ResultCode.SERVICE_NOT_AVAILABLE, list.code());
+                assertTrue(list.remark().contains("a-late"), list.remark());
                 assertEquals(1, fixture.gateway().status().brokerCount());
             }
         }

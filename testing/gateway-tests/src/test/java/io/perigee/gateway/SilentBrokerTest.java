@@ -11,8 +11,6 @@ import io.perigee.process.Deadline;
 import io.perigee.process.JavaCommand;
 import io.perigee.server.command.PerigeeCommand;
 import org.agrona.CloseHelper;
-import org.apache.rocketmq.client.producer.SendCallback;
-import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.exception.RemotingSendRequestException;
@@ -26,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -94,7 +91,7 @@ class SilentBrokerTest
         }
         for (int i = 0; i < 10; i++)
         {
-            assertNotEquals(SECOND, sendAsynchronously(message).get().getMessageQueue().getBrokerName());
+            assertNotEquals(SECOND, fixture.sendAsynchronously(message).get().getMessageQueue().getBrokerName());
         }
         Await.until(() -> fixture.gateway().status().connectionCount() <= connectionCount);
         fixture.producer().sendOneway(new Message(sharedTopic, "", "one-way", new byte[1]), queue);
@@ -133,24 +130,24 @@ class SilentBrokerTest
         }
 
         assertEquals(ResultCode.GO_AWAY, raw.nextResponse().code());
-        assertEquals(2, route(sharedTopic).size(), "the send has waited until its broker left the routes");
+        assertFalse(fixture.gateway().status().isAway().get(SECOND), "the send has waited for the whole outage");
     }
 
     @Test
     @Tag("long")
-    void shouldLeaveBrokerOutOfRoutesThatHaveOthersUntilItReturns()
+    void shouldKeepBrokerInRoutesAndRefuseItsRequestsUntilItReturns()
     {
         second.suspend(true);
-        Await.until(() -> 1 == route(sharedTopic).size());
+        Await.until(() -> fixture.gateway().status().isAway().get(SECOND));
 
-        assertNotEquals(SECOND, route(sharedTopic).get(0).text("brokerName"));
-        assertEquals(SECOND, route(OWN_TOPIC).get(0).text("brokerName"));
-        assertEquals(1, route("%RETRY%risk").size());
+        assertEquals(2, route(sharedTopic).size());
+        assertEquals(2, route("%RETRY%risk").size());
         final Command cluster = nameServer.call(Command.request(RequestCode.GET_BROKER_CLUSTER_INFO));
-        assertFalse(new String(cluster.body(), UTF_8).contains(SECOND));
+        assertTrue(new String(cluster.body(), UTF_8).contains(SECOND));
+        assertTrue(raw.call(send(OWN_TOPIC)).remark().contains("perigee cluster remove second"));
 
         second.suspend(false);
-        Await.until(() -> 2 == route(sharedTopic).size());
+        Await.until(() -> ResultCode.SUCCESS == raw.call(send(OWN_TOPIC)).code());
     }
 
     @Test
@@ -204,26 +201,6 @@ class SilentBrokerTest
             left.sendOneWay(send(sharedTopic).with("i", "KEYS\1" + key));
             assertNotNull(used.call(unserved), "the connection in use was closed");
         }
-    }
-
-    private CompletableFuture<SendResult> sendAsynchronously(final Message message) throws Exception
-    {
-        final CompletableFuture<SendResult> result = new CompletableFuture<>();
-        fixture.producer().send(message, new SendCallback()
-        {
-            @Override
-            public void onSuccess(final SendResult sent)
-            {
-                result.complete(sent);
-            }
-
-            @Override
-            public void onException(final Throwable failure)
-            {
-                result.completeExceptionally(failure);
-            }
-        });
-        return result;
     }
 
     private List<JsonObject> route(final String topic)
