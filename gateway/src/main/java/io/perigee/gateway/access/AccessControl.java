@@ -91,12 +91,6 @@ public final class AccessControl implements Access
         return policies.get(broker.name()).isReachable();
     }
 
-    /** Whether neither a broker nor a slave of it has answered for longer than a failover. */
-    public boolean isAbsent(final Broker broker)
-    {
-        return policies.get(broker.name()).isAbsent();
-    }
-
     /** The policy of the first broker by name that has one. Any thread. */
     public EncodedPolicy policy()
     {

@@ -5,6 +5,7 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.platform.address.HostPort;
+import io.perigee.protocol.ErrorCode;
 
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -28,6 +29,7 @@ public final class Broker
     private BrokerInfo info;
     private String routeAddress;
     private int autoQueueCount;
+    private boolean isAbsent;
 
     Broker(
         final BrokerInfo info,
@@ -91,6 +93,29 @@ public final class Broker
     public void autoQueueCount(final int autoQueueCount)
     {
         this.autoQueueCount = autoQueueCount;
+    }
+
+    /**
+     * Whether no replica has answered the gateway for longer than a failover. The broker stays in all routes.
+     */
+    public boolean isAbsent()
+    {
+        return isAbsent;
+    }
+
+    public void isAbsent(final boolean isAbsent)
+    {
+        this.isAbsent = isAbsent;
+    }
+
+    /**
+     * The refusal of a request that needs this broker while it does not answer.
+     */
+    public Refusal absence()
+    {
+        final ErrorCode code = info.isAway() ? ErrorCode.BROKER_AWAY : ErrorCode.BROKER_UNREACHABLE;
+        return new Refusal(ResultCode.SERVICE_NOT_AVAILABLE, code.sentence() + ": " + name() + " (" + code.label() +
+            "). " + (info.isAway() ? "" : code.hint() + " ") + ErrorCode.BROKER_AWAY.hint().replace("NAME", name()));
     }
 
     public boolean isServedElsewhere()

@@ -41,7 +41,7 @@ public final class Consuming
         this.loop = loop;
         this.cluster = cluster;
         this.clients = clients;
-        locks = new QueueLocks(loop);
+        locks = new QueueLocks(loop, cluster);
         retries = new Retries(brokers::get, locks);
 
         cluster.onBroker((broker) ->

@@ -2,6 +2,7 @@ package io.perigee.gateway.consume;
 
 import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Budget;
 import io.perigee.gateway.remoting.Command;
@@ -32,11 +33,13 @@ final class QueueLocks
 
     private final Loop loop;
     private final Map<Key, Lock> locks = new HashMap<>();
+    private final Map<Broker, FormerLocks> formerLocks = new HashMap<>();
     private final Budget budget = new Budget(MAX_LOCKS);
 
-    QueueLocks(final Loop loop)
+    QueueLocks(final Loop loop, final Cluster cluster)
     {
         this.loop = loop;
+        cluster.onBroker((broker) -> formerLocks.put(broker, new FormerLocks(loop, broker)));
         loop.every(SCAN_INTERVAL_MS, this::expire);
     }
 
@@ -46,6 +49,13 @@ final class QueueLocks
             (request) -> request.caller().require(Right.GROUPS, request.command().json().text(Consuming.GROUP));
         requests.atBroker(RequestCode.LOCK_BATCH_MQ, need, this::lock);
         requests.atBroker(RequestCode.UNLOCK_BATCH_MQ, need, this::unlock);
+        requests.observeStarts((request) ->
+        {
+            if (null != request.broker())
+            {
+                formerLocks.get(request.broker()).onRequest(request);
+            }
+        });
     }
 
     boolean hasLocks(final String group)
@@ -56,9 +66,17 @@ final class QueueLocks
     private void lock(final Request request)
     {
         final JsonObject body = request.command().json();
-        final Lock wanted = new Lock(owner(request, body), request.caller().owner(), loop.nowNs() + LIFETIME_NS);
+        final Owner owner = owner(request, body);
+        final List<Key> keys = keys(request, body);
+        Requests.then(request, formerLocks.get(request.broker()).mayExist(request, body.text(Consuming.GROUP)),
+            (mayHaveFormerLocks) -> grant(request, owner, keys, mayHaveFormerLocks));
+    }
+
+    private void grant(final Request request, final Owner owner, final List<Key> keys, final boolean mayHaveFormerLocks)
+    {
+        final Lock wanted = new Lock(owner, request.caller().owner(), loop.nowNs() + LIFETIME_NS);
         final List<Map<String, Object>> granted = new ArrayList<>();
-        for (final Key key : keys(request, body))
+        for (final Key key : keys)
         {
             final Lock held = locks.get(key);
             if (!request.caller().may(Right.READ, key.topic))
@@ -70,6 +88,12 @@ final class QueueLocks
             {
                 request.logRefusal(ResultCode.SYSTEM_BUSY,
                     "group " + key.group + " gets no lock: its client has its share of the " + MAX_LOCKS + " locks");
+            }
+            else if (null == held && mayHaveFormerLocks &&
+                !formerLocks.get(key.broker).isHolder(request.connection(), key.group, key.topic, key.queueId))
+            {
+                request.logRefusal(ResultCode.SYSTEM_BUSY, "group " + key.group + " waits for its locks: " +
+                    "those of a former gateway last for 30 s after the start or takeover of this one");
             }
             else if (null == held || held.owner.equals(wanted.owner))
             {

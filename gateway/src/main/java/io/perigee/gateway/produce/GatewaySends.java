@@ -129,7 +129,8 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
         }
         else
         {
-            release(send).fail(Refusals.of(code, send.topic + " at " + broker.name()));
+            release(send);
+            silence.refuse(send, code, Refusals.of(code, send.topic + " at " + broker.name()));
         }
     }
 
@@ -170,7 +171,8 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
     @Override
     protected void onRefused(final Send send, final ErrorCode code)
     {
-        release(send).fail(send.topicSends.refusal(send, code));
+        release(send);
+        silence.refuse(send, code, send.topicSends.refusal(send, code));
     }
 
     private long awaitRoute(final Send send)
