@@ -58,7 +58,7 @@ abstract class HostProcessTest
     {
         noClasses().that(PRODUCT).and()
             .haveNameNotMatching(
-                ".*(Context|HostNames|FreePorts|ServerSecurity|ConsoleServer|MessageSearches|DatagramCheck)")
+                ".*(Context|HostNames|FreePorts|ServerSecurity|Console(Command|Server)|MessageSearches|DatagramCheck)")
             .should().accessTargetWhere(matches(HostNames.class.getName() + ".await\\(.*"))
             .check(ProductionCode.ALL);
     }
