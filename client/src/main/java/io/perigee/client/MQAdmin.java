@@ -94,7 +94,8 @@ public interface MQAdmin
      * @param begin  stored at this time or later, in milliseconds since the epoch.
      * @param end    stored at this time or earlier.
      * @return the messages, the newest first.
-     * @throws MQClientException    if there is none, with the response code NO_MESSAGE.
+     * @throws MQClientException    if there is none, with the response code NO_MESSAGE; with another code if a broker
+     *                              of the topic does not answer, because the result could lack messages.
      */
     QueryResult queryMessage(String topic, String key, int maxNum, long begin, long end)
         throws MQClientException, InterruptedException;

@@ -247,7 +247,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         {
             case NAMESERVER_UNREACHABLE, NO_BROKER, ROUTE_INCOMPLETE -> ClientErrorCode.NO_NAME_SERVER_EXCEPTION;
             case TOPIC_NOT_FOUND -> ClientErrorCode.NOT_FOUND_TOPIC_EXCEPTION;
-            case BROKER_UNREACHABLE -> ClientErrorCode.CONNECT_BROKER_EXCEPTION;
+            case BROKER_UNREACHABLE, BROKER_AWAY -> ClientErrorCode.CONNECT_BROKER_EXCEPTION;
             default -> ResponseCode.forError(code);
         };
         final String prefix = ErrorCode.TOPIC_NOT_FOUND == code ? "No route info of this topic: " : "";
@@ -434,9 +434,8 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     /**
      * Ask the brokers of a topic in turn, until enough messages are found.
      *
-     * @throws MQClientException if no message was found and the request to at least one broker has failed. The
-     *                           exception says that there is no such message only if that was the error of every failed
-     *                           request.
+     * @throws MQClientException if too few messages were found, and a broker is away or has failed. The exception says
+     *                           that there is no such message only if that was the error of every failed request.
      */
     private List<MessageExt> search(
         final String topic, final int enough, final Function<Admin, List<StoredMessage>> question)
@@ -444,11 +443,15 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     {
         final List<MessageExt> found = new ArrayList<>();
         MQClientException failure = null;
-        for (final String broker : brokerNames(topic))
+        for (final BrokerInfo broker : brokers(topic))
         {
             try
             {
-                found.addAll(found.size() < enough ? messages(ask(broker, question)) : List.of());
+                if (broker.isAway())
+                {
+                    throw failure(new PerigeeException(ErrorCode.BROKER_AWAY, broker.name()));
+                }
+                found.addAll(found.size() < enough ? messages(ask(broker.name(), question)) : List.of());
             }
             catch (final MQClientException ex)
             {
@@ -456,19 +459,21 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
                 {
                     throw ex;
                 }
-                failure = null == failure || hasCode(failure, ErrorCode.MESSAGE_NOT_FOUND) ? ex : failure;
+                failure = null == failure || isMiss(failure) ? ex : failure;
             }
         }
-        if (null != failure && found.isEmpty())
+        if (null != failure && (found.isEmpty() || found.size() < enough && !isMiss(failure)))
         {
             throw failure;
         }
-        if (null != failure && found.size() < enough)
-        {
-            LOGGER.log(System.Logger.Level.WARNING,
-                "the search in " + topic + " may have missed messages: " + failure.getErrorMessage());
-        }
+
         return found;
+    }
+
+    /** Whether a broker has answered that it has nothing, so that the result of the others is whole. */
+    private static boolean isMiss(final MQClientException failure)
+    {
+        return hasCode(failure, ErrorCode.MESSAGE_NOT_FOUND) || hasCode(failure, ErrorCode.TOPIC_NOT_FOUND);
     }
 
     private static boolean hasCode(final MQClientException failure, final ErrorCode code)

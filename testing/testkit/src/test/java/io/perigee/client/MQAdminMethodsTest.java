@@ -3,6 +3,7 @@ package io.perigee.client;
 import io.perigee.client.common.ClientErrorCode;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.protocol.ResponseCode;
@@ -67,12 +68,15 @@ class MQAdminMethodsTest extends ClientFixture
     }
 
     @Test
-    void shouldSearchOnAfterABrokerHasFailed() throws MQClientException
+    void shouldNotReturnThePartThatTheOtherBrokersHave() throws MQClientException
     {
         new Server(1).store("orders", new OutgoingMessage().keys(bytes("order-0"), 0, 7).body(bytes("a"), 0, 1));
+        final MessageExt found = admin.queryMessage("orders", "order-0", 10, 0, Long.MAX_VALUE).getMessageList().get(0);
         broker.isSilent = true;
 
-        assertEquals(1, admin.queryMessage("orders", "order-0", 10, 0, Long.MAX_VALUE).getMessageList().size());
+        assertEquals("order-0", admin.viewMessage("orders", found.getMsgId()).getKeys());
+        assertResponse(ClientErrorCode.CONNECT_BROKER_EXCEPTION,
+            () -> admin.queryMessage("orders", "order-0", 10, 0, Long.MAX_VALUE));
         assertResponse(ClientErrorCode.CONNECT_BROKER_EXCEPTION,
             () -> admin.queryMessage("orders", "order-1", 10, 0, Long.MAX_VALUE));
         assertResponse(ClientErrorCode.CONNECT_BROKER_EXCEPTION, () -> admin.viewMessage("orders", "unknown"));
