@@ -6,6 +6,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.RouteScope;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.SimilarNames;
@@ -28,10 +29,12 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Sends requests to several brokers, one after the other. A broker that fails or does not answer does not stop the
- * others. It gets no further requests, and neither does one without the topic.
+ * others. It gets no further requests, and neither does one without the topic. A broker that is away gets none at all,
+ * and counts as one that did not answer.
  */
 public final class BrokerAdmins implements AutoCloseable
 {
@@ -42,6 +45,8 @@ public final class BrokerAdmins implements AutoCloseable
 
     private final Map<String, Admin> admins = new TreeMap<>();
     private final Set<String> silent = new TreeSet<>();
+    /** Those of the silent brokers that are not registered. */
+    private final Set<String> away = new TreeSet<>();
     private final TreeMap<String, PerigeeException> failed = new TreeMap<>();
 
     public BrokerAdmins(final Collection<String> names, final Function<String, Admin> connector)
@@ -56,7 +61,10 @@ public final class BrokerAdmins implements AutoCloseable
      */
     public static BrokerAdmins find(final PerigeeClient client, final String topic)
     {
-        return new BrokerAdmins(names(client, topic), client::admin);
+        try (Admin admin = client.admin())
+        {
+            return of(client, brokers(admin, topic));
+        }
     }
 
     /** Find all replicas of all brokers. Nothing is sent to them yet. */
@@ -66,11 +74,35 @@ public final class BrokerAdmins implements AutoCloseable
         try (Admin admin = client.admin())
         {
             brokers(admin, "");
-            admin.replicas("").forEach((replica) ->
-                replicas.put(replica.name() + (replica.isMaster() ? "" : "/" + replica.replicaId()), replica));
+            replicasAndAway(admin).forEach((replica) -> replicas.put(
+                replica.name() + (replica.isMaster() || replica.isAway() ? "" : "/" + replica.replicaId()), replica));
         }
         return new BrokerAdmins(replicas.keySet(), (name) -> client.admin(replicas.get(name))
-            .timeout(replicas.get(name).isMaster() ? Admin.TIMEOUT_DEFAULT : FOLLOWER_TIMEOUT));
+            .timeout(replicas.get(name).isMaster() ? Admin.TIMEOUT_DEFAULT : FOLLOWER_TIMEOUT))
+            .withAway(replicas.values());
+    }
+
+    /** The registered replicas of all brokers, followed by the brokers that are away. */
+    public static List<BrokerInfo> replicasAndAway(final Admin admin)
+    {
+        // In this order, a broker that stops or starts between the two queries is listed once.
+        final List<BrokerInfo> brokers = admin.brokers();
+        final List<BrokerInfo> replicas = admin.replicas("");
+        final Set<String> present = replicas.stream().map(BrokerInfo::name).collect(Collectors.toSet());
+
+        return Stream.concat(replicas.stream(), brokers.stream().filter((broker) -> !present.contains(broker.name()))
+            .map((broker) -> broker.as(RouteScope.AWAY, broker.term()))).toList();
+    }
+
+    /** The line about a broker that is away, with the command that ends that state. */
+    public static String awayText(final String name)
+    {
+        return "broker " + name + " is away (" + ErrorCode.BROKER_AWAY.label() + "). " + awayFix(name);
+    }
+
+    public static String awayFix(final String name)
+    {
+        return ErrorCode.BROKER_AWAY.hint().replace("NAME", name);
     }
 
     /**
@@ -80,12 +112,11 @@ public final class BrokerAdmins implements AutoCloseable
      */
     public static BrokerAdmins findCluster(final PerigeeClient client, final String cluster)
     {
-        return new BrokerAdmins(
-            registered(client, cluster).stream().map(BrokerInfo::name).distinct().toList(), client::admin);
+        return of(client, registered(client, cluster));
     }
 
     /**
-     * Query the NameServer for the brokers of a cluster.
+     * Query the NameServer for the brokers of a cluster, with those that are away.
      *
      * @param cluster null for all brokers.
      * @throws CommandException if there is no such cluster.
@@ -132,7 +163,11 @@ public final class BrokerAdmins implements AutoCloseable
         {
             try
             {
-                return admin.brokers(queried);
+                final List<BrokerInfo> found = admin.brokers(queried);
+                // The route of a topic names each of its brokers that is away.
+                final boolean isOfAllBrokers = !topic.isEmpty() && queried.isEmpty();
+                return isOfAllBrokers && !found.stream().allMatch(BrokerInfo::isAway) ?
+                    found.stream().filter((broker) -> !broker.isAway()).toList() : found;
             }
             catch (final PerigeeException ex)
             {
@@ -174,7 +209,7 @@ public final class BrokerAdmins implements AutoCloseable
         return admins.keySet();
     }
 
-    /** Names of the brokers that did not answer. */
+    /** Names of the brokers that did not answer, or are away. */
     public Set<String> silent()
     {
         return silent;
@@ -195,6 +230,8 @@ public final class BrokerAdmins implements AutoCloseable
         checkName(name, names());
         List.copyOf(names()).stream().filter((other) -> !name.equals(other))
             .forEach((other) -> admins.remove(other).close());
+        silent.retainAll(names());
+        away.retainAll(names());
     }
 
     /** Column of a table for the name of the broker. Text has it only if there are several. */
@@ -239,14 +276,20 @@ public final class BrokerAdmins implements AutoCloseable
         if (results.isEmpty() && count > 0)
         {
             final boolean isCommon = haveAllAnswered() || 1 == count || count == failed.size() && 1 == errors().size();
-            throw null != failure && isCommon ? failure : new CommandException(code(), faults());
+            throw null != failure && isCommon ? failure :
+                new CommandException(code(), faults(), away.isEmpty() ? code().hint() : awayFix());
         }
         return results;
     }
 
-    /** Send requests to one broker. */
+    /** Send requests to one broker, and {@link #retain} only that. */
     public void request(final String name, final Consumer<Admin> requests)
     {
+        retain(name);
+        if (away.contains(name))
+        {
+            throw new CommandException(ErrorCode.BROKER_AWAY, faults(), awayFix());
+        }
         requests.accept(admins.get(name));
     }
 
@@ -259,8 +302,20 @@ public final class BrokerAdmins implements AutoCloseable
     {
         if (!haveAllAnswered())
         {
-            throw new CommandException(code(), result + ", but " + faults(),
-                failed.isEmpty() ? "Run the command again when all brokers run." : code().hint());
+            throw new CommandException(code(), result + ", but " + faults(), fix());
+        }
+    }
+
+    /**
+     * Fail if a broker is known to be missing, before a change that must not be made at a part of the brokers.
+     *
+     * @param refusal as the start of a sentence.
+     */
+    public void checkNoneMissing(final String refusal)
+    {
+        if (!haveAllAnswered())
+        {
+            throw new CommandException(code(), refusal + ", because " + faults(), fix());
         }
     }
 
@@ -271,7 +326,7 @@ public final class BrokerAdmins implements AutoCloseable
         {
             return ExitCode.OK;
         }
-        terminal.err().println(faults());
+        terminal.err().println(faults() + (away.isEmpty() ? "" : ". " + awayFix()));
         return ExitCode.PARTIAL;
     }
 
@@ -281,12 +336,29 @@ public final class BrokerAdmins implements AutoCloseable
         CloseHelper.closeAll(admins.values());
     }
 
+    private static BrokerAdmins of(final PerigeeClient client, final List<BrokerInfo> brokers)
+    {
+        return new BrokerAdmins(brokers.stream().map(BrokerInfo::name).toList(), client::admin).withAway(brokers);
+    }
+
+    private BrokerAdmins withAway(final Collection<BrokerInfo> brokers)
+    {
+        brokers.stream().filter(BrokerInfo::isAway).map(BrokerInfo::name).forEach(away::add);
+        silent.addAll(away);
+        return this;
+    }
+
     private void onFailure(final String name, final PerigeeException failure)
     {
         switch (failure.code())
         {
             case INTERRUPTED -> throw failure;
             case BROKER_UNREACHABLE, NO_BROKER, NOT_MASTER, NOT_LEADER -> silent.add(name);
+            case BROKER_AWAY ->
+            {
+                silent.add(name);
+                away.add(name);
+            }
             case GROUP_NOT_FOUND, MESSAGE_NOT_FOUND ->
             {
             }
@@ -302,15 +374,41 @@ public final class BrokerAdmins implements AutoCloseable
 
     private ErrorCode code()
     {
-        return failed.isEmpty() ? ErrorCode.BROKER_UNREACHABLE : failed.firstEntry().getValue().code();
+        if (!failed.isEmpty())
+        {
+            return failed.firstEntry().getValue().code();
+        }
+
+        return away.isEmpty() ? ErrorCode.BROKER_UNREACHABLE : ErrorCode.BROKER_AWAY;
+    }
+
+    private String fix()
+    {
+        if (!failed.isEmpty())
+        {
+            return code().hint();
+        }
+
+        return away.isEmpty() ? "Run the command again when all brokers run." :
+            awayFix() + " Then run this command again.";
+    }
+
+    private String awayFix()
+    {
+        return 1 == away.size() ? awayFix(away.iterator().next()) : ErrorCode.BROKER_AWAY.hint();
     }
 
     private String faults()
     {
         final List<String> faults = new ArrayList<>(errors());
-        if (!silent.isEmpty())
+        final List<String> registered = silent.stream().filter((name) -> !away.contains(name)).toList();
+        if (!registered.isEmpty())
         {
-            faults.add(subject(silent) + " did not answer");
+            faults.add(subject(registered) + " did not answer");
+        }
+        if (!away.isEmpty())
+        {
+            faults.add(subject(away) + (1 == away.size() ? " is away" : " are away"));
         }
         return String.join("; ", faults);
     }

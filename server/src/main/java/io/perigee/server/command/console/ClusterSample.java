@@ -26,6 +26,7 @@ final class ClusterSample
 
     private final List<BrokerSample> brokers;
     private final List<String> faults;
+    private final boolean isWhole;
     private final long timeMs;
     private final History.Row earlierLags;
     private final Map<String, GroupSum> groups = new HashMap<>();
@@ -43,6 +44,7 @@ final class ClusterSample
     {
         this.brokers = brokers;
         this.faults = new ArrayList<>(routeFaults);
+        this.isWhole = brokers.stream().noneMatch((broker) -> 0 == broker.content().asOfMs());
         this.timeMs = timeMs;
         this.earlierLags = earlierLags;
         for (final BrokerSample broker : brokers)
@@ -51,7 +53,7 @@ final class ClusterSample
             for (final Admin.Group group : broker.content().groups())
             {
                 groups.merge(group.name(), GroupSum.of(group), GroupSum::add);
-                if (broker.isStale())
+                if (broker.isStale() || !isWhole)
                 {
                     staleGroups.add(group.name());
                 }
@@ -64,6 +66,12 @@ final class ClusterSample
     boolean isCurrent()
     {
         return brokers.stream().anyMatch((broker) -> !broker.isStale());
+    }
+
+    /** Whether each broker has answered at some time. Otherwise any topic or group may have an unknown part. */
+    boolean isWhole()
+    {
+        return isWhole;
     }
 
     long inPerSecond()
@@ -103,7 +111,8 @@ final class ClusterSample
             .field("topics", brokers.stream().flatMap((broker) -> broker.content().topics().keySet().stream())
                 .distinct().count())
             .field("groups", groups.size())
-            .field("inPerSecond", inPerSecond()).field("outPerSecond", outPerSecond()).field("lag", lag());
+            .field("inPerSecond", inPerSecond()).field("outPerSecond", outPerSecond())
+            .field("lag", isWhole ? Long.valueOf(lag()) : null);
     }
 
     String brokers()
@@ -155,7 +164,7 @@ final class ClusterSample
         for (final BrokerSample broker : brokers)
         {
             broker.content().topics().forEach((name, topic) ->
-                totals.computeIfAbsent(name, (key) -> new TopicTotal()).add(topic, broker.isStale()));
+                totals.computeIfAbsent(name, (key) -> new TopicTotal(!isWhole)).add(topic, broker.isStale()));
             broker.content().groups().forEach((group) -> group.queues().forEach((queue) ->
             {
                 // A topic that was created while the broker was sampled has no name yet.
@@ -190,7 +199,7 @@ final class ClusterSample
         final Long earlier = null == earlierLags ? null : earlierLags.value(name);
         final double drainedPerS =
             null == earlier ? 0 : (earlier - group.lag()) * MS_PER_S / Math.max(1, timeMs - earlierLags.timeMs());
-        final String state = state(group, drainedPerS);
+        final String state = staleGroups.contains(name) ? "unknown" : state(group, drainedPerS);
         final Long catchUpMs = "catching up".equals(state) ? Math.round(group.lag() * MS_PER_S / drainedPerS) : null;
 
         return new Object[]{name, group.members().size(), group.queues(), group.lag(), group.perSecond(), state,
@@ -218,6 +227,11 @@ final class ClusterSample
         private TopicSum sum;
         private double perSecond;
         private boolean isStale;
+
+        private TopicTotal(final boolean isStale)
+        {
+            this.isStale = isStale;
+        }
 
         private void add(final BrokerSample.Topic topic, final boolean isOfStaleBroker)
         {

@@ -5,6 +5,7 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.print.ClusterTable;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.Failures;
 import io.perigee.server.terminal.JsonText;
@@ -19,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Keeps a sampler for each registered broker, and combines their samples into a snapshot each second.
+ * Keeps a sampler for each registered broker, and combines their samples into a snapshot each second. A broker that is
+ * away keeps its last topics and groups, so that sums do not fall.
  */
 final class ClusterSampler implements Agent, AutoCloseable
 {
@@ -34,6 +37,7 @@ final class ClusterSampler implements Agent, AutoCloseable
     private final PerigeeClient client;
     private final ConcurrentSkipListMap<String, BrokerSampler> samplers = new ConcurrentSkipListMap<>();
     private final Map<String, AgentRunner> runners = new HashMap<>();
+    private final Map<String, BrokerSample> away = new ConcurrentSkipListMap<>();
     private final History totals = new History();
     private final History lags = new History();
     private final AgentRunner runner;
@@ -78,7 +82,7 @@ final class ClusterSampler implements Agent, AutoCloseable
         final Map<String, List<BrokerInfo>> routes;
         try (Admin admin = client.admin())
         {
-            routes = admin.replicas("").stream().sorted(Comparator.comparingInt(BrokerInfo::brokerId))
+            routes = BrokerAdmins.replicasAndAway(admin).stream().sorted(Comparator.comparingInt(BrokerInfo::brokerId))
                 .collect(Collectors.groupingBy(BrokerInfo::name));
         }
         catch (final RuntimeException ex)
@@ -88,6 +92,10 @@ final class ClusterSampler implements Agent, AutoCloseable
             return 0;
         }
 
+        away.keySet().removeIf((name) -> !routes.containsKey(name) || !routes.get(name).get(0).isAway());
+        routes.values().stream().map((replicas) -> replicas.get(0)).filter(BrokerInfo::isAway)
+            .forEach((broker) -> away.computeIfAbsent(broker.name(), (name) -> lastSample(broker)));
+        routes.keySet().removeAll(away.keySet());
         routes.forEach((name, replicas) -> samplers.computeIfAbsent(name, (key) -> start(replicas)).onRoute(replicas));
         samplers.keySet().stream().filter((name) -> !routes.containsKey(name)).forEach((name) ->
         {
@@ -112,6 +120,16 @@ final class ClusterSampler implements Agent, AutoCloseable
         CloseHelper.closeAll(runners.values());
     }
 
+    private BrokerSample lastSample(final BrokerInfo broker)
+    {
+        final ClusterTable table = new ClusterTable();
+        table.addAway(broker);
+        final BrokerSampler sampler = samplers.get(broker.name());
+
+        return new BrokerSample(broker.name(), table, Map.of(), List.of(BrokerAdmins.awayText(broker.name())),
+            null == sampler ? BrokerSample.Content.NONE : sampler.sample().content(), true);
+    }
+
     private BrokerSampler start(final List<BrokerInfo> replicas)
     {
         final BrokerSampler sampler = new BrokerSampler(client, replicas);
@@ -126,9 +144,15 @@ final class ClusterSampler implements Agent, AutoCloseable
     private void publish(final List<String> faults)
     {
         final long nowMs = System.currentTimeMillis();
-        final ClusterSample next = new ClusterSample(samplers.values().stream().map(BrokerSampler::sample).toList(),
-            faults, nowMs, lags.since(nowMs - TREND_MS));
-        if (next.isCurrent())
+        final List<BrokerSample> brokers =
+            Stream.concat(samplers.values().stream().map(BrokerSampler::sample), away.values().stream())
+            .sorted(Comparator.comparing(BrokerSample::name)).toList();
+        final ClusterSample next = new ClusterSample(brokers, faults, nowMs, lags.since(nowMs - TREND_MS));
+        if (next.isCurrent() && !next.isWhole())
+        {
+            totals.add(nowMs, Map.of("inPerSecond", next.inPerSecond(), "outPerSecond", next.outPerSecond()));
+        }
+        else if (next.isCurrent())
         {
             totals.add(nowMs, Map.of("inPerSecond", next.inPerSecond(), "outPerSecond", next.outPerSecond(),
                 "lag", next.lag()));

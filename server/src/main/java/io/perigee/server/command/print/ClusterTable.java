@@ -112,6 +112,14 @@ public final class ClusterTable
         }
     }
 
+    /** Add a broker of which no replica is registered. */
+    public void addAway(final BrokerInfo broker)
+    {
+        isHealthy = false;
+        brokers.row(broker.name(), broker.cluster(), null, null, null, null, null, null, null, "away",
+            null, null, null, null, null, null, null, null, null, null, null, null);
+    }
+
     /** Whether all slaves follow their masters, and all masters have the slaves that they require. */
     public boolean isHealthy()
     {

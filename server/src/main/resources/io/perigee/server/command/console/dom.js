@@ -96,7 +96,8 @@ export function table(columns, rows, empty, sort) {
   return rows.length === 0 ? h('p.empty', empty) : h('div.scroll', h('table',
     h('thead', h('tr', shown.map(head))),
     h('tbody', rows.map((row) => h(row.stale ? 'tr.stale' : 'tr',
-      shown.map(({key, cell, classes}) => h('td' + classes, cell(row[key], row))))))));
+      shown.map(({key, cell, classes}) =>
+        h('td' + classes, row.stale && typeof row[key] === 'number' && '≥ ', cell(row[key], row))))))));
 }
 
 export const PAGE_LENGTH = 50;

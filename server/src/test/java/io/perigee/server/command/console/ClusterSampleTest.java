@@ -53,6 +53,18 @@ class ClusterSampleTest
     }
 
     @Test
+    void shouldNotShowSumsAsWholeWhileABrokerHasNeverAnswered()
+    {
+        final ClusterSample snapshot = snapshot(broker("b1", 1, List.of(group("risk", 0, 0, 7)), false),
+            new BrokerSample("b2", new ClusterTable(), Map.of(), List.of("away"), BrokerSample.Content.NONE, true));
+
+        final JsonNode status = JSON.readTree(snapshot.addStatus(new JsonText().beginObject()).endObject().toString());
+        assertEquals("null", status.get("lag").toString());
+        assertEquals(List.of("true"), page(snapshot.topics(), "").findValuesAsString("stale"));
+        assertEquals(List.of("unknown"), page(snapshot.groups(null), "").findValuesAsString("state"));
+    }
+
+    @Test
     void shouldDistinguishDrainingFromStalledGroups()
     {
         history.add(NOW_MS - 10_000, Map.of("a", 10L, "b", 1_500L, "c", 900L, "d", 1_000L));
@@ -118,6 +130,7 @@ class ClusterSampleTest
         }
 
         return new BrokerSample(name, new ClusterTable(), Map.of(), List.of(),
-            new BrokerSample.Content(NOW_MS, topics, names, groups, List.of(), Map.of(), null), isStale);
+            new BrokerSample.Content(NOW_MS, topics, names, groups, List.of(), Map.of(),
+            new ClusterTable.Content("2", topicCount, 0L, 0L, 0L, ClusterTable.ACTIVE)), isStale);
     }
 }
